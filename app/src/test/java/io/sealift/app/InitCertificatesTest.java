@@ -248,11 +248,13 @@ class InitCertificatesTest {
   }
 
   @Test
-  void loopbackNamesAreAddedWithoutARotation() throws Exception {
+  void namesAreAddedWithoutARotationButNotRemoved() throws Exception {
     initDone("--host", "broker-1=kafka-1");
 
-    assertThat(init("--host", "broker-1=kafka-1,other").exitCode()).isEqualTo(4);
     assertThat(init("--host", "broker-1=kafka-1,localhost,127.0.0.1").out())
         .contains("replaced broker-1");
+    assertThat(init("--host", "broker-1=kafka-1,localhost,127.0.0.1,other").out())
+        .contains("replaced broker-1");
+    assertThat(init("--host", "broker-1=kafka-1,localhost,127.0.0.1").exitCode()).isEqualTo(4);
   }
 }

@@ -22,19 +22,19 @@ class ProjectVersionTest {
     assertThat(found(pom, "sealift-parent</artifactId>\\s*<version>([^<]+)")).containsOnly(RELEASE);
   }
 
-  @Test
-  void containerImagesHaveTheNumberOfTheRelease() throws IOException {
-    assertThat(found("deploy/compose/compose.yaml", "image: sealift/[a-z-]+:([0-9.]+)"))
+  @ParameterizedTest
+  @ValueSource(strings = {"deploy/compose/compose.yaml", "deploy/compose/site/compose.yaml"})
+  void containerImagesHaveTheNumberOfTheRelease(String file) throws IOException {
+    assertThat(found(file, "image: sealift/[a-z-]+:([0-9.]+)"))
         .containsOnly(RELEASE.replaceFirst("-.*", ""));
   }
 
-  /** The weekly scan looks only at the Java of the downloads. */
+  /** Debian chooses the update of Java in the images, so only the feature release is fixed. */
   @Test
   void containerImagesHaveTheJavaOfTheDownloads() throws IOException {
-    String java = found(".github/actions/java/action.yml", "java-version: \\|\\s+(\\S+)").get(0);
+    String java = found(".github/actions/java/action.yml", "java-version: \\|\\s+(\\d+)").get(0);
 
-    assertThat(found("deploy/images/Dockerfile", "eclipse-temurin:([0-9._]+)"))
-        .containsOnly(java.replace('+', '_'));
+    assertThat(found("deploy/images/Dockerfile", "openjdk-(\\d+)")).containsOnly(java);
   }
 
   private static List<String> found(String file, String pattern) throws IOException {

@@ -70,6 +70,10 @@ public final class ApiConnectionDiagnosis {
     if (TlsErrorClassifier.isPlaintextPort(e)) {
       return "this port has no TLS; begin the address with http://";
     }
+    if (TlsErrorClassifier.isClosedEarly(e)) {
+      return "it closed the connection before TLS began; if that is a proxy, no coordinator runs"
+          + " behind it";
+    }
     if (e instanceof NoResponseException && settings.endpoint().getScheme().equals("http")) {
       return e.getMessage() + "; the address of an installed cluster begins with https://";
     }

@@ -1,5 +1,6 @@
 package io.sealift.client;
 
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.ProxySettings;
@@ -46,10 +47,13 @@ public record ClientTunnels(
 
   /** Returns the routes to an agent. They end with the tunnel if the coordinator offers one. */
   public AgentDialers agent(
-      Endpoint first, Optional<OtherAddresses> others, Optional<Boolean> tunnel) {
+      Endpoint first,
+      Optional<OtherAddresses> others,
+      Optional<Boolean> tunnel,
+      Optional<QualifiedAgentId> tunnelAgent) {
     AgentDialers direct = new AgentDialers(first, others);
     return tunnel.orElse(false) && api.getScheme().equals("https")
-        ? direct.orThrough(client().toHeadOfficeAgent())
+        ? direct.orThrough(client().toHeadOfficeAgent(tunnelAgent))
         : direct;
   }
 

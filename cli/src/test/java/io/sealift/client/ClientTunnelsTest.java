@@ -40,7 +40,7 @@ class ClientTunnelsTest {
 
   private static Dialer control(String url, Optional<Boolean> offered) {
     return login(url)
-        .agent(new Endpoint("north.example", 9102), Optional.empty(), offered)
+        .agent(new Endpoint("north.example", 9102), Optional.empty(), offered, Optional.empty())
         .control();
   }
 

@@ -58,7 +58,6 @@ import io.sealift.net.kafka.Topics;
 import io.sealift.operations.audit.AuditReader;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.message.AgentMessage;
-import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
@@ -185,7 +184,8 @@ public final class Coordinator implements AutoCloseable {
         agents, view, () -> engine.isOwner() && !health.isUnreachable(), views::send);
     var files = new CoordinatorDataDirectory(settings.dataDirectory());
     opened(agents.diagnoses().persistIn(files.diagnoses(), runtime));
-    var listener = new AgentRegistrationListener(agents, runtime, runtime).observedBy(this::heard);
+    var listener = new AgentRegistrationListener(agents, runtime, runtime);
+    listener.correctedBy(policy::believed).observedBy(this::heard);
     listener.observedBy((message, at) -> views.answer(message, at, agents, runtime.instant()));
     Supplier<List<String>> topics = () -> regions.get().stream().map(Topics::agents).toList();
     opened(kafka.read(topics, Optional.empty(), listener));
@@ -276,8 +276,7 @@ public final class Coordinator implements AutoCloseable {
     if (agents.admits(message.region(), at)) {
       backups.onAgentMessage(message);
     }
-    var believed = message instanceof AgentRegistered agent ? policy.believed(agent) : message;
-    agents.links().onAgentMessage(believed);
+    agents.links().onAgentMessage(message);
     agents.diagnoses().onAgentMessage(message, at);
     agents.views().onAgentMessage(message, at);
     lastUses.onAgentMessage(view, message, at);

@@ -49,6 +49,7 @@ import java.util.stream.Stream;
  * @param kmsRegion the region of KMS requests that name none
  * @param certificate the API's TLS certificate; without it, the API uses plain HTTP
  * @param audit where the audit log is written
+ * @param proxyProtocol whether connections to the API begin with a header of the PROXY protocol
  */
 public record CoordinatorSettings(
     Optional<String> coordinatorId,
@@ -71,7 +72,8 @@ public record CoordinatorSettings(
     Optional<CertificateFiles> certificate,
     Optional<CertificateAuthoritySettings> authority,
     AuditSettings audit,
-    LocalTargets localTargets) {
+    LocalTargets localTargets,
+    boolean proxyProtocol) {
 
   private static final ConfigKey<String> ID =
       ConfigKey.optional(
@@ -157,6 +159,14 @@ public record CoordinatorSettings(
           "false",
           "Allows the API without TLS on a public address, for example behind a TLS proxy. Anyone"
               + " on that network can read tickets and new access keys.");
+  private static final ConfigKey<Boolean> PROXY_PROTOCOL =
+      ConfigKey.withDefault(
+          "coordinator.proxy-protocol",
+          ConfigType.BOOLEAN,
+          "false",
+          "Connections to the API from other machines must begin with a header of the PROXY"
+              + " protocol, which names the client for limits and the audit log. Let only your load"
+              + " balancer reach the port.");
   private static final ConfigKey<Integer> MAX_TARGETS =
       ConfigKey.withDefault(
           "copy.max-targets",
@@ -226,6 +236,8 @@ public record CoordinatorSettings(
           CERTIFICATE,
           KEY,
           CLEAR_TEXT,
+          PROXY_PROTOCOL,
+          LocalTargets.BROKERS,
           MAX_TARGETS,
           RUNNING,
           INHERIT_TAGS,
@@ -245,6 +257,8 @@ public record CoordinatorSettings(
   private static final List<ConfigCheck> CHECKS =
       List.of(
           CoordinatorSettings::certificateProblems,
+          LocalTargets::problems,
+          CoordinatorSettings::proxyProblems,
           new ExposedPortCheck(BIND, CERTIFICATE, CLEAR_TEXT),
           new ExposedPortCheck(MetricsAddress.BIND, CERTIFICATE, CLEAR_TEXT),
           MetricsAddress.differ(MetricsAddress.PORT, PORT),
@@ -274,10 +288,17 @@ public record CoordinatorSettings(
     return hasSubstitute ? List.of() : TLS.problems(values);
   }
 
+  private static List<String> proxyProblems(ConfigValues values) {
+    return values.find(PROXY_PROTOCOL).orElse(false) && values.find(PORT).equals(Optional.of(0))
+        ? List.of(PROXY_PROTOCOL.name() + ": needs a fixed " + PORT.name())
+        : List.of();
+  }
+
   ApiSettings api() {
     return ApiSettings.listeningOn(bindHost, port)
         .withOldSignature(oldSignature)
-        .withKmsRegion(kmsRegion);
+        .withKmsRegion(kmsRegion)
+        .withProxyProtocol(proxyProtocol);
   }
 
   /**
@@ -355,6 +376,7 @@ public record CoordinatorSettings(
         TLS.read(values),
         CertificateAuthoritySettings.of(values),
         AuditSettings.of(values),
-        localTargets);
+        localTargets.withBrokersOf(values),
+        values.get(PROXY_PROTOCOL));
   }
 }

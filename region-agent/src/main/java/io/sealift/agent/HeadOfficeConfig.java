@@ -22,7 +22,7 @@ public final class HeadOfficeConfig {
           "agent.head-office",
           new ConfigType<>("URL", HeadOfficeConfig::url),
           "Address of the API, from `sealift join`. Blocks use this port if they have no direct"
-              + " route. So does Kafka, if its address is `localhost:PORT`.");
+              + " route. So does Kafka, if each of its addresses is `localhost:PORT`.");
   public static final ConfigKey<String> PROXY =
       ConfigKey.optional(
           "agent.proxy",
@@ -87,9 +87,9 @@ public final class HeadOfficeConfig {
                     TunnelCredentials.ofSite(certificate)));
   }
 
-  /** Whether Kafka's address is a local port that must be forwarded to another machine. */
+  /** Whether Kafka's addresses are local ports that must be forwarded to another machine. */
   static boolean forwards(ConfigValues values, String bootstrapServers) {
-    return bootstrapServers.matches("localhost:\\d+")
+    return bootstrapServers.matches("localhost:\\d+(,localhost:\\d+)*")
         && values.find(URL).filter(url -> !Loopback.isLoopback(url.getHost())).isPresent();
   }
 }

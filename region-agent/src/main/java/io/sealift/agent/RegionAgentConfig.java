@@ -233,6 +233,6 @@ public final class RegionAgentConfig {
             values.get(MANAGEMENT_BIND), MANAGEMENT_TLS.read(values)),
         AuditSettings.of(values),
         headOffice,
-        localCoordinator.isPresent());
+        headOffice.isPresent() && !forwards);
   }
 }

@@ -32,7 +32,7 @@ import java.util.Optional;
  * @param management where metrics and health are served
  * @param audit where the audit log is written
  * @param headOffice opens tunnels through the head office's port, if the agent knows it
- * @param atHeadOffice whether the coordinator runs on this machine
+ * @param atHeadOffice whether the agent knows the head office's port, but reaches Kafka without it
  */
 @RecordBuilder
 public record RegionAgentSettings(

@@ -181,7 +181,9 @@ record LoginChecks(
             greeting.blockPort(),
             greeting.certificateSha256(),
             Optional.empty()),
-        client.tunnels().agent(agent.endpoint(), agent.others(), agent.tunnel()),
+        client
+            .tunnels()
+            .agent(agent.endpoint(), agent.others(), agent.tunnel(), agent.tunnelAgent()),
         client.proxies());
   }
 

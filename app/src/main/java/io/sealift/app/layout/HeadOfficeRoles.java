@@ -51,7 +51,7 @@ public record HeadOfficeRoles(SettingsFile kafka, SettingsFile coordinator, Sett
   public static LocalTargets targets(Optional<Path> config) throws IOException {
     Optional<HeadOfficeRoles> roles = beside(Role.COORDINATOR, config);
     return roles.isPresent()
-        ? new LocalTargets(roles.get().kafkaPort(), roles.get().agentPorts())
+        ? new LocalTargets(roles.get().broker(), roles.get().agentPorts())
         : LocalTargets.NONE;
   }
 
@@ -66,8 +66,8 @@ public record HeadOfficeRoles(SettingsFile kafka, SettingsFile coordinator, Sett
             .map(api -> URI.create("https://" + api));
   }
 
-  /** Returns the broker's local port, unless the coordinator uses another Kafka. */
-  private Optional<Integer> kafkaPort() throws IOException {
+  /** Returns the broker's local listener, unless the coordinator uses another Kafka. */
+  private List<Endpoint> broker() throws IOException {
     int port = FreePortFinder.parse(kafka.get(BrokerConfig.LOCAL_PORT.name()));
     List<String> addresses =
         List.of(
@@ -76,8 +76,8 @@ public record HeadOfficeRoles(SettingsFile kafka, SettingsFile coordinator, Sett
                 + ":"
                 + kafka.get(BrokerConfig.PORT.name()));
     return port != 0 && addresses.contains(coordinator.get(SettingsFile.KAFKA))
-        ? Optional.of(port)
-        : Optional.empty();
+        ? List.of(new Endpoint("127.0.0.1", port))
+        : List.of();
   }
 
   private Optional<LocalTargets.Agent> agentPorts() throws IOException {

@@ -12,6 +12,7 @@ import io.sealift.security.authority.CertificateDirectory;
 import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.Pem;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -106,7 +107,12 @@ record CertificateRestorer(Path directory) {
       MachineLayout.PACKAGE.writeSettings(file, content);
     } else {
       Directories.createMissingPrivate(Directories.of(file));
-      AtomicFile.writePrivate(file, content);
+      // Other users, such as that of Prometheus, read the trusted authorities.
+      if (file.endsWith(RoleCertificateFiles.AUTHORITIES)) {
+        AtomicFile.writePublic(file, new String(content, StandardCharsets.UTF_8));
+      } else {
+        AtomicFile.writePrivate(file, content);
+      }
     }
   }
 

@@ -16,6 +16,7 @@ import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.model.RegionId;
 import io.sealift.runtime.config.ConfigException;
+import io.sealift.runtime.config.ConfigKey;
 import io.sealift.runtime.config.ConfigValues;
 import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.security.authority.RoleCertificateFiles;
@@ -43,6 +44,9 @@ record LocalInstallation(
     List<Path> files,
     Map<String, String> environment,
     KafkaAdminOptions options) {
+  /** The variable with the directory of the certificate authority. */
+  static final String AUTHORITY = ConfigKey.variable(CertificateAuthoritySettings.DIRECTORY.name());
+
   /** Describes a trial cluster. Its roles ignore environment variables. */
   static LocalInstallation ofTrial(
       TrialClusterLayout trial, Collection<RegionId> regions, KafkaAdminOptions options) {
@@ -83,6 +87,8 @@ record LocalInstallation(
           .map(CertificateAuthoritySettings::directory)
           .filter(directory -> !saved.contains(directory))
           .ifPresent(directory -> parts.add(new CertificateAuthorityRestorer(directory)));
+    } else if (isAuthorityOnly()) {
+      parts.add(new CertificateAuthorityRestorer(Path.of(environment.getOrDefault(AUTHORITY, ""))));
     }
     for (Optional<Path> file : sources(Role.AGENT)) {
       BackupPartRestorer ring = keyRing(file);
@@ -91,6 +97,17 @@ record LocalInstallation(
       }
     }
     return parts;
+  }
+
+  /**
+   * Whether the environment names an authority's directory, but no coordinator. Containers on a new
+   * machine restore it first, because their brokers cannot start without certificates.
+   */
+  private boolean isAuthorityOnly() {
+    return sites.isEmpty()
+        && files.isEmpty()
+        && environment.containsKey(AUTHORITY)
+        && !Role.COORDINATOR.isSetIn(environment);
   }
 
   private BackupPartRestorer journal(CoordinatorSettings coordinator)

@@ -71,7 +71,8 @@ final class RestoreOptions implements CommandHintFormatter.SiteOption {
     }
     if (!configs.isEmpty()
         || Role.AGENT.isSetIn(environment)
-        || Role.COORDINATOR.isSetIn(environment)) {
+        || Role.COORDINATOR.isSetIn(environment)
+        || environment.containsKey(LocalInstallation.AUTHORITY)) {
       return new LocalInstallation(List.of(), Optional.empty(), configs, environment, kafka);
     }
     boolean isHere = Files.exists(TrialClusterLayout.DEFAULT, LinkOption.NOFOLLOW_LINKS);

@@ -10,7 +10,6 @@ import io.sealift.app.layout.Role;
 import io.sealift.cli.terminal.SystemdNotifier;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.net.tunnel.KafkaForwarder;
-import io.sealift.protocol.message.Endpoint;
 import io.sealift.runtime.config.ConfigValues;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import java.io.IOException;
@@ -34,15 +33,12 @@ public final class RegionAgentCommand extends ForegroundServiceCommand {
   RunningRole start(ConfigValues values) throws IOException, InterruptedException, CommandFailure {
     RegionAgentSettings settings =
         RegionAgentConfig.of(values, HeadOfficeRoles.coordinatorUrl(config()));
-    // The forwarder lives as long as the process, because an agent that cannot start reports why.
+    // The forwarders live as long as the process, because an agent that cannot start reports why.
     var unused =
         settings
             .kafka()
             .tunnel()
-            .map(
-                tunnel ->
-                    new KafkaForwarder(
-                        tunnel, Endpoint.parse(settings.kafka().bootstrapServers()).port()));
+            .map(tunnel -> KafkaForwarder.start(tunnel, settings.kafka().bootstrapServers()));
     try {
       RegionAgent agent =
           RegionAgent.startAllowingOffline(

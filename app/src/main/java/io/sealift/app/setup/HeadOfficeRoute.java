@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Chooses and checks how a joining site reaches the head office, and puts that into the agent's
@@ -96,18 +97,16 @@ record HeadOfficeRoute(
     boolean isBranch =
         HeadOfficeRoles.coordinatorUrl(Optional.of(Role.AGENT.fileIn(layout.settings()))).isEmpty();
     setHeadOffice(isBranch && cluster.tunnel().isPresent(), notes);
-    Optional<Endpoint> local =
-        cluster
-            .tunnel()
-            .flatMap(SiteApi.TunnelJson::kafkaPort)
-            .filter(port -> !Loopback.isLoopback(server.getHost()))
-            .map(port -> new Endpoint("localhost", port));
+    List<Endpoint> forwarded =
+        cluster.tunnel().filter(any -> !Loopback.isLoopback(server.getHost())).stream()
+            .flatMap(tunnel -> tunnel.forwardedPorts().stream())
+            .map(port -> new Endpoint("localhost", port))
+            .toList();
+    String brokers = forwarded.stream().map(Endpoint::toString).collect(Collectors.joining(","));
     if (!given.has(SettingsFile.KAFKA)) {
-      agent.set(SettingsFile.KAFKA, local.map(Endpoint::toString).orElse(cluster.kafka()));
+      agent.set(SettingsFile.KAFKA, forwarded.isEmpty() ? cluster.kafka() : brokers);
     }
-    if (!isBranch
-        || local.isEmpty()
-        || !local.get().toString().equals(agent.get(SettingsFile.KAFKA))) {
+    if (!isBranch || forwarded.isEmpty() || !brokers.equals(agent.get(SettingsFile.KAFKA))) {
       String own = checkDirectKafka();
       String advice =
           cluster.tunnel().isEmpty()
@@ -119,7 +118,9 @@ record HeadOfficeRoute(
           "It also needs Kafka at %s.%s".formatted(agent.get(SettingsFile.KAFKA), advice));
     }
     List<X509Certificate> authorities = Pem.certificates(server.toString(), cluster.certificates());
-    requireUsable(local.get(), authorities);
+    for (Endpoint local : forwarded) {
+      requireUsable(local, authorities);
+    }
     TunnelPath path =
         TunnelClient.of(server, authorities, proxies(), TunnelCredentials.NONE)
             .check(TunnelTarget.API);
@@ -178,7 +179,8 @@ record HeadOfficeRoute(
       throws IOException, CommandFailure {
     // The running agent still holds the port after the head office has moved, but cannot prove it.
     boolean isOwn =
-        new SettingsFile(Role.AGENT, layout).get(SettingsFile.KAFKA).equals(local.toString());
+        List.of(new SettingsFile(Role.AGENT, layout).get(SettingsFile.KAFKA).split(",", -1))
+            .contains(local.toString());
     if (!isOwn && !FreePortFinder.isFree(local.port()) && !leadsToCluster(local, authorities)) {
       throw CommandFailure.refused(
           "port %1$d is in use, but every site needs it on localhost for Kafka: stop its program; to find it: ss -ltnp sport = :%1$d"

@@ -6,7 +6,6 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.Principals;
 import io.sealift.protocol.api.Remedy;
-import io.sealift.runtime.config.Loopback;
 import io.sealift.security.authority.CertificateDirectory;
 import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.CertificateExpiry;
@@ -31,7 +30,7 @@ import picocli.CommandLine.Option;
     name = "certificates",
     description =
         "Create the cluster's certificate authority and a certificate for each role. Existing"
-            + " certificates are kept.")
+            + " certificates are kept, unless --host adds a name.")
 public final class InitCertificatesCommand extends Subcommand {
   private static final int MAX_BROKERS = 9;
   private static final int MAX_DAYS = 825;
@@ -149,16 +148,13 @@ public final class InitCertificatesCommand extends Subcommand {
   }
 
   /**
-   * Whether {@code --host} only adds loopback names. Such a certificate is reissued without {@code
-   * --rotate}, so that a cluster created by release 0.1.0 starts with a newer Compose file, which
-   * publishes the brokers on localhost.
+   * Whether {@code --host} only adds names. Such a certificate is reissued without {@code
+   * --rotate}, so that a cluster starts with a newer Compose file, or with a new public host.
    */
-  private static boolean gainsLoopback(
+  private static boolean gainsHosts(
       RoleCertificateFiles role, String name, Map<String, Set<String>> given) throws IOException {
-    Set<String> added = new TreeSet<>(given.getOrDefault(name, Set.of()));
-    boolean keepsAll = added.containsAll(role.hosts());
-    added.removeAll(role.hosts());
-    return keepsAll && !added.isEmpty() && added.stream().allMatch(Loopback::isLoopback);
+    Set<String> wanted = given.getOrDefault(name, Set.of());
+    return wanted.containsAll(role.hosts()) && wanted.size() > role.hosts().size();
   }
 
   /** Checks all existing certificates before any is changed, and reports all problems at once. */
@@ -175,7 +171,7 @@ public final class InitCertificatesCommand extends Subcommand {
         continue;
       }
       if (!role.hosts().equals(hostsOf(certificates, name, given))
-          && !gainsLoopback(role, name, given)) {
+          && !gainsHosts(role, name, given)) {
         problems.add(
             "%s: its certificate is for %s, not for %s; --rotate %s replaces it"
                 .formatted(
@@ -218,7 +214,7 @@ public final class InitCertificatesCommand extends Subcommand {
     for (String name : names) {
       if (!certificates.role(name).isPresent()
           || rotate.contains(name)
-          || gainsLoopback(certificates.role(name), name, given)) {
+          || gainsHosts(certificates.role(name), name, given)) {
         certificates.issue(name, hostsOf(certificates, name, given));
       }
     }

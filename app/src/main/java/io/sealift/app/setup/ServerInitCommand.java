@@ -5,12 +5,14 @@ import io.sealift.app.layout.SettingsFile;
 import io.sealift.app.layout.SystemdServices;
 import io.sealift.cli.argument.RegionNameParser;
 import io.sealift.cli.command.Subcommand;
+import io.sealift.cli.terminal.SecretOutput;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellQuoting;
+import io.sealift.client.report.UserMessages;
 import io.sealift.coordinator.account.AccessKeyFile;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
@@ -82,6 +84,8 @@ public final class ServerInitCommand extends Subcommand {
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
+    // The output ends with the recovery key.
+    SecretOutput.protect(UserMessages.to(err()::println));
     host = HostOptionParser.ofServer(host, printout::line);
     MachineLayout layout = options.layout();
     try (EffectiveUser.Scope services = layout.handOverToServices()) {

@@ -39,7 +39,7 @@ class HeadOfficeRolesTest {
   void theRolesFindEachOtherOnLoopback() throws Exception {
     setUp(Map.of("broker.local-port", "20001", "coordinator.port", "443"));
 
-    assertThat(targets().kafkaPort()).hasValue(20001);
+    assertThat(targets().brokerPorts()).containsExactly(20001);
     assertThat(targets().agent().orElseThrow().control()).hasToString("127.0.0.1:9102");
     assertThat(url()).hasValue("https://localhost:443");
     assertThat(Role.COORDINATOR.fileIn(site))
@@ -79,11 +79,11 @@ class HeadOfficeRolesTest {
   void aNewHostAndANewAuthorityKeepThePortThatSitesForward() throws Exception {
     RegionId north = new RegionId("north");
     setUp(Map.of("coordinator.port", "443"));
-    int port = targets().kafkaPort().orElseThrow();
+    int port = targets().brokerPorts().get(0);
     ServerSetup moved = ServerSetup.of(MachineLayout.in(site), "new.example", north);
     moved.createCertificates(north, true);
 
     assertThat(moved.move(north, "sealift")).contains("  sealift join https://new.example");
-    assertThat(targets().kafkaPort()).hasValue(port);
+    assertThat(targets().brokerPorts()).containsExactly(port);
   }
 }

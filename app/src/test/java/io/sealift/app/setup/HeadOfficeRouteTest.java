@@ -63,8 +63,8 @@ class HeadOfficeRouteTest {
   void start() throws Exception {
     kafka = new ServerSocket(0);
     var end =
-        new TunnelGrant.LocalPort(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), kafka.getLocalPort()));
+        new TunnelGrant.Listener(
+            List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), kafka.getLocalPort())));
     var tunnels =
         new TunnelServer(
             (request, challenge, address) ->
@@ -128,12 +128,12 @@ class HeadOfficeRouteTest {
   }
 
   private SettingsFile forwarding(int port, Map<String, String> set) throws Exception {
-    return join(near(), Optional.of(new SiteApi.TunnelJson(Optional.of(port))), set, Map.of());
+    return join(near(), Optional.of(SiteApi.TunnelJson.of(List.of(port))), set, Map.of());
   }
 
   private String proxyAfter(Map<String, String> set, Map<String, String> environment)
       throws Exception {
-    return join(FAR, Optional.of(new SiteApi.TunnelJson(Optional.empty())), set, environment)
+    return join(FAR, Optional.of(SiteApi.TunnelJson.of(List.of())), set, environment)
         .get("agent.proxy");
   }
 

@@ -81,7 +81,11 @@ public final class SiteClient {
         // This is asked while no coordinator answers, so a tunnel would only cost time.
         var direct =
             new SiteAgentJson(
-                agent.endpoint(), agent.publicKey(), agent.others(), Optional.empty());
+                agent.endpoint(),
+                agent.publicKey(),
+                agent.others(),
+                Optional.empty(),
+                Optional.empty());
         var unused = SiteConnection.greet(saved.region(), direct, login);
         return true;
       } catch (IOException e) {
@@ -164,7 +168,8 @@ public final class SiteClient {
         disks,
         Optional.empty(),
         reply.from().agent().others(),
-        reply.from().agent().tunnel());
+        reply.from().agent().tunnel(),
+        reply.from().agent().tunnelAgent());
   }
 
   private static SiteImage granted(SiteImage entry) throws RestFailure {

@@ -55,7 +55,7 @@ record SiteConnection(
     List<DialRoute> left =
         new ArrayList<>(
             login
-                .agent(agent.endpoint(), agent.others(), agent.tunnel())
+                .agent(agent.endpoint(), agent.others(), agent.tunnel(), agent.tunnelAgent())
                 .control()
                 .orThrough(login.proxies())
                 .ways());

@@ -86,7 +86,7 @@ public record AgentTransferPermit(
   public static AgentTransferPermit of(DownloadJson answer, ClientTunnels tunnels)
       throws IOException {
     return of(
-        tunnels.agent(answer.endpoint(), answer.others(), answer.tunnel()),
+        tunnels.agent(answer.endpoint(), answer.others(), answer.tunnel(), answer.tunnelAgent()),
         tunnels.proxies(),
         answer.certificateSha256(),
         answer.disks().stream()
@@ -103,7 +103,7 @@ public record AgentTransferPermit(
   private static AgentTransferPermit of(UploadJson answer, ClientTunnels tunnels)
       throws IOException {
     return of(
-        tunnels.agent(answer.endpoint(), answer.others(), answer.tunnel()),
+        tunnels.agent(answer.endpoint(), answer.others(), answer.tunnel(), answer.tunnelAgent()),
         tunnels.proxies(),
         answer.certificateSha256(),
         answer.disks().stream()

@@ -34,7 +34,11 @@ class KnownSitesCacheTest {
   private static final List<SiteAgentJson> AGENTS =
       List.of(
           new SiteAgentJson(
-              new Endpoint("agent", 8443), "agent-key", Optional.empty(), Optional.empty()));
+              new Endpoint("agent", 8443),
+              "agent-key",
+              Optional.empty(),
+              Optional.empty(),
+              Optional.empty()));
 
   @TempDir Path home;
 

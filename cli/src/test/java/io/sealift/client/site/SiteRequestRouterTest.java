@@ -113,7 +113,11 @@ class SiteRequestRouterTest {
             .map(
                 port ->
                     new SiteAgentJson(
-                        new Endpoint("127.0.0.1", port), key, Optional.empty(), Optional.empty()))
+                        new Endpoint("127.0.0.1", port),
+                        key,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()))
             .toList(),
         Optional.empty(),
         Optional.empty());
@@ -223,6 +227,7 @@ class SiteRequestRouterTest {
             new Endpoint("127.0.0.1", server.getAddress().getPort()),
             AGENT.verifier().encoded().get(0),
             Optional.of(others),
+            Optional.empty(),
             Optional.empty());
     new KnownSitesCache(sites.client(), environment)
         .save(

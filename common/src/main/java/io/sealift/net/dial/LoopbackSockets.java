@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.SocketAddress;
+import java.net.SocketException;
 import java.net.StandardSocketOptions;
 import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
@@ -70,13 +72,21 @@ public final class LoopbackSockets {
   }
 
   /**
-   * Returns the address to bind before connecting to the listener. IPv6 has only one loopback
-   * address, so its callers share that.
+   * Returns the address to bind before connecting to the listener. Callers share one address if the
+   * listener is on another machine, or uses IPv6, which has only one loopback address.
    */
   public static InetSocketAddress sourceFor(InetSocketAddress listener, String callerAddress) {
-    return listener.getAddress() instanceof Inet4Address
+    return listener.getAddress() instanceof Inet4Address && isOfThisMachine(listener.getAddress())
         ? new InetSocketAddress(callerAddress, 0)
         : new InetSocketAddress(0);
+  }
+
+  private static boolean isOfThisMachine(InetAddress address) {
+    try {
+      return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+    } catch (SocketException interfacesUnknown) {
+      return false;
+    }
   }
 
   /** Returns a port of 127.0.0.1. */

@@ -7,6 +7,7 @@ import io.sealift.protocol.message.MessageFormatException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** Keeps the registry of agents up to date from the agents' registrations. */
@@ -16,6 +17,7 @@ public final class AgentRegistrationListener extends AgeAwareRecordHandler {
   private final SiteTokenBucket budget = SiteTokenBucket.ofRecords();
   private final AgentRegistry agents;
   private final InstantSource steady;
+  private UnaryOperator<AgentRegistered> correction = UnaryOperator.identity();
   private BiConsumer<AgentMessage, Instant> observer = (message, at) -> {};
 
   /**
@@ -41,6 +43,15 @@ public final class AgentRegistrationListener extends AgeAwareRecordHandler {
     return this;
   }
 
+  /**
+   * Makes the registry and the observers receive each registration as the function returns it, and
+   * returns this listener. Must be called before the first record.
+   */
+  public AgentRegistrationListener correctedBy(UnaryOperator<AgentRegistered> function) {
+    correction = function;
+    return this;
+  }
+
   @Override
   public void handle(ConsumerRecord<String, byte[]> record) {
     if (!budget.admits(record)) {
@@ -54,8 +65,10 @@ public final class AgentRegistrationListener extends AgeAwareRecordHandler {
       }
       AgentMessage message = codec.decode(record);
 
-      if (message instanceof AgentRegistered agent) {
+      if (message instanceof AgentRegistered claimed) {
+        AgentRegistered agent = correction.apply(claimed);
         agents.recordRegistration(agent, at);
+        message = agent;
       }
       observer.accept(message, at);
     } catch (MessageFormatException e) {

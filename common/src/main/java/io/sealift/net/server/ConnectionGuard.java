@@ -165,8 +165,13 @@ public final class ConnectionGuard {
    * Registers a newly accepted connection, before it gets an event loop. May evict another
    * connection to make room. Returns false if the new connection must be refused.
    */
-  public synchronized boolean admit(Channel channel) {
-    GuardedConnection place = new GuardedConnection(channel);
+  public boolean admit(Channel channel) {
+    return admit(channel, addressOf(channel.remoteAddress()));
+  }
+
+  /** Like {@link #admit(Channel)}, for a connection that a load balancer has made for a client. */
+  synchronized boolean admit(Channel channel, InetAddress client) {
+    GuardedConnection place = new GuardedConnection(channel, client);
     if (!spendStart(place)) {
       return false;
     }
@@ -192,13 +197,13 @@ public final class ConnectionGuard {
     Channel channel = place.channel;
     // Local clients have no limit, because a reverse proxy on this machine may open a connection
     // for each request.
-    return addressOf(channel.remoteAddress()).equals(addressOf(channel.localAddress()))
+    return place.address.equals(addressOf(channel.localAddress()))
         || budgets
             .get(channel.parent())
             .admits(place.client, known.asMap().containsKey(place.client));
   }
 
-  private static InetAddress addressOf(SocketAddress socket) {
+  static InetAddress addressOf(SocketAddress socket) {
     return ((InetSocketAddress) socket).getAddress();
   }
 
@@ -243,6 +248,7 @@ public final class ConnectionGuard {
    */
   public final class GuardedConnection {
     private final Channel channel;
+    private final InetAddress address;
     private final String client;
     private volatile boolean isAnonymous = true;
     private volatile boolean isWaiting = true;
@@ -251,11 +257,11 @@ public final class ConnectionGuard {
     private int idleTimesLeft;
     private @Nullable Future<?> deadline;
 
-    private GuardedConnection(Channel channel) {
+    private GuardedConnection(Channel channel, InetAddress address) {
       this.channel = channel;
-      byte[] address = addressOf(channel.remoteAddress()).getAddress();
-      this.client =
-          HexFormat.of().formatHex(address, 0, Math.min(address.length, IPV6_NETWORK_BYTES));
+      this.address = address;
+      byte[] bytes = address.getAddress();
+      this.client = HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, IPV6_NETWORK_BYTES));
     }
 
     /**
@@ -269,6 +275,11 @@ public final class ConnectionGuard {
         channel.pipeline().addFirst(new PipelinedRequestLimiter());
         var unused = channel.closeFuture().addListener(done -> closed(GuardedConnection.this));
       }
+    }
+
+    /** The client's address, which a load balancer may have named. */
+    public InetAddress address() {
+      return address;
     }
 
     /** Names the client by its IPv4 address or its IPv6 network. */

@@ -3,8 +3,10 @@ package io.sealift.net.server;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.sealift.net.dial.LoopbackSockets;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.impl.transports.EpollTransport;
@@ -12,8 +14,11 @@ import io.vertx.core.impl.transports.NioTransport;
 import io.vertx.core.impl.transports.TransportInternal;
 import io.vertx.core.net.TcpConfig;
 import io.vertx.core.transport.Transport;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -32,11 +37,22 @@ public final class ConnectionLimitingTransport {
    * runs a timer that turns on TCP keep-alive for all remote connections of this process.
    */
   public static Vertx vertx(VertxOptions options, ConnectionGuard.Limits limits) {
-    ConnectionGuard guard = new ConnectionGuard(limits, Ticker.systemTicker());
+    return vertx(options, limits, port -> false);
+  }
+
+  /**
+   * Like {@link #vertx(VertxOptions, ConnectionGuard.Limits)}, for servers behind a load balancer.
+   *
+   * @param isProxied whether connections from other machines to a port must begin with a header of
+   *     the PROXY protocol
+   */
+  public static Vertx vertx(
+      VertxOptions options, ConnectionGuard.Limits limits, IntPredicate isProxied) {
+    var acceptor = new Acceptor(new ConnectionGuard(limits, Ticker.systemTicker()), isProxied);
     Transport wanted = options.getPreferNativeTransport() ? Transport.EPOLL : null;
     boolean isNative = wanted != null && wanted.available();
     Transport transport =
-        new TransportInternal("watched", true, null, isNative ? epoll(guard) : nio(guard));
+        new TransportInternal("watched", true, null, isNative ? epoll(acceptor) : nio(acceptor));
     Vertx vertx = Vertx.builder().withTransport(transport).with(options).build();
     vertx.exceptionHandler(ConnectionLimitingTransport::logUnhandled);
     vertx.setPeriodic(
@@ -56,37 +72,57 @@ public final class ConnectionLimitingTransport {
         .log("unhandled exception on an event loop");
   }
 
-  private static NioTransport nio(ConnectionGuard guard) {
+  private static NioTransport nio(Acceptor acceptor) {
     return new NioTransport() {
       @Override
       public void configure(TcpConfig config, boolean isDomainSocket, ServerBootstrap server) {
-        super.configure(config, isDomainSocket, server.handler(acceptor(guard)));
+        super.configure(config, isDomainSocket, server.handler(acceptor));
       }
     };
   }
 
-  private static EpollTransport epoll(ConnectionGuard guard) {
+  private static EpollTransport epoll(Acceptor acceptor) {
     return new EpollTransport() {
       @Override
       public void configure(TcpConfig config, boolean isDomainSocket, ServerBootstrap server) {
-        super.configure(config, isDomainSocket, server.handler(acceptor(guard)));
+        super.configure(config, isDomainSocket, server.handler(acceptor));
       }
     };
   }
 
-  // Admits or closes each new connection. The handler runs on the acceptor thread, so connections
-  // are also counted while the event loops are busy.
-  private static ChannelInboundHandlerAdapter acceptor(ConnectionGuard guard) {
-    return new ChannelInboundHandlerAdapter() {
-      @Override
-      public void channelRead(ChannelHandlerContext context, Object accepted) {
-        Channel connection = (Channel) accepted;
-        if (guard.admit(connection)) {
-          context.fireChannelRead(connection);
-        } else {
-          connection.unsafe().closeForcibly();
-        }
+  /**
+   * Admits or closes each new connection. It runs on the acceptor thread, so connections are also
+   * counted while the event loops are busy.
+   */
+  @ChannelHandler.Sharable
+  private static final class Acceptor extends ChannelInboundHandlerAdapter {
+    private final ConnectionGuard guard;
+    private final IntPredicate isProxied;
+
+    Acceptor(ConnectionGuard guard, IntPredicate isProxied) {
+      this.guard = guard;
+      this.isProxied = isProxied;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object accepted) {
+      Channel connection = (Channel) accepted;
+      if (needsProxyHeader(connection)) {
+        ProxyHeaderReader.install(connection, guard);
+      } else if (!guard.admit(connection)) {
+        connection.unsafe().closeForcibly();
+        return;
       }
-    };
+      context.fireChannelRead(connection);
+    }
+
+    // Health checks and the tunnels to the API come from this machine, and have no header.
+    private boolean needsProxyHeader(Channel connection) {
+      var local = (InetSocketAddress) connection.localAddress();
+      InetAddress peer = ConnectionGuard.addressOf(connection.remoteAddress());
+      return isProxied.test(local.getPort())
+          && !peer.equals(local.getAddress())
+          && !LoopbackSockets.isOfCaller(peer);
+    }
   }
 }

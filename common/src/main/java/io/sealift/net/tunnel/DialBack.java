@@ -9,7 +9,6 @@ import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,9 +44,7 @@ public final class DialBack {
         LoopbackSockets.addressOf(LoopbackSockets.CallerKind.SITE, call.caller().value());
     try (SocketChannel local = LoopbackSockets.connect(listener, source)) {
       PortKind kind = call.blockPort() ? PortKind.BLOCK : PortKind.CONTROL;
-      headOffice
-          .connect(new TunnelTarget(kind, Optional.empty(), Optional.of(call.callId())))
-          .relay(local);
+      headOffice.connect(TunnelTarget.ofCall(call.callId(), kind)).relay(local);
     } catch (IOException e) {
       LOGGER.atInfo().addKeyValue("reason", e.getMessage()).log("cannot dial back");
     } finally {

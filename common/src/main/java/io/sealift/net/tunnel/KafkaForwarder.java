@@ -15,14 +15,16 @@ import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.apache.commons.io.IOUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the broker's address {@code localhost:PORT} on a site, and carries each connection through
+ * Serves one broker's address {@code localhost:PORT} on a site, and carries each connection through
  * a tunnel. Kafka's clients always go to the address that the broker advertises, so the port is the
  * same in the whole cluster. Agents of one user on one machine share it: the first one listens, and
  * another takes over when that one stops. Thread-safe.
@@ -34,6 +36,7 @@ public final class KafkaForwarder implements AutoCloseable {
 
   private final RoleRuntime runtime = SystemRuntime.INSTANCE;
   private final TunnelClient headOffice;
+  private final TunnelTarget broker;
   private final InetSocketAddress address;
   private final Worker thread = runtime.worker("kafka-forwarder");
   private final Set<SocketChannel> connections = ConcurrentHashMap.newKeySet();
@@ -41,9 +44,29 @@ public final class KafkaForwarder implements AutoCloseable {
   private int failures;
   private long nextAttemptNanos;
 
-  /** Starts to forward in the background. It listens once the head office has answered. */
-  public KafkaForwarder(TunnelClient headOffice, int port) {
+  /**
+   * Starts to forward in the background. Each forwarder listens once its broker has answered.
+   *
+   * @param brokers {@code localhost:PORT} for each broker, separated by commas
+   * @return one forwarder for each broker, which the caller must close
+   */
+  public static List<KafkaForwarder> start(TunnelClient headOffice, String brokers) {
+    List<Integer> ports =
+        Stream.of(brokers.split(",", -1)).map(broker -> Endpoint.parse(broker).port()).toList();
+    // A head office of release 0.2.0 has one broker, and refuses a target that names it.
+    return ports.stream()
+        .map(
+            port ->
+                new KafkaForwarder(
+                    headOffice,
+                    ports.size() == 1 ? TunnelTarget.KAFKA : TunnelTarget.ofBroker(port),
+                    port))
+        .toList();
+  }
+
+  private KafkaForwarder(TunnelClient headOffice, TunnelTarget broker, int port) {
     this.headOffice = headOffice;
+    this.broker = broker;
     this.address = LoopbackSockets.at(port);
     thread.repeat(Duration.ZERO, Duration.ofSeconds(1), this::listen);
   }
@@ -110,7 +133,7 @@ public final class KafkaForwarder implements AutoCloseable {
 
   private ClientWebSocket open() throws TunnelException {
     try {
-      ClientWebSocket tunnel = headOffice.connect(TunnelTarget.KAFKA);
+      ClientWebSocket tunnel = headOffice.connect(broker);
       synchronized (this) {
         failures = 0;
       }

@@ -1,5 +1,6 @@
 package io.sealift.net.tunnel;
 
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.Dialer;
@@ -109,9 +110,17 @@ public record TunnelClient(
     return new Route(this, target);
   }
 
-  /** Returns the tunnels for {@link AgentDialers#orThrough}. */
-  public Function<PortKind, Tunnel> toHeadOfficeAgent() {
-    return port -> to(TunnelTarget.ofHeadOffice(port));
+  /**
+   * Returns the tunnels for {@link AgentDialers#orThrough}.
+   *
+   * @param agent one of the head office's agents; empty for the agent beside the coordinator
+   */
+  public Function<PortKind, Tunnel> toHeadOfficeAgent(Optional<QualifiedAgentId> agent) {
+    return port ->
+        to(
+            agent
+                .map(name -> TunnelTarget.ofAgent(name, port))
+                .orElse(TunnelTarget.ofHeadOffice(port)));
   }
 
   /** Returns the dialers for an agent. They fall back to a tunnel if the agent supports that. */

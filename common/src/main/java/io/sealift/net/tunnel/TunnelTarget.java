@@ -9,18 +9,33 @@ import java.util.Optional;
  *
  * @param agent the owner of a control port or a block port; empty for the head office's agent
  * @param callId set by an agent that dials back, to name the waiting tunnel
+ * @param brokerPort names one of several Kafka brokers by the port that it advertises on {@code
+ *     localhost}; empty for any broker
  */
 public record TunnelTarget(
-    PortKind port, Optional<QualifiedAgentId> agent, Optional<String> callId) {
+    PortKind port,
+    Optional<QualifiedAgentId> agent,
+    Optional<String> callId,
+    Optional<Integer> brokerPort) {
   public static final TunnelTarget API = ofHeadOffice(PortKind.API);
   public static final TunnelTarget KAFKA = ofHeadOffice(PortKind.KAFKA);
 
   public static TunnelTarget ofHeadOffice(PortKind port) {
-    return new TunnelTarget(port, Optional.empty(), Optional.empty());
+    return new TunnelTarget(port, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   public static TunnelTarget ofAgent(QualifiedAgentId agent, PortKind port) {
-    return new TunnelTarget(port, Optional.of(agent), Optional.empty());
+    return new TunnelTarget(port, Optional.of(agent), Optional.empty(), Optional.empty());
+  }
+
+  /** Returns the target with which an agent answers a coordinator's call. */
+  public static TunnelTarget ofCall(String callId, PortKind port) {
+    return new TunnelTarget(port, Optional.empty(), Optional.of(callId), Optional.empty());
+  }
+
+  /** Returns the target for the broker that advertises {@code localhost:port}. */
+  public static TunnelTarget ofBroker(int port) {
+    return new TunnelTarget(PortKind.KAFKA, Optional.empty(), Optional.empty(), Optional.of(port));
   }
 
   /**
@@ -28,12 +43,14 @@ public record TunnelTarget(
    * that got the challenge.
    */
   String signedWith(String challenge) {
+    // A target without a broker has the text of release 0.2.0, which older coordinators verify.
     return String.join(
-        "\n",
-        "sealift-tunnel-1",
-        challenge,
-        port.name(),
-        agent.map(name -> name.region() + "/" + name.agentId()).orElse(""),
-        callId.orElse(""));
+            "\n",
+            "sealift-tunnel-1",
+            challenge,
+            port.name(),
+            agent.map(name -> name.region() + "/" + name.agentId()).orElse(""),
+            callId.orElse(""))
+        + brokerPort.map(number -> "\n" + number).orElse("");
   }
 }

@@ -53,9 +53,23 @@ public final class SiteApi {
 
   /**
    * @param kafkaPort the port of {@code localhost} that a site forwards to Kafka; absent if sites
-   *     must connect to Kafka directly
+   *     must connect to Kafka directly, or if there are several brokers
+   * @param kafkaPorts the ports of {@code localhost} that a site forwards, one for each broker;
+   *     absent unless there are several brokers
    */
-  public record TunnelJson(Optional<Integer> kafkaPort) {}
+  public record TunnelJson(Optional<Integer> kafkaPort, Optional<List<Integer>> kafkaPorts) {
+    /** Describes the tunnels to the brokers that advertise these ports; there may be none. */
+    public static TunnelJson of(List<Integer> brokerPorts) {
+      return brokerPorts.size() > 1
+          ? new TunnelJson(Optional.empty(), Optional.of(brokerPorts))
+          : new TunnelJson(brokerPorts.stream().findAny(), Optional.empty());
+    }
+
+    /** Returns all ports that a site forwards; none if it must connect to Kafka directly. */
+    public List<Integer> forwardedPorts() {
+      return kafkaPorts.orElse(kafkaPort.stream().toList());
+    }
+  }
 
   /**
    * @param command to run at the new site

@@ -1,5 +1,6 @@
 package io.sealift.protocol.api;
 
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.OtherAddresses;
@@ -38,10 +39,12 @@ public record SitesJson(
    * @param publicKey the agent's long-term Ed25519 key, with which hosts verify its certificate
    * @param others the agent's alternative addresses
    * @param tunnel true if a tunnel through the API's port also leads to this agent
+   * @param tunnelAgent the agent to name when opening that tunnel
    */
   public record SiteAgentJson(
       Endpoint endpoint,
       String publicKey,
       Optional<OtherAddresses> others,
-      Optional<Boolean> tunnel) {}
+      Optional<Boolean> tunnel,
+      Optional<QualifiedAgentId> tunnelAgent) {}
 }

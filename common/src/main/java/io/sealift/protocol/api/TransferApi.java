@@ -1,5 +1,6 @@
 package io.sealift.protocol.api;
 
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
@@ -50,13 +51,15 @@ public final class TransferApi {
    *
    * @param others the agent's alternative addresses
    * @param tunnel true if a tunnel through the API's port also leads to this agent
+   * @param tunnelAgent the agent to name when opening that tunnel
    */
   public record UploadJson(
       Endpoint endpoint,
       String certificateSha256,
       List<UploadDiskJson> disks,
       Optional<OtherAddresses> others,
-      Optional<Boolean> tunnel) {}
+      Optional<Boolean> tunnel,
+      Optional<QualifiedAgentId> tunnelAgent) {}
 
   public record UploadDiskJson(
       SnapshotId snapshotId,
@@ -74,6 +77,7 @@ public final class TransferApi {
    * @param notice says that the data comes from another copy, and why
    * @param others the agent's alternative addresses
    * @param tunnel true if a tunnel through the API's port also leads to this agent
+   * @param tunnelAgent the agent to name when opening that tunnel
    */
   public record DownloadJson(
       Endpoint endpoint,
@@ -83,7 +87,8 @@ public final class TransferApi {
       List<DownloadDiskJson> disks,
       Optional<String> notice,
       Optional<OtherAddresses> others,
-      Optional<Boolean> tunnel) {}
+      Optional<Boolean> tunnel,
+      Optional<QualifiedAgentId> tunnelAgent) {}
 
   /**
    * A disk to download.

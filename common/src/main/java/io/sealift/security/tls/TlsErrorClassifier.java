@@ -58,6 +58,12 @@ public final class TlsErrorClassifier {
         && refusal.getCause() == null;
   }
 
+  /** Whether the server hung up during the handshake. The JDK tells this only in its message. */
+  public static boolean isClosedEarly(Throwable failure) {
+    return failure instanceof SSLException
+        && String.valueOf(failure.getMessage()).contains("terminated the handshake");
+  }
+
   /** Whether the server answered without TLS. The JDK tells this only in its message. */
   public static boolean isPlaintextPort(Throwable failure) {
     return failure instanceof SSLException

@@ -111,7 +111,8 @@ public final class ApiServer implements AutoCloseable {
 
   public static Vertx newVertx(ApiSettings settings) {
     VertxOptions options = new VertxOptions().setEventLoopPoolSize(2).setWorkerPoolSize(4);
-    return ConnectionLimitingTransport.vertx(options, settings.limits());
+    return ConnectionLimitingTransport.vertx(
+        options, settings.limits(), port -> settings.proxyProtocol() && port == settings.port());
   }
 
   private static HttpServer server(Vertx vertx, HttpServerOptions options) {

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param oldSignature whether the older {@code HMAC-SHA1} signature is accepted
  * @param kmsRegion the region of KMS requests that name none
  * @param certificate chooses the certificate for HTTPS; empty for HTTP
+ * @param proxyProtocol whether connections from other machines name their client in a header
  */
 @RecordBuilder
 public record ApiSettings(
@@ -26,7 +27,8 @@ public record ApiSettings(
     int maxEventStreams,
     LegacySignaturePolicy oldSignature,
     Optional<RegionId> kmsRegion,
-    Optional<ApiCertificateSelector> certificate)
+    Optional<ApiCertificateSelector> certificate,
+    boolean proxyProtocol)
     implements ApiSettingsBuilder.With {
 
   public static ApiSettings listeningOn(String bindHost, int port) {
@@ -38,6 +40,7 @@ public record ApiSettings(
         200,
         LegacySignaturePolicy.ACCEPTED,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        false);
   }
 }

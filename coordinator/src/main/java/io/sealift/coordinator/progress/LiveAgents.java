@@ -271,8 +271,8 @@ public final class LiveAgents extends AgentRegistry {
         .map(why -> why.by(agent.region()));
   }
 
-  /** Returns true for the agent that users can reach through the API's port, and else empty. */
-  public static Optional<Boolean> tunnelForUsers(AgentRegistered agent) {
-    return agent.tunnel().map(TunnelAccess::atHeadOffice).filter(Boolean::booleanValue);
+  /** Returns the agent's name if users can reach it through the API's port. */
+  public static Optional<QualifiedAgentId> tunnelForUsers(AgentRegistered agent) {
+    return agent.tunnel().filter(TunnelAccess::atHeadOffice).map(access -> agent.name());
   }
 }

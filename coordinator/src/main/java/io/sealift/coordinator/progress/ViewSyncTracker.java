@@ -203,7 +203,7 @@ public final class ViewSyncTracker {
         .toList();
   }
 
-  private Optional<Boolean> tunnel(ViewApplied report, Instant now) {
+  private Optional<QualifiedAgentId> tunnel(ViewApplied report, Instant now) {
     return agents.aliveIn(report.region(), now).stream()
         .filter(agent -> agent.agentId().equals(report.agentId()))
         .findAny()
@@ -260,6 +260,7 @@ public final class ViewSyncTracker {
                         report.controlEndpoint(),
                         report.publicKey(),
                         report.others(),
+                        tunnel(report, now).map(name -> true),
                         tunnel(report, now)))
             .toList(),
         behind(region, now).map(SiteLag::reason),

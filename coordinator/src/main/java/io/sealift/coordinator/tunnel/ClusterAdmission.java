@@ -15,14 +15,16 @@ import io.sealift.net.tunnel.TunnelRequest;
 import io.sealift.net.tunnel.TunnelTarget;
 import io.sealift.protocol.view.ViewMessage;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Admits the cluster's sites and users. A site reaches Kafka, the head office's agent, and the
- * regions that it probes or copies from. An access key reaches only the head office's agent.
+ * Admits the cluster's sites and users. A site reaches Kafka, the head office's agents, and the
+ * regions that it probes or copies from. An access key reaches only the head office's agents.
  * Thread-safe.
  */
 public record ClusterAdmission(
@@ -65,8 +67,15 @@ public record ClusterAdmission(
     Instant now = clock.instant();
     view.visit(state -> agents.peers().plan(state, now));
     return source.equals(caller)
-        || tunnels.local().agent().filter(own -> own.id().region().equals(caller)).isPresent()
+        || isAtHeadOffice(caller)
+        || isAtHeadOffice(source)
         || agents.peers().isInUse(source, caller, now);
+  }
+
+  private boolean isAtHeadOffice(RegionId region) {
+    return tunnels.local().agent().filter(own -> own.id().region().equals(region)).isPresent()
+        || agents.aliveIn(region, clock.instant()).stream()
+            .anyMatch(agent -> LiveAgents.tunnelForUsers(agent).isPresent());
   }
 
   private boolean isMember(SiteIdentity site) {
@@ -83,13 +92,17 @@ public record ClusterAdmission(
             .filter(this::isValid)
             .orElseThrow(
                 () -> new TunnelRefusedException("it does not accept this access key", true));
-    if (!isOfAgent(target.port()) || !target.equals(TunnelTarget.ofHeadOffice(target.port()))) {
+    Optional<RegionId> region = target.agent().map(QualifiedAgentId::region);
+    if (!isOfAgent(target.port())
+        || target.callId().isPresent()
+        || !region.map(this::isAtHeadOffice).orElse(true)) {
       throw new TunnelRefusedException("an access key reaches only the head office's agent", true);
     }
     return new TunnelGrant(
         LoopbackSockets.CallerKind.USER,
         user.accessKeyId(),
-        localAgent(target.port()),
+        // A user has no region, so the agent counts the tunnel as one of its own region.
+        region.isEmpty() ? localAgent(target.port()) : destination(region.get(), target),
         () -> isValid(user));
   }
 
@@ -103,16 +116,8 @@ public record ClusterAdmission(
 
   private TunnelGrant.Destination destination(RegionId caller, TunnelTarget target)
       throws TunnelRefusedException, IOException {
-    if (target.equals(TunnelTarget.KAFKA)) {
-      int port =
-          tunnels
-              .local()
-              .kafkaPort()
-              .orElseThrow(
-                  () ->
-                      new TunnelRefusedException(
-                          "Kafka does not run beside this coordinator", false));
-      return new TunnelGrant.LocalPort(LoopbackSockets.at(port));
+    if (target.port() == PortKind.KAFKA) {
+      return broker(target.brokerPort());
     }
     if (!isOfAgent(target.port())) {
       throw new TunnelRefusedException("there is no such target", false);
@@ -126,6 +131,25 @@ public record ClusterAdmission(
         : calledAgent(caller, target.agent().get(), target.port());
   }
 
+  /** Returns the broker that advertises the port. Without a port, any broker will do. */
+  private TunnelGrant.Destination broker(Optional<Integer> port) throws TunnelRefusedException {
+    if (tunnels.local().brokers().isEmpty()) {
+      throw new TunnelRefusedException("Kafka does not run beside this coordinator", false);
+    }
+    if (port.isPresent() && !tunnels.local().brokerPorts().contains(port.get())) {
+      throw new TunnelRefusedException(
+          "no broker has port %d; repeat 'sealift join' without a token".formatted(port.get()),
+          false);
+    }
+    return new TunnelGrant.Listener(
+        tunnels.local().brokers().stream()
+            .filter(broker -> port.isEmpty() || port.get() == broker.port())
+            .map(broker -> new InetSocketAddress(broker.host(), broker.port()))
+            // The name of a stopped container does not resolve.
+            .filter(address -> !address.isUnresolved())
+            .toList());
+  }
+
   private TunnelGrant.Destination localAgent(PortKind port)
       throws TunnelRefusedException, IOException {
     LocalTargets.Agent agent =
@@ -133,9 +157,14 @@ public record ClusterAdmission(
             .local()
             .agent()
             .orElseThrow(
-                () -> new TunnelRefusedException("no agent runs beside this coordinator", false));
-    return new TunnelGrant.LocalPort(
-        LoopbackSockets.ofListener(port == PortKind.BLOCK ? agent.block() : agent.control()));
+                () ->
+                    new TunnelRefusedException(
+                        "no agent runs beside this coordinator, and only Sealift 0.3.0 or newer can"
+                            + " name another one",
+                        false));
+    return new TunnelGrant.Listener(
+        List.of(
+            LoopbackSockets.ofListener(port == PortKind.BLOCK ? agent.block() : agent.control())));
   }
 
   private TunnelGrant.Destination calledAgent(RegionId caller, QualifiedAgentId name, PortKind port)
@@ -144,6 +173,7 @@ public record ClusterAdmission(
     RegionId source = name.region();
     // Without this check, any site could cause traffic on the metered link of any other.
     if (!source.equals(caller)
+        && !isAtHeadOffice(source)
         && !view.read(state -> agents.peers().plan(state, now))
             .probed()
             .getOrDefault(caller, Set.of())

@@ -3,6 +3,7 @@ package io.sealift.coordinator.tunnel;
 import io.sealift.model.RegionId;
 import io.sealift.net.dial.LoopbackSockets;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -20,8 +21,12 @@ public record TunnelGrant(
   /** Where the tunnel leads. */
   public sealed interface Destination {}
 
-  /** A listener on this machine. */
-  public record LocalPort(InetSocketAddress address) implements Destination {}
+  /**
+   * A listener of the head office.
+   *
+   * @param addresses the tunnel leads to the first one that accepts a connection; may be empty
+   */
+  public record Listener(List<InetSocketAddress> addresses) implements Destination {}
 
   /**
    * An agent that must dial back.

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.sealift.net.dial.LoopbackSockets;
+import io.sealift.net.dial.PortKind;
 import io.sealift.net.http.ClientWebSocket;
 import io.sealift.net.server.ConnectionGuard;
 import io.sealift.net.server.TcpSocketTuning;
@@ -23,6 +24,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -42,6 +44,10 @@ import org.slf4j.LoggerFactory;
 public final class TunnelServer {
   private static final Logger LOGGER = LoggerFactory.getLogger(TunnelServer.class);
   private static final long DIAL_BACK_SECONDS = 12;
+
+  /** Allows for two dead brokers within the 15 seconds that a caller waits. */
+  private static final int CONNECT_MILLIS = 5_000;
+
   private static final int MAX_ORIGINS = 10_000;
 
   private record Call(String region, String id) {}
@@ -65,14 +71,14 @@ public final class TunnelServer {
 
   /** Returns the IP address of a request's sender, even if the request came through a tunnel. */
   public String originOf(HttpServerRequest request) {
-    String peer = request.remoteAddress().hostAddress();
+    String peer = ConnectionGuard.connectionOf(request).address().getHostAddress();
     return origins.asMap().getOrDefault(peer, peer);
   }
 
   /** Handles a request for a tunnel. Call it on the request's event loop. */
   public void handle(HttpServerRequest request) {
     var caller = new WebSocketEnd(ConnectionGuard.connectionOf(request));
-    InetAddress peer = ((InetSocketAddress) caller.channel.remoteAddress()).getAddress();
+    InetAddress peer = caller.guarded.address();
     // A nested tunnel would get a new address with a new budget. An Origin means that a web page
     // calls.
     if (!isUpgrade(request)
@@ -138,7 +144,7 @@ public final class TunnelServer {
     var api = (InetSocketAddress) caller.channel.localAddress();
     connect(
         caller,
-        api.getAddress() instanceof Inet4Address ? api : LoopbackSockets.at(api.getPort()),
+        List.of(api.getAddress() instanceof Inet4Address ? api : LoopbackSockets.at(api.getPort())),
         source,
         "API");
   }
@@ -164,7 +170,7 @@ public final class TunnelServer {
       }
       return;
     }
-    boolean isKafka = request.target().equals(TunnelTarget.KAFKA);
+    boolean isKafka = request.target().port() == PortKind.KAFKA;
     Optional<Runnable> release = limits.acquire(grant, isKafka);
     if (release.isEmpty()) {
       caller.refuse(grant.caller() + " opens too many tunnels", false);
@@ -175,9 +181,13 @@ public final class TunnelServer {
       TcpSocketTuning.leaveKeepAliveToPeer(caller.channel);
     }
     admitted.accept(
-        grant.destination() instanceof TunnelGrant.LocalPort port
+        grant.destination() instanceof TunnelGrant.Listener listener
             ? () ->
-                connect(caller, port.address(), grant.sourceAddress(), isKafka ? "Kafka" : "agent")
+                connect(
+                    caller,
+                    listener.addresses(),
+                    grant.sourceAddress(),
+                    isKafka ? "Kafka" : "agent")
             : () -> call(context, caller, (TunnelGrant.CalledAgent) grant.destination()));
   }
 
@@ -212,13 +222,20 @@ public final class TunnelServer {
     context.executeBlocking(Executors.callable(() -> agent.call().accept(call.id())), false);
   }
 
+  /** Joins the caller to the first of the addresses that accepts a connection. */
   private static void connect(
-      WebSocketEnd caller, InetSocketAddress port, String source, String name) {
+      WebSocketEnd caller, List<InetSocketAddress> addresses, String source, String name) {
+    if (addresses.isEmpty()) {
+      caller.refuse("the head office's %s is not running".formatted(name), false);
+      return;
+    }
+    InetSocketAddress port = addresses.get(0);
     ChannelFuture connecting =
         new Bootstrap()
             .group(caller.channel.eventLoop())
             .channel(caller.channel.getClass())
             .handler(new ChannelInboundHandlerAdapter())
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
             .option(ChannelOption.AUTO_READ, false)
             // Keep reading after a failed write: an agent may refuse an upload before its end.
             .option(ChannelOption.AUTO_CLOSE, false)
@@ -235,7 +252,7 @@ public final class TunnelServer {
             target.channel.pipeline().addLast(target);
             caller.join(target);
           } else {
-            caller.refuse("the head office's %s is not running".formatted(name), false);
+            connect(caller, addresses.subList(1, addresses.size()), source, name);
           }
         });
   }

@@ -71,6 +71,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TunnelTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final TunnelTarget BLOCK = TunnelTarget.ofHeadOffice(PortKind.BLOCK);
+  private static final int DEAD_PORT = 1;
   private static final String UPGRADE =
       """
       GET /v1/tunnel HTTP/1.1\r
@@ -103,7 +104,8 @@ class TunnelTest {
                 .withCertificate(Optional.of(new ApiCertificateSelector(() -> shown, () -> shown))),
             TestPolicies.defaults(Set.of(EAST, WEST)),
             new ClusterTunnels(
-                new LocalTargets(Optional.of(listener.port()), Optional.of(agent)),
+                new LocalTargets(
+                    List.of(new Endpoint("127.0.0.1", DEAD_PORT), listener), Optional.of(agent)),
                 (region, message) -> calls.add(message)));
     api.agents.recordRegistration(
         TestAgents.agent("west-1", WEST, 1, 1, api.now)
@@ -280,7 +282,7 @@ class TunnelTest {
         dialer(holder("agent-east"), TunnelTarget.ofAgent(agentOf(WEST), PortKind.BLOCK));
     Future<DialedConnection> waiting = inBackground(() -> toWest.open(LONG));
     var call = (ViewMessage.TunnelWanted) calls.take();
-    var answer = new TunnelTarget(PortKind.BLOCK, Optional.empty(), Optional.of(call.callId()));
+    var answer = TunnelTarget.ofCall(call.callId(), PortKind.BLOCK);
     assertRefused(holder("agent-east"), answer, "nobody waits");
     new DialBack(holder("agent-west")).answer(call, listener);
     assertCarries(target.accept(), waiting.get().socket());
@@ -360,9 +362,9 @@ class TunnelTest {
     try (ServerSocket free = new ServerSocket(0)) {
       port = free.getLocalPort();
     }
-    try (var first = new KafkaForwarder(holder("agent-west"), port)) {
+    try (var first = KafkaForwarder.start(holder("agent-west"), "localhost:" + port).get(0)) {
       assertForwards(port);
-      try (var second = new KafkaForwarder(holder("agent-west"), port)) {
+      try (var second = KafkaForwarder.start(holder("agent-west"), "localhost:" + port).get(0)) {
         first.close();
         assertForwards(port);
       }
@@ -394,5 +396,39 @@ class TunnelTest {
       shop.socket().getOutputStream().write(new byte[20_000]);
       assertThat(west.getInputStream().readNBytes(20_000).length).isBetween(1, 8_000);
     }
+  }
+
+  @Test
+  void aSiteReachesOnlyTheBrokersOfTheSettings() throws Exception {
+    TunnelClient site = holder("agent-west");
+
+    assertCarries(
+        dialer(site, TunnelTarget.ofBroker(listener.port())).open(LONG).socket(), target.accept());
+    assertRefused(site, TunnelTarget.ofBroker(DEAD_PORT), "Kafka is not running");
+    assertRefused(site, TunnelTarget.ofBroker(api.port), "no broker has port " + api.port);
+    assertRefused(
+        client(
+            (challenge, to) ->
+                site.credentials().prove(challenge, TunnelTarget.ofBroker(DEAD_PORT))),
+        TunnelTarget.ofBroker(listener.port()),
+        "does not accept");
+  }
+
+  @Test
+  void anAgentOfTheHeadOfficeDialsBackForAUser() throws Exception {
+    api.agents.recordRegistration(
+        TestAgents.agent("east-2", EAST, 1, 1, api.now)
+            .withTunnel(Optional.of(new TunnelAccess(true))),
+        api.now);
+    var second = new QualifiedAgentId(EAST, AgentId.of(EAST, 2));
+    Dialer user =
+        dialer(
+            client(TunnelCredentials.of(ApiFixture.ALICE_KEY)),
+            TunnelTarget.ofAgent(second, PortKind.BLOCK));
+
+    Future<DialedConnection> waiting = inBackground(() -> user.open(LONG));
+    new DialBack(holder("agent-east")).answer((ViewMessage.TunnelWanted) calls.take(), listener);
+
+    assertCarries(target.accept(), waiting.get().socket());
   }
 }

@@ -20,7 +20,7 @@ class TunnelLimitsTest {
 
   private static TunnelGrant grant(CallerKind kind, String caller) {
     return new TunnelGrant(
-        kind, caller, new TunnelGrant.LocalPort(LoopbackSockets.at(1)), () -> true);
+        kind, caller, new TunnelGrant.Listener(List.of(LoopbackSockets.at(1))), () -> true);
   }
 
   private List<Runnable> takeAll(TunnelGrant grant) {

@@ -2,6 +2,7 @@ package io.sealift.cli.command.account;
 
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
+import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountApi.NewAccessKey;
 import io.sealift.protocol.api.AccountApi.NewAccount;
@@ -9,6 +10,7 @@ import io.sealift.protocol.api.AccountRole;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -29,11 +31,14 @@ public final class AccountCreateCommand extends ClientCommand {
           "administrator, operator or viewer (may not change anything); operator by default.")
   private AccountRole role = AccountRole.OPERATOR;
 
+  @Mixin private LoginPrinter login = new LoginPrinter();
+
   @Override
-  protected void run(ApiClient client) throws IOException, InterruptedException {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    login.requireWritable();
     NewAccessKey made =
         client.call(AccountApi.CREATE_ACCOUNT, new NewAccount(accountId, Optional.of(role)));
-    printout.result(made, LoginPrinter.print(made, client.settings(), printout, notes()));
+    printout.result(made, login.print(made, client.settings(), printout, notes()));
     sites().await();
   }
 }

@@ -3,12 +3,10 @@ package io.sealift.cli.command.account;
 import io.sealift.cli.terminal.CommandOutput;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.FailureWithRemedy;
 import io.sealift.client.report.UserMessages;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.api.AccountApi.KafkaCredentials;
 import io.sealift.protocol.api.AccountApi.NewAccessKey;
-import io.sealift.protocol.api.Remedy;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import java.io.IOException;
@@ -18,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -33,6 +32,8 @@ final class KafkaProducerFiles {
               + " and the settings for Java clients and librdkafka.")
   private @Nullable Path directory;
 
+  @Mixin private LoginPrinter login = new LoginPrinter();
+
   boolean isWanted() {
     return directory != null;
   }
@@ -44,7 +45,11 @@ final class KafkaProducerFiles {
    */
   Optional<Boolean> request() throws IOException, CommandFailure {
     if (directory == null) {
+      login.requireWritable();
       return Optional.empty();
+    }
+    if (login.hasFile()) {
+      throw CommandFailure.usage("--kafka and --output: use only one of them");
     }
     boolean exists = Files.exists(directory, LinkOption.NOFOLLOW_LINKS);
     if (exists && !(Files.isDirectory(directory) && Directories.list(directory).isEmpty())) {
@@ -67,7 +72,7 @@ final class KafkaProducerFiles {
       NewAccessKey made, ClientSettings own, CommandOutput printout, UserMessages notes)
       throws IOException {
     if (directory == null) {
-      return LoginPrinter.print(made, own, printout, notes);
+      return login.print(made, own, printout, notes);
     }
     KafkaCredentials kafka =
         made.kafka()
@@ -79,13 +84,7 @@ final class KafkaProducerFiles {
         AtomicFile.writePrivate(directory.resolve(file.getKey()), file.getValue());
       }
     } catch (IOException e) {
-      throw new FailureWithRemedy.IoFailure(
-          "cannot write %s: %s".formatted(directory, Directories.reason(e)),
-          Remedy.of(
-              "to delete the unusable key",
-              "account key-delete",
-              made.accountId(),
-              made.accessKeyId()));
+      throw LoginPrinter.unsaved(made, directory, e);
     }
     printout.line(made.accessKeyId());
     notes.accept(

@@ -1,24 +1,31 @@
 package io.sealift.cli.command.account;
 
 import io.sealift.cli.terminal.CommandOutput;
+import io.sealift.cli.terminal.SecretOutput;
 import io.sealift.client.ClientSettings;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.FailureWithRemedy;
 import io.sealift.client.report.UserMessages;
 import io.sealift.protocol.api.AccountApi.NewAccessKey;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
 import io.sealift.security.authority.LoginString;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
 /**
  * Prints a new access key as a login string on standard output, and the instructions on standard
- * error.
+ * error. As a mixin, it gives a command the option {@code --output}.
  */
 final class LoginPrinter {
   /**
@@ -27,21 +34,59 @@ final class LoginPrinter {
    */
   private static final int MAX_CERTIFICATE_BYTES = 2600;
 
-  private LoginPrinter() {}
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FILE",
+      description =
+          "Save the login in this new file, which only you can read, and print it only with"
+              + " --json.")
+  private @Nullable Path file;
+
+  boolean hasFile() {
+    return file != null;
+  }
 
   /**
-   * Prints the new access key as a login, and also returns the login as a field for the result of
-   * {@code --json}.
+   * Checks that the file of {@code --output} can be created. Call it before the request, because
+   * the coordinator returns the key's secret only once.
    */
-  static Map<String, String> print(
+  void requireWritable() throws CommandFailure {
+    if (file == null) {
+      return;
+    }
+    if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+      throw CommandFailure.usage("--output: %s exists; name a new file".formatted(file));
+    }
+    Path directory = Directories.of(file);
+    if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+      throw CommandFailure.usage(
+          "--output: %s is no directory that you can write; name another one".formatted(directory));
+    }
+  }
+
+  /**
+   * Prints or saves the new access key as a login, and also returns the login as a field for the
+   * result of {@code --json}.
+   */
+  Map<String, String> print(
       NewAccessKey made, ClientSettings own, CommandOutput printout, UserMessages notes)
       throws IOException {
-    protect(Path.of("/proc/self/fd/1"), notes);
+    SecretOutput.protect(notes);
     LoginString login = choose(made, own, notes);
-    notes.accept(
-        "Created access key %s for %s. Its login is shown only once:"
-            .formatted(made.accessKeyId(), login.endpoint().replaceFirst("/$", "")));
-    printout.line(login.text());
+    String created =
+        "Created access key %s for %s."
+            .formatted(made.accessKeyId(), login.endpoint().replaceFirst("/$", ""));
+    if (file == null) {
+      notes.accept(created + " Its login is shown only once:");
+      printout.line(login.text());
+    } else {
+      try {
+        AtomicFile.writePrivate(file, login.text() + "\n");
+      } catch (IOException e) {
+        throw unsaved(made, file, e);
+      }
+      notes.accept("%s Its login is in %s.".formatted(created, file));
+    }
     notes.accept("Set it as SEALIFT_LOGIN in CI, or paste it into 'sealift login' on a host.");
     notes.accept("For an SDK, create a key with --json. For a Kafka producer, use --kafka DIR.");
     if (isLocal(login.endpoint())) {
@@ -75,28 +120,18 @@ final class LoginPrinter {
         address, new AccessKey(made.accessKeyId(), made.accessKeySecret()), trusted);
   }
 
-  private static boolean isLocal(String url) {
-    return url.matches("https?://(localhost|127\\.[0-9.]+|\\[[0:]+1])([:/].*)?");
+  /** Returns the failure for a new access key whose only copy could not be written. */
+  static IOException unsaved(NewAccessKey made, Path path, IOException cause) {
+    return new FailureWithRemedy.IoFailure(
+        "cannot write %s: %s".formatted(path, Directories.reason(cause)),
+        Remedy.of(
+            "to delete the unusable key",
+            "account key-delete",
+            made.accountId(),
+            made.accessKeyId()));
   }
 
-  /**
-   * If standard output is redirected to a file, as in {@code >ci.login}, restricts that file to its
-   * owner: it will hold a secret, and shells create files world-readable. A non-empty file keeps
-   * its mode, because it could be a shared log.
-   */
-  static void protect(Path output, UserMessages notes) {
-    try {
-      if (!Files.isRegularFile(output)) {
-        return;
-      }
-      if (Files.size(output) == 0) {
-        Files.setPosixFilePermissions(output, PosixFilePermissions.fromString("rw-------"));
-      } else if (Files.getPosixFilePermissions(output).contains(PosixFilePermission.OTHERS_READ)) {
-        notes.accept(
-            "All users can read the file that gets this secret: change it with chmod 600.");
-      }
-    } catch (IOException e) {
-      notes.warn("cannot make the output file private, so other users may read the secret");
-    }
+  private static boolean isLocal(String url) {
+    return url.matches("https?://(localhost|127\\.[0-9.]+|\\[[0:]+1])([:/].*)?");
   }
 }

@@ -3,6 +3,7 @@ package io.sealift.cli.command.backup;
 import io.sealift.cli.argument.RecoveryKeyOption;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.CommandErrorHandler;
+import io.sealift.cli.terminal.SecretOutput;
 import io.sealift.client.ApiClient;
 import io.sealift.client.BackupDownloader;
 import io.sealift.client.report.CommandFailure;
@@ -52,6 +53,7 @@ public final class BackupNewKeyCommand extends ClientCommand {
                 .keys()
                 .replacing(old.get(), key)
             : RecoveryKeys.of(key);
+    SecretOutput.protect(notes());
     // Print the key before sending it, because the request can succeed although its response is
     // lost.
     printout.result(

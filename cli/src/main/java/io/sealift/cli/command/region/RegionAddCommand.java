@@ -6,6 +6,7 @@ import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.OperationWaiter;
 import io.sealift.cli.command.account.AccountListCommand;
+import io.sealift.cli.terminal.SecretOutput;
 import io.sealift.client.ApiClient;
 import io.sealift.client.BackupDownloader;
 import io.sealift.client.RestFailure;
@@ -235,6 +236,7 @@ public final class RegionAddCommand extends ClientCommand {
         done
             + " Run this as root on %s machine. It works once, within an hour:"
                 .formatted(replace ? "the new" : "its"));
+    SecretOutput.protect(notes());
     printout.result(token);
     printout.line(token.command());
     token
@@ -247,7 +249,7 @@ public final class RegionAddCommand extends ClientCommand {
     if (token.url().startsWith("https://127.0.0.1:")) {
       note(
           "No other machine can reach this address. With 'sealift up', restart it with all regions"
-              + " in --regions.");
+              + " in --regions. With Compose, set SEALIFT_PUBLIC_HOST.");
     }
   }
 }

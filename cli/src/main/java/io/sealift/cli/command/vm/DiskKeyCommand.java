@@ -2,6 +2,7 @@ package io.sealift.cli.command.vm;
 
 import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.SecretOutput;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.message.TextSanitizer;
@@ -31,6 +32,7 @@ public final class DiskKeyCommand extends ClientCommand {
                 () ->
                     CommandFailure.refused(
                         file + " was created with --plain, and has no passphrase"));
+    SecretOutput.protect(notes());
     printout.result(Map.of("passphrase", passphrase));
     if (!printout.asJson()) {
       // Print no newline, because QEMU and libvirt would take it as part of the passphrase.

@@ -29,7 +29,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One secret is a whole login. */
@@ -131,15 +130,23 @@ class LoginPrinterTest extends WithCoordinator {
   }
 
   @ParameterizedTest
-  @CsvSource({"'',rw-------,0", "a log,rw-r--r--,1"})
-  void onlyANewFileBecomesPrivate(String content, String mode, int lines) throws IOException {
-    Path file = Files.writeString(home.resolve("out"), content);
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+  @ValueSource(
+      strings = {"create ci", "key-create alice --allow pull", "key-rotate alice ak-alice"})
+  void aSavedLoginIsPrivateAndReplacesNoFile(String command) throws IOException {
+    key = MemoryCoordinator.ADMINISTRATOR;
+    Path file = home.resolve("ci.login");
+    String line = "account %s --output %s".formatted(command, file);
 
-    LoginPrinter.protect(file, notes);
+    CliRun made = run(line);
 
-    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo(mode);
-    assertThat(said).hasSize(lines);
+    assertEnded(made, 0, "Its login is in " + file);
+    assertThat(made.out()).isEmpty();
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-------");
+    String saved = Files.readString(file);
+    assertEnded(run(line), 2, "exists; name a new file");
+    assertThat(file).hasContent(saved);
+    assertEnded(CliRun.of(Map.of("SEALIFT_LOGIN", saved), "image", "list"), 0, "");
   }
 
   @Test

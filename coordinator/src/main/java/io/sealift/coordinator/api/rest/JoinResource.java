@@ -245,7 +245,7 @@ public record JoinResource(
             backups.recovery().map(PublicRecoveryKeyFile::keys),
             targets.equals(LocalTargets.NONE)
                 ? Optional.empty()
-                : Optional.of(new SiteApi.TunnelJson(targets.kafkaPort()))));
+                : Optional.of(SiteApi.TunnelJson.of(targets.brokerPorts()))));
   }
 
   /**

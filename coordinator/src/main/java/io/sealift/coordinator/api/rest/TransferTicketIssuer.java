@@ -120,6 +120,7 @@ public record TransferTicketIssuer(
         agent.certificateSha256(),
         offered,
         agent.others(),
+        LiveAgents.tunnelForUsers(agent).map(name -> true),
         LiveAgents.tunnelForUsers(agent));
   }
 
@@ -153,6 +154,7 @@ public record TransferTicketIssuer(
         offered,
         wanted.notice(),
         agent.others(),
+        LiveAgents.tunnelForUsers(agent).map(name -> true),
         LiveAgents.tunnelForUsers(agent));
   }
 

@@ -16,7 +16,6 @@ import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.tunnel.KafkaForwarder;
 import io.sealift.protocol.api.RegionApi;
-import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
@@ -136,9 +135,7 @@ final class Fleet implements AutoCloseable {
         RegionAgentConfig.of(RegionAgentConfig.read(Optional.of(file), Map.of()))
             .withoutStopGrace();
     KafkaSettings kafka = settings.kafka();
-    forwarders.add(
-        new KafkaForwarder(
-            kafka.tunnel().orElseThrow(), Endpoint.parse(kafka.bootstrapServers()).port()));
+    forwarders.addAll(KafkaForwarder.start(kafka.tunnel().orElseThrow(), kafka.bootstrapServers()));
     RegionAgent agent = RegionAgent.start(settings, new RoleMetricsRegistry());
     agents.put(site, agent);
     return agent;

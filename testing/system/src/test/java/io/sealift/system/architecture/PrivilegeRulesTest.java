@@ -70,7 +70,7 @@ class PrivilegeRulesTest {
             "NativeTempDirectoryCheck",
             "FilePermissionCopier", // This one and the next have their paths from PathConverter.
             "SocketFile",
-            "LoginPrinter"); // Standard output, which is open already.
+            "SecretOutput"); // Standard output, which is open already.
   }
 
   /** The set-up acts as the user of the services, except in these classes. */

@@ -41,6 +41,7 @@ final class LoneCoordinator {
         Optional.empty(),
         Optional.empty(),
         AuditSettings.IN_LOG,
-        LocalTargets.NONE);
+        LocalTargets.NONE,
+        false);
   }
 }

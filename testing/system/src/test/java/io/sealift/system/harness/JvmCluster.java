@@ -274,7 +274,8 @@ public final class JvmCluster implements Cluster {
                 kafka.certificateOf(Principals.COORDINATOR),
                 Optional.empty(),
                 auditSettings("coordinator"),
-                LocalTargets.NONE),
+                LocalTargets.NONE,
+                false),
             telemetry);
     coordinatorPort = started.port();
     coordinator = Optional.of(new RunningCoordinator(started, telemetry));

@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -38,6 +39,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Kafka producers of accounts, at {@code sealift up}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -285,5 +288,23 @@ class ProducersIT {
           .hasCauseInstanceOf(RetriableException.class);
       assertThat(type(producer.ask("{}"))).isEqualTo("job.refused");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"gzip", "snappy", "lz4", "zstd"})
+  void theEmbeddedBrokerAcceptsEachCompression(String compression) throws IOException {
+    requirePrograms("kcat");
+    Path directory = Files.createTempDirectory(work, compression);
+    user.here("account", "key-create", ADMINISTRATOR, "--kafka", directory.toString());
+    // librdkafka compresses only a record that gets smaller by it.
+    String value = compression.repeat(200);
+
+    new Workplace(directory, Map.of())
+        .run(
+            "echo %s | kcat -F librdkafka.properties -P -t %s -z %s"
+                .formatted(value, Topics.COPY_REQUESTS, compression));
+
+    assertThat(TopicRecords.read(admin(), Topics.COPY_REQUESTS).records())
+        .anyMatch(record -> new String(record.value(), UTF_8).equals(value));
   }
 }

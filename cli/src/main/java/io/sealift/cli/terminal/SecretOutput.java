@@ -1,0 +1,38 @@
+package io.sealift.cli.terminal;
+
+import io.sealift.client.report.UserMessages;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/** Keeps a printed secret private. Each command calls it before it prints one. */
+public final class SecretOutput {
+  private SecretOutput() {}
+
+  /**
+   * If standard output is redirected to a file, as in {@code >ci.login}, restricts that file to its
+   * owner: it will hold a secret, and shells create files world-readable. A non-empty file keeps
+   * its mode, because it could be a shared log.
+   */
+  public static void protect(UserMessages notes) {
+    protect(Path.of("/proc/self/fd/1"), notes);
+  }
+
+  static void protect(Path output, UserMessages notes) {
+    try {
+      if (!Files.isRegularFile(output)) {
+        return;
+      }
+      if (Files.size(output) == 0) {
+        Files.setPosixFilePermissions(output, PosixFilePermissions.fromString("rw-------"));
+      } else if (Files.getPosixFilePermissions(output).contains(PosixFilePermission.OTHERS_READ)) {
+        notes.accept(
+            "All users can read the file that gets this secret: change it with chmod 600.");
+      }
+    } catch (IOException e) {
+      notes.warn("cannot make the output file private, so other users may read the secret");
+    }
+  }
+}
