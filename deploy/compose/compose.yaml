@@ -1,4 +1,8 @@
-# A Sealift cluster of three regions on one machine: docker compose up --detach --wait
+# A Sealift head office, with three example regions: docker compose up --detach --wait
+# Two variables, in the environment or in .env, make it a real head office:
+#   SEALIFT_PUBLIC_HOST  this machine's name or address for other machines; publishes the API's port
+#   SEALIFT_OWN_REGION   the name of the head office's one region, which replaces the examples
+# site/compose.yaml runs a region on another machine. See docs/guides/containers.md.
 name: sealift
 
 x-common: &common
@@ -10,6 +14,13 @@ x-common: &common
     driver: json-file
     options: { max-size: 10m, max-file: "3" }
 
+# A first start on two busy cores takes many minutes. A container is healthy as soon as one check passes.
+x-health: &health
+  interval: 10s
+  timeout: 15s
+  retries: 12
+  start_period: 1200s
+
 x-broker: &broker
   <<: *common
   image: apache/kafka:4.4.0
@@ -18,9 +29,10 @@ x-broker: &broker
   mem_limit: 640m
   cpus: 1.5
   stop_grace_period: 30s
-  # The image writes its configuration when it starts.
   tmpfs:
-    - /tmp:size=32m
+    # The libraries for zstd and Snappy unpack native code there.
+    - /tmp:exec,size=32m
+    # The image writes its configuration when it starts.
     - /opt/kafka/config:uid=1000,gid=1000,mode=0750,size=1m
     - /opt/kafka/logs:uid=1000,gid=1000,mode=0750,size=1m
   depends_on:
@@ -28,10 +40,8 @@ x-broker: &broker
   healthcheck:
     # Asks the kernel whether port 9092 is open. A connection would log a failed handshake each time.
     test: ["CMD", "grep", "-q", ":2384 [0-9A-F]*:0000 0A", "/proc/net/tcp", "/proc/net/tcp6"]
+    <<: *health
     interval: 5s
-    timeout: 5s
-    retries: 12
-    start_period: 300s
 
 x-broker-environment: &broker-environment
   CLUSTER_ID: ${SEALIFT_KAFKA_CLUSTER_ID:-U2VhbGlmdENvbXBvc2VfMQ}
@@ -41,14 +51,16 @@ x-broker-environment: &broker-environment
   # The same as for our own program. The second compiler starts later: otherwise it takes a third of the start.
   # Key stores in memory need no slow password protection.
   KAFKA_OPTS: >-
-    -XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000
+    -XX:+ExitOnOutOfMemoryError -XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000
     -Dkeystore.pkcs12.keyPbeIterationCount=1 ${SEALIFT_JVM_OPTIONS:-}
+  # Without a value, the image would open a port for JMX in every network.
+  KAFKA_JMX_OPTS: -XX:-UsePerfData
   KAFKA_PROCESS_ROLES: broker,controller
   KAFKA_CONTROLLER_QUORUM_VOTERS: 1@kafka-1.quorum:9093,2@kafka-2.quorum:9093,3@kafka-3.quorum:9093
   KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
   KAFKA_INTER_BROKER_LISTENER_NAME: BROKER
   # Every client needs a certificate of the cluster's authority. The access rules decide its rights.
-  KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: CLIENT:SSL,CONTROLLER:SSL,BROKER:SSL,HOST:SSL
+  KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: CLIENT:SSL,CONTROLLER:SSL,BROKER:SSL,HOST:SSL,SITE:SSL
   KAFKA_SSL_ENABLED_PROTOCOLS: TLSv1.3
   KAFKA_SSL_KEYSTORE_TYPE: PEM
   KAFKA_SSL_KEYSTORE_LOCATION: /etc/kafka/secrets/kafka.pem
@@ -58,6 +70,8 @@ x-broker-environment: &broker-environment
   KAFKA_SSL_PRINCIPAL_MAPPING_RULES: "RULE:^.*CN=([^,]+).*$$/$$1/"
   KAFKA_AUTHORIZER_CLASS_NAME: org.apache.kafka.metadata.authorizer.StandardAuthorizer
   KAFKA_SUPER_USERS: User:broker-1;User:broker-2;User:broker-3;User:admin
+  # On a busy machine, the default of a minute can end a broker before the others have started.
+  KAFKA_INITIAL_BROKER_REGISTRATION_TIMEOUT_MS: 900000
   KAFKA_LOG_DIRS: /var/lib/kafka/data
   KAFKA_AUTO_CREATE_TOPICS_ENABLE: "false"
   KAFKA_DEFAULT_REPLICATION_FACTOR: 3
@@ -88,6 +102,7 @@ x-broker-environment: &broker-environment
   # Limits for floods and hostile sites: docs/reference/kafka.md#floods.
   KAFKA_LISTENER_NAME_CLIENT_MAX_CONNECTIONS: 1500
   KAFKA_LISTENER_NAME_HOST_MAX_CONNECTIONS: 200
+  KAFKA_LISTENER_NAME_SITE_MAX_CONNECTIONS: 1500
   KAFKA_GROUP_MAX_SIZE: 32
   KAFKA_GROUP_CONSUMER_MAX_SIZE: 32
   KAFKA_MAX_CONNECTIONS_PER_IP: 64
@@ -120,7 +135,7 @@ x-init: &init
   mem_limit: 256m
   cpus: 2
   tmpfs: ["/tmp:exec,size=64m"]
-  environment:
+  environment: &init-environment
     JVM_OPTIONS: -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1
 
 x-after-kafka: &after-kafka
@@ -151,18 +166,18 @@ x-coordinator: &coordinator
   depends_on: *after-kafka
   healthcheck:
     test: ["CMD-SHELL", "curl -fsS -o /dev/null --cacert /var/lib/sealift/tls/ca.pem https://$$SEALIFT_COORDINATOR_BIND_HOST:8080/health/ready"]
-    interval: 10s
-    timeout: 5s
-    retries: 6
-    start_period: 300s
+    <<: *health
 
 x-coordinator-environment: &coordinator-environment
   <<: *kafka-client
   JVM_OPTIONS: -Xms128m -Xmx256m -XX:+UseSerialGC ${SEALIFT_JVM_OPTIONS:-}
-  SEALIFT_REGIONS: north,south,west
+  SEALIFT_REGIONS: ${SEALIFT_OWN_REGION:-north,south,west}
   SEALIFT_COORDINATOR_TLS_CERTIFICATE: /var/lib/sealift/tls/tls.pem
   SEALIFT_COORDINATOR_TLS_KEY: /var/lib/sealift/tls/tls.key
   SEALIFT_AUTHORITY_DIRECTORY: /var/lib/sealift/authority
+  SEALIFT_AUTHORITY_JOIN_URL: &public-url https://${SEALIFT_PUBLIC_HOST:-127.0.0.1}:${SEALIFT_PORT:-${SEALIFT_PORT_1:-8080}}
+  SEALIFT_COORDINATOR_TUNNEL_BROKERS: kafka-1.quorum:29091,kafka-2.quorum:29092,kafka-3.quorum:29093
+  SEALIFT_COORDINATOR_PROXY_PROTOCOL: "true"
   # For the settings of producers.
   SEALIFT_AUTHORITY_JOIN_KAFKA: 127.0.0.1:${SEALIFT_KAFKA_PORT_1:-9092},127.0.0.1:${SEALIFT_KAFKA_PORT_2:-9093},127.0.0.1:${SEALIFT_KAFKA_PORT_3:-9094}
   # Not published: metrics need no login.
@@ -175,7 +190,7 @@ x-agent: &agent
   <<: *common
   image: sealift/region-agent:0.2.0
   pull_policy: never
-  deploy: { replicas: 2 }
+  deploy: { replicas: "${SEALIFT_AGENTS:-1}" }
   mem_limit: 448m
   cpus: 2
   # An agent lets its tasks run for 20 more seconds.
@@ -186,10 +201,7 @@ x-agent: &agent
   healthcheck:
     # By the name in its certificate, at any of its addresses.
     test: ["CMD-SHELL", "curl -fsS -o /dev/null --cacert /var/lib/sealift/tls/ca.pem --noproxy '*' --resolve agent.sealift.invalid:9101:$$(hostname -I | xargs | tr ' ' ,) https://agent.sealift.invalid:9101/health/ready"]
-    interval: 10s
-    timeout: 5s
-    retries: 6
-    start_period: 300s
+    <<: *health
 
 x-agent-environment: &agent-environment
   <<: *kafka-client
@@ -197,6 +209,8 @@ x-agent-environment: &agent-environment
   SEALIFT_AGENT_MANAGEMENT_CERTIFICATE: /var/lib/sealift/tls/tls.pem
   SEALIFT_AGENT_MANAGEMENT_KEY: /var/lib/sealift/tls/tls.key
   SEALIFT_AGENT_BIND_HOST: 0.0.0.0
+  # Blocks to and from other machines pass through the coordinators' tunnels.
+  SEALIFT_AGENT_HEAD_OFFICE: https://api.edge:8080
   # Only in the region's network, which Prometheus has joined, too.
   SEALIFT_AGENT_MANAGEMENT_BIND_HOST: agents.region
   SEALIFT_AGENT_MANAGEMENT_PORT: 9101
@@ -222,20 +236,25 @@ services:
   # Existing certificates stay.
   init-certificates:
     <<: *init
+    extends: { file: variants.yaml, service: "agent-certificates${SEALIFT_OWN_REGION:+-of-own-region}" }
     build:
       context: ../..
       dockerfile: deploy/images/Dockerfile
       target: coordinator
     network_mode: none
+    environment:
+      <<: *init-environment
+      # For ./restore.
+      SEALIFT_AUTHORITY_DIRECTORY: /var/lib/sealift/authority
     command:
       - init
       - certificates
       - --dir=/var/lib/sealift/authority
-      - --regions=north,south,west
+      - --regions=${SEALIFT_OWN_REGION:-north,south,west}
       - --host=broker-1=kafka-1,kafka-1.quorum,localhost,127.0.0.1
       - --host=broker-2=kafka-2,kafka-2.quorum,localhost,127.0.0.1
       - --host=broker-3=kafka-3,kafka-3.quorum,localhost,127.0.0.1
-      - --host=coordinator=coordinator-1.edge,coordinator-2.edge,localhost,127.0.0.1
+      - --host=coordinator=api.edge,coordinator-1.edge,coordinator-2.edge,localhost,127.0.0.1${SEALIFT_PUBLIC_HOST:+,}${SEALIFT_PUBLIC_HOST:-}
       # Use --rotate=NAME for a new certificate.
       - ${SEALIFT_CERTIFICATES:---days=365}
     volumes:
@@ -244,9 +263,6 @@ services:
       - tls-broker-2:/var/lib/sealift/authority/broker-2
       - tls-broker-3:/var/lib/sealift/authority/broker-3
       - tls-coordinator:/var/lib/sealift/authority/coordinator
-      - tls-agent-north:/var/lib/sealift/authority/agent-north
-      - tls-agent-south:/var/lib/sealift/authority/agent-south
-      - tls-agent-west:/var/lib/sealift/authority/agent-west
       - tls-producer:/var/lib/sealift/authority/producer
       - tls-monitor:/var/lib/sealift/authority/monitor
       - tls-admin:/var/lib/sealift/authority/admin
@@ -259,7 +275,7 @@ services:
       - kafka
       - --bootstrap-servers=kafka-1:9092,kafka-2:9092,kafka-3:9092
       - --admin-config=/etc/sealift/admin.properties
-      - --regions=north,south,west
+      - --regions=${SEALIFT_OWN_REGION:-north,south,west}
     volumes:
       - ./admin.properties:/etc/sealift/admin.properties:ro
       - tls-admin:/var/lib/sealift/tls:ro
@@ -275,8 +291,9 @@ services:
       <<: *broker-environment
       KAFKA_NODE_ID: 1
       # Brokers talk to each other in a separate network. HOST is for the producers on this machine.
-      KAFKA_LISTENERS: CLIENT://:9092,CONTROLLER://kafka-1.quorum:9093,BROKER://kafka-1.quorum:9094,HOST://kafka-1.producers:9095
-      KAFKA_ADVERTISED_LISTENERS: CLIENT://kafka-1:9092,BROKER://kafka-1.quorum:9094,HOST://127.0.0.1:${SEALIFT_KAFKA_PORT_1:-9092}
+      # SITE is for the coordinators' tunnels: each remote site serves this port on its own localhost.
+      KAFKA_LISTENERS: CLIENT://:9092,CONTROLLER://kafka-1.quorum:9093,BROKER://kafka-1.quorum:9094,HOST://kafka-1.producers:9095,SITE://kafka-1.quorum:29091
+      KAFKA_ADVERTISED_LISTENERS: CLIENT://kafka-1:9092,BROKER://kafka-1.quorum:9094,HOST://127.0.0.1:${SEALIFT_KAFKA_PORT_1:-9092},SITE://localhost:29091
     ports: ["127.0.0.1:${SEALIFT_KAFKA_PORT_1:-9092}:9095"]
     volumes:
       - kafka-1:/var/lib/kafka/data
@@ -289,14 +306,15 @@ services:
       region-north:
       region-south:
       region-west:
+      region:
 
   kafka-2:
     <<: *broker
     environment:
       <<: *broker-environment
       KAFKA_NODE_ID: 2
-      KAFKA_LISTENERS: CLIENT://:9092,CONTROLLER://kafka-2.quorum:9093,BROKER://kafka-2.quorum:9094,HOST://kafka-2.producers:9095
-      KAFKA_ADVERTISED_LISTENERS: CLIENT://kafka-2:9092,BROKER://kafka-2.quorum:9094,HOST://127.0.0.1:${SEALIFT_KAFKA_PORT_2:-9093}
+      KAFKA_LISTENERS: CLIENT://:9092,CONTROLLER://kafka-2.quorum:9093,BROKER://kafka-2.quorum:9094,HOST://kafka-2.producers:9095,SITE://kafka-2.quorum:29092
+      KAFKA_ADVERTISED_LISTENERS: CLIENT://kafka-2:9092,BROKER://kafka-2.quorum:9094,HOST://127.0.0.1:${SEALIFT_KAFKA_PORT_2:-9093},SITE://localhost:29092
     ports: ["127.0.0.1:${SEALIFT_KAFKA_PORT_2:-9093}:9095"]
     volumes:
       - kafka-2:/var/lib/kafka/data
@@ -309,14 +327,15 @@ services:
       region-north:
       region-south:
       region-west:
+      region:
 
   kafka-3:
     <<: *broker
     environment:
       <<: *broker-environment
       KAFKA_NODE_ID: 3
-      KAFKA_LISTENERS: CLIENT://:9092,CONTROLLER://kafka-3.quorum:9093,BROKER://kafka-3.quorum:9094,HOST://kafka-3.producers:9095
-      KAFKA_ADVERTISED_LISTENERS: CLIENT://kafka-3:9092,BROKER://kafka-3.quorum:9094,HOST://127.0.0.1:${SEALIFT_KAFKA_PORT_3:-9094}
+      KAFKA_LISTENERS: CLIENT://:9092,CONTROLLER://kafka-3.quorum:9093,BROKER://kafka-3.quorum:9094,HOST://kafka-3.producers:9095,SITE://kafka-3.quorum:29093
+      KAFKA_ADVERTISED_LISTENERS: CLIENT://kafka-3:9092,BROKER://kafka-3.quorum:9094,HOST://127.0.0.1:${SEALIFT_KAFKA_PORT_3:-9094},SITE://localhost:29093
     ports: ["127.0.0.1:${SEALIFT_KAFKA_PORT_3:-9094}:9095"]
     volumes:
       - kafka-3:/var/lib/kafka/data
@@ -329,21 +348,21 @@ services:
       region-north:
       region-south:
       region-west:
+      region:
 
-  # One of them decides, and the other is on standby. Both serve requests.
+  # One of them decides, and the other is on standby. Either can serve requests.
   coordinator-1:
     <<: *coordinator
     environment:
       <<: *coordinator-environment
       SEALIFT_COORDINATOR_ID: coordinator-1
-      # Agents are on the backbone, and cannot reach the API.
+      # Agents are on the backbone, and reach the API only through the proxy.
       SEALIFT_COORDINATOR_BIND_HOST: coordinator-1.edge
       SEALIFT_COORDINATOR_METRICS_BIND_HOST: coordinator-1.edge
     networks:
       quorum:
       backbone:
       edge: { aliases: [coordinator-1.edge] }
-    ports: ["127.0.0.1:${SEALIFT_PORT_1:-8080}:8080"]
 
   coordinator-2:
     <<: *coordinator
@@ -356,10 +375,49 @@ services:
       quorum:
       backbone:
       edge: { aliases: [coordinator-2.edge] }
-    ports: ["127.0.0.1:${SEALIFT_PORT_2:-8081}:8080"]
+
+  # The one address of the API. It passes TLS on, so it sees no secret.
+  proxy:
+    <<: *common
+    extends: { file: variants.yaml, service: "api-port${SEALIFT_PUBLIC_HOST:+-public}" }
+    image: haproxy:3.0.26
+    user: "99:99"
+    mem_limit: 256m
+    cpus: 1
+    # The image's own signal would wait for the sites' tunnels, which never end.
+    stop_signal: SIGTERM
+    volumes:
+      - ./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro
+    networks:
+      edge: { aliases: [api.edge] }
+      backbone: { aliases: [api.edge] }
+    # Until its first check, HAProxy counts a coordinator as ready. One that fails to start does not stop the proxy.
+    depends_on:
+      coordinator-1: { condition: service_healthy, required: false }
+      coordinator-2: { condition: service_healthy, required: false }
+    healthcheck:
+      # The image has neither curl nor wget.
+      test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/8404 && printf 'GET /ready HTTP/1.0\\r\\n\\r\\n' >&3 && grep -q ' 200 ' <&3"]
+      <<: *health
+      interval: 5s
+
+  # The region of SEALIFT_OWN_REGION.
+  agent:
+    <<: *agent
+    extends: { file: variants.yaml, service: "own-agent${SEALIFT_OWN_REGION:+-used}" }
+    environment: { <<: *agent-environment, SEALIFT_AGENT_REGION: "${SEALIFT_OWN_REGION:-}" }
+    volumes:
+      - store:/var/lib/sealift/store
+      - keys:/var/lib/sealift/keys
+      - audit:/var/lib/sealift/audit
+      - tls-agent:/var/lib/sealift/tls
+    networks:
+      region: { aliases: [agents.region] }
+      backbone:
 
   agent-north:
     <<: *agent
+    extends: { file: variants.yaml, service: "example-agent${SEALIFT_OWN_REGION:+-unused}" }
     environment: { <<: *agent-environment, SEALIFT_AGENT_REGION: north }
     volumes:
       - store-north:/var/lib/sealift/store
@@ -372,6 +430,7 @@ services:
 
   agent-south:
     <<: *agent
+    extends: { file: variants.yaml, service: "example-agent${SEALIFT_OWN_REGION:+-unused}" }
     environment: { <<: *agent-environment, SEALIFT_AGENT_REGION: south }
     volumes:
       - store-south:/var/lib/sealift/store
@@ -384,6 +443,7 @@ services:
 
   agent-west:
     <<: *agent
+    extends: { file: variants.yaml, service: "example-agent${SEALIFT_OWN_REGION:+-unused}" }
     environment: { <<: *agent-environment, SEALIFT_AGENT_REGION: west }
     volumes:
       - store-west:/var/lib/sealift/store
@@ -396,7 +456,7 @@ services:
 
   prometheus:
     <<: *common
-    image: prom/prometheus:v2.42.0
+    image: prom/prometheus:v3.13.5
     user: "65534:65534"
     mem_limit: 256m
     cpus: 0.5
@@ -408,6 +468,7 @@ services:
       - --web.listen-address=prometheus.dashboards:9090
     volumes:
       - ./prometheus.yml:/etc/prometheus/prometheus.yml:ro
+      - ./prometheus-${SEALIFT_OWN_REGION:+own-}agents.yml:/etc/prometheus/agents.yml:ro
       - ../prometheus/rules:/etc/prometheus/rules:ro
       - tls-monitor:/etc/prometheus/tls:ro
       - prometheus:/prometheus
@@ -415,6 +476,7 @@ services:
       region-north:
       region-south:
       region-west:
+      region:
       edge:
       # Docker publishes ports in the first external network, in the order of names.
       dashboards: { aliases: [prometheus.dashboards] }
@@ -423,16 +485,13 @@ services:
     ports: ["127.0.0.1:${SEALIFT_PROMETHEUS_PORT:-9090}:9090"]
     healthcheck:
       test: ["CMD", "wget", "-q", "-O", "/dev/null", "http://prometheus.dashboards:9090/-/ready"]
-      interval: 10s
-      timeout: 5s
-      retries: 6
-      start_period: 300s
+      <<: *health
 
   grafana:
     <<: *common
-    image: grafana/grafana:11.6.0
+    image: grafana/grafana:13.3.1
     user: "472:0"
-    mem_limit: 256m
+    mem_limit: 768m
     cpus: 0.5
     tmpfs: ["/tmp:size=16m"]
     environment:
@@ -456,10 +515,7 @@ services:
     ports: ["127.0.0.1:${SEALIFT_GRAFANA_PORT:-3000}:3000"]
     healthcheck:
       test: ["CMD", "wget", "-q", "-O", "/dev/null", "http://localhost:3000/api/health"]
-      interval: 10s
-      timeout: 5s
-      retries: 6
-      start_period: 300s
+      <<: *health
 
   # The command line: docker compose run --rm sealift image list.
   sealift:
@@ -478,9 +534,9 @@ services:
     environment:
       # With the second compiler: TLS encrypts whole disks, and only this compiler uses the processor's AES instructions.
       JVM_OPTIONS: -Xmx256m -XX:+UseSerialGC
-      SEALIFT_ENDPOINT: ${SEALIFT_COORDINATOR:-https://coordinator-1.edge:8080}
+      SEALIFT_ENDPOINT: https://api.edge:8080
       SEALIFT_COMMAND: ${SEALIFT_COMMAND:-docker compose run --rm sealift}
-      PUBLISHED_ENDPOINT: https://127.0.0.1:${SEALIFT_PORT_1:-8080}
+      PUBLISHED_ENDPOINT: *public-url
       # Those of the caller. Without them, the command acts as the administrator.
       SEALIFT_LOGIN:
       SEALIFT_ACCESS_KEY_ID:
@@ -499,12 +555,13 @@ services:
     # Transfers disks directly to and from the agents.
     networks: [edge, backbone]
 
-# An agent reaches Kafka in its region's network, and agents of other regions on the backbone. Nothing else listens there.
-# Only containers with published ports and the command line are in an external network. All ports are published on this
-# machine's own address. Kafka, the API and the management ports use TLS. Prometheus and Grafana use none. They share a
-# separate network, so their data does not leave the machine.
+# An agent reaches Kafka in its region's network. On the backbone, it reaches the agents of other regions and the proxy.
+# Only the coordinators, the command line and containers with published ports are in an external network. Ports are
+# published on 127.0.0.1, except that of the API if there is a public host. Kafka, the API and the management ports use
+# TLS. Prometheus and Grafana use none. They share a separate network, so their data does not leave the machine.
 networks:
   quorum: { internal: true }
+  region: { internal: true }
   region-north: { internal: true }
   region-south: { internal: true }
   region-west: { internal: true }
@@ -518,13 +575,16 @@ volumes:
   kafka-2:
   kafka-3:
   coordinator:
+  store:
   store-north:
   store-south:
   store-west:
+  keys:
   keys-north:
   keys-south:
   keys-west:
   audit-coordinator:
+  audit:
   audit-north:
   audit-south:
   audit-west:
@@ -533,6 +593,7 @@ volumes:
   tls-broker-2:
   tls-broker-3:
   tls-coordinator:
+  tls-agent:
   tls-agent-north:
   tls-agent-south:
   tls-agent-west:

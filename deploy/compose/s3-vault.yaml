@@ -9,6 +9,8 @@ x-server: &server
   user: "0:0"
   init: true
   cap_drop: [ALL]
+  # To give the credentials to the agents' user.
+  cap_add: [CHOWN]
   security_opt: ["no-new-privileges:true"]
   logging:
     driver: json-file
@@ -19,20 +21,19 @@ x-server: &server
   healthcheck:
     test: [CMD, test, -e, /tmp/ready]
     interval: 5s
-    start_period: 300s
+    start_period: 1200s
 
 services:
   s3:
     <<: *server
-    image: chrislusf/seaweedfs:4.18
+    image: chrislusf/seaweedfs:4.55
     mem_limit: 1g
     volumes: ["./start-s3:/start:ro", "s3:/state", "s3-credentials:/agents"]
 
   vault:
     <<: *server
-    image: hashicorp/vault:2.0.1
+    image: hashicorp/vault:2.2.2
     mem_limit: 512m
-    cap_add: [IPC_LOCK]
     volumes: ["./start-vault:/start:ro", "vault:/state", "vault-token:/agents"]
 
   agent-west:

@@ -11,7 +11,10 @@ while [[ $1 == -* ]]; do
   esac
   shift
 done
+if [ -n "${KAFKA_LOG4J_OPTS-}" ]; then mkdir -p "$logs"; fi
+jars=(/opt/kafka/libs/*)
 # shellcheck disable=SC2086 # Options are several words.
-exec java @/opt/kafka/classpath.args ${KAFKA_HEAP_OPTS:--Xmx256M} ${KAFKA_JVM_PERFORMANCE_OPTS:-} $collector \
-  "-Dkafka.logs.dir=$logs" ${KAFKA_LOG4J_OPTS:--Dlog4j2.configurationFile=/etc/kafka/docker/tools-log4j2.yaml} \
-  ${KAFKA_OPTS:-} "$@"
+exec java ${KAFKA_HEAP_OPTS:--Xmx256M} ${KAFKA_JVM_PERFORMANCE_OPTS:--XX:+UseG1GC} $collector \
+  ${KAFKA_JMX_OPTS:--Dcom.sun.management.jmxremote=true} "-Dkafka.logs.dir=$logs" \
+  ${KAFKA_LOG4J_OPTS:--Dlog4j2.configurationFile=/opt/kafka/config/tools-log4j2.yaml} \
+  -cp "$(IFS=: && echo "${jars[*]}")" ${KAFKA_OPTS:-} "$@"

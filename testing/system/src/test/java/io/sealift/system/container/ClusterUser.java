@@ -21,19 +21,16 @@ import org.awaitility.Awaitility;
 
 /**
  * What an administrator does with the deployed cluster: commands in a container, which reaches the
- * agents, and REST calls at a coordinator's published port.
+ * agents, and REST calls at the API's published port.
  */
 final class ClusterUser {
 
   private final ComposeCluster cluster;
-  private final String coordinator;
   private final ClusterClient client;
 
-  /** A user who talks to this coordinator. */
-  ClusterUser(ComposeCluster cluster, String coordinator) {
+  ClusterUser(ComposeCluster cluster) {
     this.cluster = cluster;
-    this.coordinator = coordinator;
-    this.client = new ClusterClient(cluster.settings(coordinator), ComposeCluster.TIMEOUT);
+    this.client = new ClusterClient(cluster.settings(), ComposeCluster.TIMEOUT);
   }
 
   ClusterClient client() {
@@ -42,7 +39,7 @@ final class ClusterUser {
 
   /** Runs a command, which must end well, and gives the JSON that it prints. */
   JsonNode json(String... arguments) {
-    return cluster.runAt(coordinator, arguments);
+    return cluster.run(arguments);
   }
 
   /** Imports a disk of the cluster's files, and gives the image's id. */

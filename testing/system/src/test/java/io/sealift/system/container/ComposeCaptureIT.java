@@ -32,7 +32,7 @@ class ComposeCaptureIT {
   @Test
   void aDiskWithAMarkerInEachBlockLeavesNoMarkerOnTheBackbone() throws Exception {
     Path disk = Files.write(cluster.files().resolve("marked.raw"), marked());
-    ClusterUser user = new ClusterUser(cluster, "coordinator-1");
+    ClusterUser user = new ClusterUser(cluster);
     String imageId =
         Capture.during(cluster.bridge("backbone"), PCAP, () -> copyAndCompare(user, disk));
 

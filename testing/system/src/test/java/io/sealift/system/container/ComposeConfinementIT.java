@@ -7,7 +7,9 @@ import io.sealift.protocol.message.StrictJson;
 import io.sealift.system.harness.ComposeCluster;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -15,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** What containers may and may not do. */
 @OnContainers
 class ComposeConfinementIT {
-  private static final int CONTAINERS = 13;
+  private static final int CONTAINERS = 14;
   private static final long ALL_MEMORY_BYTES = 6L << 30;
 
   @Test
@@ -23,7 +25,7 @@ class ComposeConfinementIT {
       throws IOException {
     List<JsonNode> containers = inspect(cluster, cluster.containers());
     assertThat(containers).hasSize(CONTAINERS);
-    long memory = 0;
+    Map<String, Long> memory = new HashMap<>();
     for (JsonNode container : containers) {
       JsonNode host = container.path("HostConfig");
       String name = container.path("Name").asText();
@@ -43,9 +45,14 @@ class ComposeConfinementIT {
           .as(name)
           .matches("\\S+:v?\\d+\\.\\d+\\.\\d+");
       assertThat(host.path("Memory").asLong()).as(name).isPositive();
-      memory += host.path("Memory").asLong();
+      memory.put(
+          container.at("/Config/Labels/com.docker.compose.service").asText(),
+          host.path("Memory").asLong());
     }
-    assertThat(memory).as("memory limits of all containers").isLessThanOrEqualTo(ALL_MEMORY_BYTES);
+    // The tests add a second agent to each region.
+    assertThat(memory.values().stream().mapToLong(Long::longValue).sum())
+        .as("memory limits with one container for each service")
+        .isLessThanOrEqualTo(ALL_MEMORY_BYTES);
   }
 
   @Test

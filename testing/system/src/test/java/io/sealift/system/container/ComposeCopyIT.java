@@ -17,7 +17,7 @@ class ComposeCopyIT {
   @Test
   void aCopyWithCustomersKeysArrivesInTwoRegionsByteForByte(ComposeCluster cluster) {
     Path disk = DiskImages.write(cluster.files().resolve("two-regions.raw"), MEBIBYTES, 51);
-    ClusterUser user = new ClusterUser(cluster, "coordinator-1");
+    ClusterUser user = new ClusterUser(cluster);
     String imageId = user.importImage("north", disk);
     String south = user.json("key", "create", "--region", "south").path("keyId").asText();
     String west = user.json("key", "create", "--region", "west").path("keyId").asText();

@@ -37,7 +37,7 @@ class ComposeDashboardsIT {
   @Test
   void everyPanelOfEveryDashboardShowsSomethingDuringACopy() throws Exception {
     Path disk = DiskImages.write(cluster.files().resolve("watched.raw"), MEBIBYTES, 77);
-    ClusterUser user = new ClusterUser(cluster, "coordinator-1");
+    ClusterUser user = new ClusterUser(cluster);
     String imageId = user.importImage("north", disk);
     user.client().awaitSucceeded(user.copy(imageId, 0, "south=alias/acs/ecs"));
     copyWithoutItsKey(user);

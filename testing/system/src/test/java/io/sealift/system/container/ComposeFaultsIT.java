@@ -44,7 +44,7 @@ class ComposeFaultsIT {
   @Test
   void aCopyEndsRightWhateverHappensToItsCluster() {
     Path disk = DiskImages.write(cluster.files().resolve("faults.raw"), MEBIBYTES, 17);
-    Copy copy = startCopy(new ClusterUser(cluster, "coordinator-1").importImage("north", disk));
+    Copy copy = startCopy(new ClusterUser(cluster).importImage("north", disk));
 
     copy.meets("an agent comes, another is drained", () -> scaleAndDrain(copy.user()));
     copy.meets("its region is cut off", () -> cutOff(copy.user()));
@@ -145,12 +145,7 @@ class ComposeFaultsIT {
   }
 
   private Copy startCopy(String imageId) {
-    // Any coordinator answers; the one that is killed is not asked.
-    String other =
-        cluster.activeCoordinator().equals(cluster.containers("coordinator-1").get(0))
-            ? "coordinator-2"
-            : "coordinator-1";
-    ClusterUser user = new ClusterUser(cluster, other);
+    ClusterUser user = new ClusterUser(cluster);
     return new Copy(user, user.copy(imageId, RATE, "south=alias/acs/ecs", "west"));
   }
 

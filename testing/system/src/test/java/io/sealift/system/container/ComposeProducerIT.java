@@ -3,6 +3,7 @@ package io.sealift.system.container;
 import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.net.kafka.Topics;
 import io.sealift.security.authority.LoginString;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.harness.ComposeCluster;
@@ -10,11 +11,22 @@ import io.sealift.system.installation.PageCommands;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Properties;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A third-party producer on the host, and the logins of the command line's container. */
 @OnContainers
@@ -60,7 +72,7 @@ class ComposeProducerIT {
 
   @Test
   void aCommandUsesTheCallersLoginAndNeverFallsBackToTheAdministrator(ComposeCluster cluster) {
-    ClusterClient client = new ClusterUser(cluster, "coordinator-1").client();
+    ClusterClient client = new ClusterUser(cluster).client();
     String login =
         new LoginString(
                 "https://127.0.0.1:1", client.createAccount("caller", "OPERATOR"), List.of())
@@ -73,5 +85,45 @@ class ComposeProducerIT {
                 .formatted(login));
 
     assertThat(ended.err()).containsSubsequence("administrator", "SEALIFT_LOGIN is not a login");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
+  void theBrokersAcceptEachCompression(String compression, ComposeCluster cluster)
+      throws Exception {
+    cluster.shell(directory, "./sealift compose account key-create administrator --kafka producer");
+    Properties settings = new Properties();
+    try (Reader file =
+        Files.newBufferedReader(directory.resolve("files/producer/java.properties"))) {
+      settings.load(file);
+    }
+    settings.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, compression);
+
+    try (var producer =
+        new KafkaProducer<>(settings, new StringSerializer(), new ByteArraySerializer())) {
+      assertThat(
+              producer.send(
+                  new ProducerRecord<>(Topics.COPY_REQUESTS, compression, new byte[1_000])))
+          .succeedsWithin(ComposeCluster.TIMEOUT);
+    }
+  }
+
+  @Test
+  void aSavedLoginIsPrivateWithoutUmask(ComposeCluster cluster) throws IOException {
+    cluster.shell(
+        directory,
+        """
+        umask 022
+        ./sealift compose account key-create administrator --allow pull >files/redirected.login
+        docker compose run --rm -T sealift account key-create administrator --allow pull --output saved.login
+        """);
+
+    for (String name :
+        List.of("files/redirected.login", "files/saved.login", "client/client.env")) {
+      assertThat(
+              PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve(name))))
+          .as(name)
+          .isEqualTo("rw-------");
+    }
   }
 }

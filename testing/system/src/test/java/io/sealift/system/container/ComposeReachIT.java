@@ -26,7 +26,7 @@ class ComposeReachIT {
           + " 'exec 3<>/dev/tcp/{} && echo {}' 2>/dev/null || true";
 
   @Test
-  void anAgentReachesItsRegionAndKafkaAndOtherAgentsBlocksAndControlsAndNothingElse(
+  void anAgentReachesItsRegionAndKafkaAndTheApiAndOtherAgentsBlocksAndControlsAndNothingElse(
       ComposeCluster cluster) throws IOException {
     String agent = cluster.containers("agent-north").get(0);
     Map<String, String> places = places(cluster, agent);
@@ -42,6 +42,7 @@ class ComposeReachIT {
             "coordinator-1 9104",
             "agent-south 9101",
             "kafka-1 9094",
+            "kafka-1 29091",
             "prometheus 9090");
     assertThat(reached)
         .containsExactly(
@@ -54,7 +55,8 @@ class ComposeReachIT {
             "agent-west 9103",
             "kafka-1 9092",
             "kafka-2 9092",
-            "kafka-3 9092");
+            "kafka-3 9092",
+            "proxy 8080");
   }
 
   /** Each port that another container listens on, at each of its addresses, with its service. */

@@ -18,7 +18,7 @@ class ComposeReplaceIT {
   @Test
   void aCopyGoesOnWhileContainersOfEveryKindAreReplaced(ComposeCluster cluster) {
     Path disk = DiskImages.write(cluster.files().resolve("upgraded.raw"), MEBIBYTES, 93);
-    ClusterUser user = new ClusterUser(cluster, "coordinator-1");
+    ClusterUser user = new ClusterUser(cluster);
     String imageId = user.importImage("north", disk);
     String jobId = user.copy(imageId, RATE, "south=alias/acs/ecs");
 
@@ -31,7 +31,7 @@ class ComposeReplaceIT {
           .doesNotContainAnyElementsOf(before);
     }
 
-    ClusterUser again = new ClusterUser(cluster, "coordinator-1");
+    ClusterUser again = new ClusterUser(cluster);
     assertThat(again.client().job(jobId).path("state").asText()).isEqualTo("RUNNING");
     again.unlimit(jobId);
     again.assertCopiesEqual(again.client().awaitSucceeded(jobId), disk);

@@ -94,17 +94,17 @@ class ComposeRotationIT {
   /** Each test needs its own seed, because a region would reuse an equal disk at once. */
   private void assertCopiesThrough(long seed, Runnable exchange) {
     Path disk = DiskImages.write(cluster.files().resolve("rotated.raw"), MEBIBYTES, seed);
-    ClusterUser user = new ClusterUser(cluster, "coordinator-1");
+    ClusterUser user = new ClusterUser(cluster);
     String imageId = user.importImage("north", disk);
     String jobId = user.copy(imageId, RATE, "south=alias/acs/ecs");
 
     exchange.run();
 
-    // A coordinator's port is another one since its restart.
+    // Waits for the health checks, and saves the present authorities.
     cluster.up();
     // It has read the old authority, and later tests need it.
     restart(only("prometheus"));
-    ClusterUser again = new ClusterUser(cluster, "coordinator-1");
+    ClusterUser again = new ClusterUser(cluster);
     assertThat(again.client().job(jobId).path("state").asText()).isEqualTo("RUNNING");
     again.unlimit(jobId);
     again.assertCopiesEqual(again.client().awaitSucceeded(jobId), disk);

@@ -33,7 +33,6 @@ public final class ComposeCluster implements Cluster {
   public static final List<String> REGIONS = List.of("north", "south", "west");
 
   private static final Path FILE = Path.of("../../deploy/compose/compose.yaml");
-  private static final Path LOG = Path.of("target/compose.log");
   private static final List<String> COORDINATORS = List.of("coordinator-1", "coordinator-2");
   private static final String AUTHORITIES = "/var/lib/sealift/tls/ca.pem";
   private static final String ADMINISTRATOR = "/var/lib/sealift/coordinator/administrator.env";
@@ -42,13 +41,18 @@ public final class ComposeCluster implements Cluster {
 
   private final Path files;
   private final Path client;
+  private final Path log;
   private final Docker docker;
-  private final String project = "sealift-test-" + ProcessHandle.current().pid();
-  private final Map<String, URI> endpoints = new HashMap<>();
+  private final String project;
+  private final int port = Unchecked.get(FreePortFinder::any);
 
-  private ComposeCluster() {
-    files = Unchecked.get(() -> Files.createDirectories(Path.of("target/compose-files")));
-    client = Unchecked.get(() -> Files.createDirectories(Path.of("target/compose-client")));
+  private ComposeCluster(String name, Map<String, String> variables) {
+    project = "sealift-test-" + name + ProcessHandle.current().pid();
+    files =
+        Unchecked.get(() -> Files.createDirectories(Path.of("target/compose-" + name + "files")));
+    client =
+        Unchecked.get(() -> Files.createDirectories(Path.of("target/compose-" + name + "client")));
+    log = Path.of("target/" + name + "compose.log");
     Map<String, String> environment =
         new HashMap<>(
             Map.of(
@@ -62,10 +66,8 @@ public final class ComposeCluster implements Cluster {
                 absolute(FILE),
                 "SEALIFT_JVM_OPTIONS",
                 QUICK,
-                "SEALIFT_PORT_1",
-                "0",
-                "SEALIFT_PORT_2",
-                "0",
+                "SEALIFT_PORT",
+                Integer.toString(port),
                 "SEALIFT_PROMETHEUS_PORT",
                 "0",
                 "SEALIFT_GRAFANA_PORT",
@@ -75,20 +77,30 @@ public final class ComposeCluster implements Cluster {
       environment.put(
           "SEALIFT_KAFKA_PORT_" + broker, Integer.toString(Unchecked.get(FreePortFinder::any)));
     }
+    environment.putAll(variables);
     this.docker = new Docker(environment);
   }
 
-  /** Builds the images, starts everything, and returns when every health check is content. */
+  /** Returns a further cluster, which a test starts with the commands of a page. */
+  public static ComposeCluster unstarted(String name) {
+    return new ComposeCluster(name + "-", Map.of());
+  }
+
+  /** Returns the published port of the API. */
+  public int port() {
+    return port;
+  }
+
+  /** Builds the images, and starts two agents in each region. Returns when all are healthy. */
   public static ComposeCluster open() {
-    ComposeCluster cluster = new ComposeCluster();
+    ComposeCluster cluster = new ComposeCluster("", Map.of("SEALIFT_AGENTS", "2"));
     boolean started = false;
     try {
       cluster.compose("up", "--build", "--detach", "--wait");
       String printed = cluster.script("cluster", "up", "--no-build");
-      cluster.learnPorts();
       assertThat(printed)
           .contains(
-              cluster.endpoints.get("coordinator-1") + "/console/",
+              cluster.endpoint() + "/console/",
               cluster.published("http", "grafana", 3000).toString());
       // Only now is the cluster new. The tests then break it in many ways.
       ComposePrometheus prometheus = new ComposePrometheus(cluster);
@@ -120,12 +132,10 @@ public final class ComposeCluster implements Cluster {
   public void up() {
     collectLogs();
     script("cluster", "up", "--no-build", "--remove-orphans");
-    learnPorts();
   }
 
-  // Docker chooses a published port anew at each start.
-  private void learnPorts() {
-    COORDINATORS.forEach(name -> endpoints.put(name, published("https", name, 8080)));
+  private URI endpoint() {
+    return URI.create("https://127.0.0.1:" + port);
   }
 
   /** Waits until a container that was started by itself is well. */
@@ -154,18 +164,26 @@ public final class ComposeCluster implements Cluster {
   }
 
   private String administrator() {
-    return compose("exec", "-T", "coordinator-1", "cat", ADMINISTRATOR) + "\n";
+    return docker.call(
+            "exec",
+            COORDINATORS.stream()
+                .flatMap(name -> containers(name).stream())
+                .findFirst()
+                .orElseThrow(),
+            "cat",
+            ADMINISTRATOR)
+        + "\n";
   }
 
-  /** The administrator, at a coordinator's port on this machine. */
-  public ClientSettings settings(String coordinator) {
+  /** The administrator, at the API's published port. */
+  public ClientSettings settings() {
     Map<String, String> values = new HashMap<>();
     administrator()
         .lines()
         .map(line -> line.split("=", 2))
         .forEach(pair -> values.put(pair[0], pair[1]));
     return new ClientSettings(
-        Objects.requireNonNull(endpoints.get(coordinator)),
+        endpoint(),
         new AccessKey(
             Objects.requireNonNull(values.get(ClientSettings.ACCESS_KEY_ID)),
             Objects.requireNonNull(values.get(ClientSettings.ACCESS_KEY_SECRET))),
@@ -205,7 +223,6 @@ public final class ComposeCluster implements Cluster {
   public void start(Role... roles) {
     Stream.of(roles).forEach(role -> compose("start", service(role)));
     containersOf(roles).forEach(this::awaitHealth);
-    learnPorts();
   }
 
   @Override
@@ -229,30 +246,12 @@ public final class ComposeCluster implements Cluster {
 
   @Override
   public JsonNode run(String... arguments) {
-    return runAt("coordinator-1", arguments);
-  }
-
-  /** Like {@link #run}, against this coordinator. The command line has its own container. */
-  public JsonNode runAt(String coordinator, String... arguments) {
     String options = "JVM_OPTIONS=-Xmx256m -XX:+UseSerialGC " + QUICK;
-    List<String> line =
-        line(
-            "run",
-            "--rm",
-            "-T",
-            "-e",
-            ClientSettings.ENDPOINT + "=" + api(coordinator),
-            "-e",
-            options,
-            "sealift");
+    List<String> line = line("run", "--rm", "-T", "-e", options, "sealift");
+
     line.addAll(List.of(arguments));
     line.add("--json");
     return docker.run(line).json();
-  }
-
-  /** Where a coordinator's API is for containers. */
-  private static String api(String coordinator) {
-    return "https://" + coordinator + ".edge:8080";
   }
 
   /** The running containers of a service, by id. */
@@ -353,8 +352,6 @@ public final class ComposeCluster implements Cluster {
   public void replace(String service) {
     collectLogs();
     script("replace", service);
-    // Its published port is another one.
-    learnPorts();
   }
 
   /** What tells a name's certificate for Kafka, and its key, from every other. */
@@ -386,7 +383,7 @@ public final class ComposeCluster implements Cluster {
 
   @Override
   public void close() {
-    write(LOG, docker.run(line("logs", "--no-color", "--timestamps")).out());
+    write(log, docker.run(line("logs", "--no-color", "--timestamps")).out());
     script("cluster", "down", "--volumes", "--remove-orphans", "--timeout=0");
   }
 }
