@@ -133,6 +133,8 @@
     regions: [{ region: 'ap-osaka', compared: false, operation: { state: 'RUNNING' } }, { region: 'eu-dublin', compared: true }, { region: 'eu-zurich', compared: false }],
     accessKeys: [{ accessKeyId: 'ak-7dq2m4x9c1t5v8e3n6fh', accountId: 'ci', role: 'OPERATOR', description: 'pve1', scope: { allow: 'PULL', regions: [FRANKFURT], images: ['web'] } }, { accessKeyId: 'ak-3k9s5w1b7r2y6g4j8p0z', accountId: 'platform', role: 'ADMINISTRATOR' }],
     shares: [{ share: 'm-1:contractor', name: 'web-frontend', region: 'eu-dublin', owner: 'platform', sharedWith: 'contractor' }],
+    returned: [{ owner: 'platform', name: 'web-frontend', versions: [12, 9], unreleased: [] }, { owner: 'platform', name: 'database', versions: [4], unreleased: [4] }],
+    keyDeletions: [{ keyId: 'key-5t1c8v3e6n9fh2m4x7dq', region: 'eu-dublin' }],
     rules: [{ owner: 'platform', name: 'web-frontend', latest: 11, waiting: [12], keep: 2, expiring: [9, 10] }],
   };
 

@@ -98,6 +98,7 @@ public final class TestAgents {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -140,6 +141,7 @@ public final class TestAgents {
             Optional.empty()),
         new KeyProtection(KeyProtection.Kind.VAULT, problem.map(UntrustedText::new)),
         at,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

@@ -2,6 +2,7 @@ package io.sealift.agent;
 
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.AttemptMetrics;
+import io.sealift.agent.attempt.EpochFence;
 import io.sealift.agent.attempt.Reporter;
 import io.sealift.agent.attempt.RunningAttempts;
 import io.sealift.agent.attempt.TargetDirectives;
@@ -174,7 +175,13 @@ final class AgentServices implements AutoCloseable {
             .create(parts.kms(), memory, directives, runtime);
     var dependencies =
         new AttemptContext.Dependencies(
-            runtime, settings.agentId(), directives, tickets, reporter, stopping::get);
+            runtime,
+            settings.agentId(),
+            directives,
+            tickets,
+            reporter,
+            stopping::get,
+            new EpochFence());
     this.runner =
         new AttemptRunner(
             tasks, runtime.ids(), metrics, dependencies, new RunningAttempts(telemetry.registry()));
@@ -345,7 +352,8 @@ final class AgentServices implements AutoCloseable {
         endpoints.ports().others(),
         Optional.of(true),
         Optional.of(true),
-        settings.headOffice().map(any -> new TunnelAccess(settings.atHeadOffice())));
+        settings.headOffice().map(any -> new TunnelAccess(settings.atHeadOffice())),
+        Optional.of(runner.fencedEpoch()));
   }
 
   /** Dials back if a coordinator calls this run of the agent. Ignores other messages. */

@@ -145,7 +145,7 @@ final class ClusterSession {
             name,
             reporter,
             services.runner().running(),
-            () -> registration().withSeen(site.hosts().servedPosition()),
+            () -> registration().withSeen(site.hosts().seenPosition()),
             runtime);
     String machine = AgentIdLock.machine(runtime, settings.storeDirectory(), settings.agentId());
     this.membership =
@@ -242,6 +242,7 @@ final class ClusterSession {
   }
 
   private void heard(ViewMessage message) {
+    services.runner().dependencies().fence().onViewMessage(message);
     backups.onMessage(message);
     probes.onMessage(message);
     observer.andThen(services::dialBack).accept(message);

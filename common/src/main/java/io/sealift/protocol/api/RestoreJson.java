@@ -2,6 +2,7 @@ package io.sealift.protocol.api;
 
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
+import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
 import java.time.Instant;
 import java.util.List;
@@ -24,6 +25,10 @@ import java.util.Optional;
  * @param recovered the revocations that the head office had lost, and that sites have proved
  * @param doubtful the suspended rights and the replication rules ({@code OWNER/NAME}) that may have
  *     lost a revocation, because a site has not reported yet or has not kept its revocations
+ * @param returned the versions that the sites' stores have, and that the journal had lost or had
+ *     deleted; empty after the confirmation
+ * @param keyDeletions the encryption keys whose deletion is scheduled. Each stays for at least
+ *     seven days after the confirmation
  */
 public record RestoreJson(
     Optional<Instant> restoredAt,
@@ -36,7 +41,22 @@ public record RestoreJson(
     List<HeldRule> rules,
     List<OperationJson> keyChanges,
     Optional<List<RecoveredRevocation>> recovered,
-    Optional<List<String>> doubtful) {
+    Optional<List<String>> doubtful,
+    Optional<List<ReturnedVersions>> returned,
+    Optional<List<ScheduledKeyDeletion>> keyDeletions) {
+  /**
+   * The versions of one name that have come back from the sites' stores.
+   *
+   * @param versions their numbers, the newest first
+   * @param unreleased those of them that the confirmation does not release: they are withdrawn, or
+   *     wait for a person or a pilot
+   */
+  public record ReturnedVersions(
+      AccountId owner, String name, List<Integer> versions, List<Integer> unreleased) {}
+
+  /** An encryption key that will be deleted, unless its owner cancels that (again). */
+  public record ScheduledKeyDeletion(KeyId keyId, RegionId region) {}
+
   /**
    * An access key, share or version that was revoked after the backup was made. A site has proved
    * the revocation, so it stays in effect after the restore.

@@ -80,12 +80,14 @@ public sealed interface AgentMessage extends MessageFromRegion {
    * @param resting whether the agent takes tasks only after a roll call
    * @param storeTotalBytes 0 if the agent cannot tell; see also {@link StoreStatus#UNLIMITED_BYTES}
    * @param sealBytesPerSecond measured by the self-test at start
-   * @param seen the journal position of the agent's view. The head office checks it before using
-   *     the agent, to detect lost journal records
+   * @param seen the newest journal position that the agent has seen. The head office checks it
+   *     before using the agent, to detect lost journal records
    * @param readsPeers true if the agent reads its peers from the topic of its view; absent if it
    *     finds addresses only among the directives
    * @param limitsSending whether the agent can keep a send limit; release 0.1.0 omits it
    * @param tunnel absent if the agent does not know the head office's port
+   * @param epoch the agent does no more work for a journal with a lower {@link
+   *     JournalPosition#journal}; absent before release 0.3.0
    */
   @RecordBuilder
   record AgentRegistered(
@@ -113,7 +115,8 @@ public sealed interface AgentMessage extends MessageFromRegion {
       Optional<OtherAddresses> others,
       Optional<Boolean> readsPeers,
       Optional<Boolean> limitsSending,
-      Optional<TunnelAccess> tunnel)
+      Optional<TunnelAccess> tunnel,
+      Optional<Long> epoch)
       implements AgentMessage, AgentMessageAgentRegisteredBuilder.With {
     private static final int MAX_CHARACTERS = 200;
 

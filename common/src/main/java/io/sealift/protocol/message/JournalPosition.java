@@ -6,7 +6,8 @@ import java.util.Optional;
  * Identifies a point in the journal's history. Sites and coordinators remember the newest position
  * that they have seen, to detect when the journal has lost records.
  *
- * @param journal when the journal was created, restored or rebuilt, in milliseconds since 1970
+ * @param journal when the journal was created, restored or rebuilt, in milliseconds since 1970.
+ *     This is its <em>epoch</em>, which grows with each restore
  * @param term drawn at random each time that a coordinator takes over the engine. A head office
  *     that starts from older files reuses revision numbers, but in another term
  * @param revision grows with each change that may concern a view

@@ -212,9 +212,34 @@ public sealed interface ReportMessage extends MessageFromRegion {
   /**
    * Sends the site's signed list of revocations back to the head office, which may have lost them
    * in a restore. Sent before {@link ManifestsRead}.
+   *
+   * @param outdated true if the list lacks the revocations of a journal that sent no views, because
+   *     its restore was never confirmed; otherwise absent
    */
-  record RevocationsSeen(AgentId agentId, RegionId region, SignedRevocations revocations)
+  record RevocationsSeen(
+      AgentId agentId, RegionId region, SignedRevocations revocations, Optional<Boolean> outdated)
       implements ReportMessage {}
+
+  /**
+   * Sends the entries of the site's view for the images of a {@link ManifestPage}, right after that
+   * page. They show whether each version was released, which no manifest can know. Sent only for a
+   * task that has an epoch, because coordinators before release 0.3.0 do not know this message.
+   */
+  record ViewEntriesSeen(AgentId agentId, RegionId region, List<ViewEntry> entries)
+      implements ReportMessage {
+    /** The maximum number of entries, which is that of the snapshots in a page. */
+    public static final int MAX_ENTRIES = 24;
+
+    public ViewEntriesSeen {
+      entries = List.copyOf(entries);
+      if (entries.size() > MAX_ENTRIES) {
+        throw new IllegalArgumentException("a report has at most 24 entries of a view");
+      }
+    }
+  }
+
+  /** The text of an image's entry in a site's view, with a coordinator's signature. */
+  record ViewEntry(String text, String signature) {}
 
   /**
    * Reports that an agent could not read a stored segment for a client's download. The engine then

@@ -218,6 +218,25 @@ public sealed interface ViewMessage {
   }
 
   /**
+   * The journal's position while a restore keeps the site's view from changing. It makes the agents
+   * stop all work for earlier journals, and lets them prove a further loss of decisions. Only
+   * agents of release 0.3.0 or later get it.
+   *
+   * @param earlier the earlier periods of engine ownership that led to that state, the oldest first
+   */
+  record PositionReached(SignedJournalPosition state, List<JournalHistory.Term> earlier)
+      implements ViewMessage {
+    @Override
+    public String key() {
+      return "position";
+    }
+
+    public JournalHistory history() {
+      return new JournalHistory(state.position(), earlier);
+    }
+  }
+
+  /**
    * Asks an agent without open ports to dial back, because another site waits for a connection to
    * it.
    *

@@ -173,7 +173,10 @@ final class TestMessages {
                     Optional.of(KEY),
                     Optional.of(2)))),
         new ReportMessage.NumberSeen(AGENT, SOUTH, "{}", "c2lnbmVk"),
-        new ReportMessage.RevocationsSeen(AGENT, SOUTH, new SignedRevocations("{}", "c2lnbmVk")),
+        new ReportMessage.ViewEntriesSeen(
+            AGENT, SOUTH, List.of(new ReportMessage.ViewEntry("{}", "c2lnbmVk"))),
+        new ReportMessage.RevocationsSeen(
+            AGENT, SOUTH, new SignedRevocations("{}", "c2lnbmVk"), Optional.empty()),
         new ReportMessage.ManifestsRead(HEAD, ATTEMPT, AGENT, Optional.of(SNAPSHOT)),
         new ReportMessage.KeyRingChecked(
             AGENT,
@@ -253,6 +256,7 @@ final class TestMessages {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         new AgentMessage.CertificateHeld(AGENT, SOUTH, "-----BEGIN CERTIFICATE-----"),
         new AgentMessage.IdClaimed(
@@ -314,6 +318,9 @@ final class TestMessages {
                 new ViewMessage.ImageWithReaders(
                     List.of(acme), new SignedImage("{}", "c2lnbmVk")))),
         new ViewMessage.RollCall(NOON),
+        new ViewMessage.PositionReached(
+            new SignedJournalPosition(new JournalPosition(2, "third", 43), "c2lnbmVk"),
+            List.of(new JournalHistory.Term("second", 42))),
         new ViewMessage.TunnelWanted("ab".repeat(32), true, new RegionId("north"), "call"),
         new ViewMessage.ClaimAnswered(AGENT, "boot-2", Optional.of(new Endpoint("10.0.0.7", 7102))),
         new ViewMessage.ViewHead(

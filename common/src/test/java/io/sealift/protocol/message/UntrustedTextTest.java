@@ -51,6 +51,8 @@ class UntrustedTextTest {
           "KeyRingChecked.backupSigner",
           "KeyRingSaved.file",
           "NumberSeen.entry",
+          "ViewEntry.text",
+          "ViewEntry.signature",
           "NumberSeen.signature",
           "SignedJournalPosition.signature",
           "SignedRevocations.signature",

@@ -38,6 +38,7 @@ import io.sealift.coordinator.query.ImageNameReader;
 import io.sealift.coordinator.query.JobLookup;
 import io.sealift.coordinator.query.JobReader;
 import io.sealift.coordinator.query.RegionReader;
+import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.runtime.schedule.RoleRuntime;
 import java.time.Duration;
 import java.util.List;
@@ -88,7 +89,11 @@ public record RestApi(
     CommandGateway commands = pipeline.services().commands();
     TransferTicketIssuer offers =
         new TransferTicketIssuer(
-            services.agents(), services.tickets(), services.ids(), services.catalogPolicy());
+            services.agents(),
+            services.tickets(),
+            services.ids(),
+            services.catalogPolicy(),
+            () -> services.view().read(JournalRevision::journal));
     JobLookup allJobs =
         new JobLookup(services.view(), services.archive(), jobs, services.runtime());
     DryRunKeyChecks keyTrials = new DryRunKeyChecks(keys);

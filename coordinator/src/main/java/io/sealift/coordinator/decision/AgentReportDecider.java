@@ -8,6 +8,7 @@ import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
 import io.sealift.coordinator.decision.lifecycle.SnapshotCommitBatch;
 import io.sealift.coordinator.decision.region.JournalLossDetector;
+import io.sealift.coordinator.decision.region.LostReleaseRestorer;
 import io.sealift.coordinator.decision.region.LostRevocationRestorer;
 import io.sealift.coordinator.decision.region.RebuildReportDecider;
 import io.sealift.coordinator.decision.scrub.FaultySourceDecider;
@@ -32,6 +33,7 @@ import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.ReportMessage.AttemptReport;
+import io.sealift.protocol.view.SignedImage;
 import io.sealift.runtime.schedule.Backoff;
 import java.util.List;
 import java.util.Optional;
@@ -67,8 +69,18 @@ record AgentReportDecider(DecisionContext context) implements Decider {
       new RebuildReportDecider(context).read(read, operation(read));
     } else if (message instanceof ReportMessage.NumberSeen seen) {
       new JournalLossDetector(context).numberSeen(seen);
+      // Sites before release 0.3.0 show no other entries of their views.
+      new LostReleaseRestorer(context, seen.region())
+          .shown(new SignedImage(seen.entry(), seen.signature()));
     } else if (message instanceof ReportMessage.RevocationsSeen seen) {
-      new LostRevocationRestorer(context, seen.region()).shown(seen.revocations());
+      new LostRevocationRestorer(context, seen.region())
+          .shown(seen.revocations(), seen.outdated().orElse(false));
+    } else if (message instanceof ReportMessage.ViewEntriesSeen seen) {
+      seen.entries()
+          .forEach(
+              entry ->
+                  new LostReleaseRestorer(context, seen.region())
+                      .shown(new SignedImage(entry.text(), entry.signature())));
     } else if (message instanceof ReportMessage.StoreInventory inventory) {
       inventory(inventory);
     } else if (message instanceof ReportMessage.AttemptFailed failed) {

@@ -297,6 +297,7 @@ final class AgentAddressPublisher implements RecordHandler {
         agent.others(),
         Optional.empty(),
         Optional.empty(),
-        agent.tunnel());
+        agent.tunnel(),
+        Optional.empty());
   }
 }

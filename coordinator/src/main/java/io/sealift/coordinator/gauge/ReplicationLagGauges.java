@@ -147,7 +147,7 @@ final class ReplicationLagGauges {
 
   private static Optional<Backlog> backlog(
       ImageVersions named, RegionId region, List<VersionId> wanted) {
-    Predicate<VersionId> lacks = version -> !named.lacking(version, List.of(region)).isEmpty();
+    Predicate<VersionId> lacks = version -> !named.seenLacking(version, List.of(region)).isEmpty();
     Optional<Instant> oldest = firstCreated(named, wanted.stream().filter(lacks));
     if (oldest.isEmpty() || AwaitedRegions.unjoinedOnRouteTo(named.state(), region).isPresent()) {
       return Optional.empty();

@@ -175,7 +175,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
    */
   private List<RegionId> regionsIfLostEverywhere(Image lost) {
     ImageVersions named = new ImageVersions(state, lost.version().nameId());
-    return named.images(lost.version()).anyMatch(named::isUsable)
+    return named.images(lost.version()).anyMatch(named::seemsUsable)
         ? List.of()
         : named
             .images(lost.version())

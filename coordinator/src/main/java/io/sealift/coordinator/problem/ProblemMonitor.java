@@ -127,6 +127,7 @@ public final class ProblemMonitor implements AutoCloseable {
                     return ruleChecks.check(named, kept);
                   })
               .forEach(found::addAll);
+          new UnreleasedNameChecks(state).check(found);
           capacity.check(state, all, own.backups().bytesForBranches(), found);
           hosts.check(state, found);
           ReleaseSkewChecks.check(state, all, regions.agents(now), found);

@@ -9,6 +9,8 @@ import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.ViewApplied;
 import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.Endpoint;
+import io.sealift.protocol.message.JournalPosition;
+import io.sealift.protocol.message.SignedJournalPosition;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.Scheduler;
 import java.time.Duration;
@@ -314,5 +316,21 @@ public final class ViewSyncTracker {
       }
     }
     open.removeIf(question -> question.answer().isDone());
+  }
+
+  /**
+   * Whether a running agent of the region takes announced positions, and has not confirmed this
+   * one.
+   */
+  public boolean lacksPosition(RegionId region, JournalPosition position, Instant now) {
+    return agents.aliveIn(region, now).stream()
+        .filter(agent -> agent.epoch().isPresent())
+        .anyMatch(
+            agent ->
+                agent.epoch().get() != position.journal()
+                    || !agent
+                        .seen()
+                        .map(SignedJournalPosition::position)
+                        .equals(Optional.of(position)));
   }
 }

@@ -209,7 +209,7 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
         named.createdAt(version.id()),
         sizeBytes(named.state(), images),
         deleteAt,
-        named.lacking(id, awaited),
+        named.seenLacking(id, awaited),
         ruled.filter(rule -> !rule.copies().stuckRegions(id, awaited).isEmpty()).isPresent(),
         named.rollbackObstacles(
             version.id(),

@@ -7,7 +7,9 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Revocations;
@@ -31,8 +33,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the steps that remain after the restore of a backup. */
@@ -80,7 +84,58 @@ public record RestoreStatusReader(ClusterState state) {
                 .map(RestoreStatusReader::recovered)
                 .toList()),
         Optional.of(
-            restore.filter(found -> !found.confirmed()).map(this::doubtful).orElse(List.of())));
+            restore.filter(found -> !found.confirmed()).map(this::doubtful).orElse(List.of())),
+        Optional.of(waitingSince.isPresent() ? returned() : List.of()),
+        Optional.of(Restore.isUnconfirmed(state) ? keyDeletions() : List.of()));
+  }
+
+  private List<RestoreJson.ReturnedVersions> returned() {
+    Optional<Long> epoch = Optional.of(JournalRevision.journal(state));
+    return state.all(Version.class, Version.KIND).stream()
+        .filter(version -> version.recovery().flatMap(Version.Recovery::foundIn).equals(epoch))
+        .filter(version -> UnconfirmedImageName.isHeld(state, version.id().nameId()))
+        .collect(
+            Collectors.groupingBy(
+                version -> version.id().nameId(), LinkedHashMap::new, Collectors.toList()))
+        .entrySet()
+        .stream()
+        .map(found -> returned(new ImageVersions(state, found.getKey()), found.getValue()))
+        .toList();
+  }
+
+  private static RestoreJson.ReturnedVersions returned(
+      ImageVersions named, List<Version> versions) {
+    return new RestoreJson.ReturnedVersions(
+        named.id().account(),
+        named.id().name(),
+        newestFirst(versions.stream()),
+        newestFirst(
+            versions.stream()
+                .filter(
+                    version ->
+                        !version.has(Version.Status.RELEASED)
+                            && !isReleasedByRule(named, version))));
+  }
+
+  private static List<Integer> newestFirst(Stream<Version> versions) {
+    return versions.map(Version::number).sorted(Comparator.reverseOrder()).toList();
+  }
+
+  /** Whether the name's rule will release the version without a person or a pilot. */
+  private static boolean isReleasedByRule(ImageVersions named, Version version) {
+    return version.status().isOpen()
+        && !version.needsApproval()
+        && named.rule().filter(rule -> !rule.manual()).isPresent();
+  }
+
+  private List<RestoreJson.ScheduledKeyDeletion> keyDeletions() {
+    return state.all(RegionKey.class, RegionKey.KIND).stream()
+        .filter(key -> !key.isDestroyed() && key.description().deletionAt().isPresent())
+        .map(
+            key ->
+                new RestoreJson.ScheduledKeyDeletion(
+                    key.description().keyId(), key.description().region()))
+        .toList();
   }
 
   private static RestoreJson.RecoveredRevocation recovered(Revocations.Entry entry) {
@@ -168,7 +223,9 @@ public record RestoreStatusReader(ClusterState state) {
         RetainedVersions.of(
             named,
             rule,
-            version -> named.isReleased(version) || (!rule.manual() && waiting.contains(version)));
+            version ->
+                named.isReleased(version)
+                    || (waiting.contains(version) && isReleasedByRule(named, version)));
     return new HeldRule(
         named.id().account(),
         named.id().name(),

@@ -40,7 +40,7 @@ public record ReleasableVersions(ImageVersions named, ReplicationRule rule) {
   /** Predicts the versions that the rule releases at this time of day without a user. */
   public List<Version> due(Instant now) {
     return isAutomatic()
-        ? complete()
+        ? complete().stream().filter(version -> !version.needsApproval()).toList()
         : PilotVersion.of(named, rule)
             .filter(pilot -> pilot.isDue(now) && pilot.obstacles().isEmpty())
             .map(PilotVersion::version)

@@ -67,6 +67,9 @@ final class ViewInvalidator {
 
   private final Set<ImageNameId> names = new HashSet<>();
 
+  /** The regions whose images a changed pin or rule may protect. */
+  private final Set<RegionId> witnesses = new HashSet<>();
+
   /** Creates an invalidator for the views that the caller keeps in this map. */
   ViewInvalidator(Map<RegionId, IncrementalView> views) {
     this.views = views;
@@ -86,6 +89,9 @@ final class ViewInvalidator {
           Optional<Entity> before = entity.map(ViewInvalidator::withoutProgress);
           Optional<Entity> after = state.find(key).map(ViewInvalidator::withoutProgress);
           if (!before.equals(after)) {
+            if (!protection(before).equals(protection(after))) {
+              after.or(() -> before).ifPresent(changed -> addWitnesses(state, changed));
+            }
             boolean hasOtherTrust = !trust(before).equals(trust(after));
             Stream.concat(before.stream(), after.stream())
                 .forEach(each -> invalidateFor(state, each, hasOtherTrust));
@@ -94,6 +100,37 @@ final class ViewInvalidator {
     earlier.clear();
     names.forEach(name -> views.values().forEach(view -> view.checkLatest(state, name)));
     names.clear();
+  }
+
+  /**
+   * Returns the regions that must learn the journal's position although their views may be the
+   * same, and forgets them. Pins and rules are in no view, but a site must be able to prove their
+   * loss before a journal without them deletes its images.
+   */
+  Set<RegionId> takeWitnesses() {
+    Set<RegionId> taken = Set.copyOf(witnesses);
+    witnesses.clear();
+    return taken;
+  }
+
+  /** Returns the part of a record that decides whether retention may delete an image. */
+  private static Optional<?> protection(Optional<Entity> entity) {
+    return entity.orElse(null) instanceof ImageNameRecord name
+        ? name.rule()
+        : entity
+            .filter(found -> found instanceof Version version && version.pinned())
+            .map(Entity::key);
+  }
+
+  private void addWitnesses(ClusterState state, Entity changed) {
+    Share.Subject subject =
+        changed instanceof Version version
+            ? Share.Subject.of(version.id())
+            : Share.Subject.of(((ImageNameRecord) changed).id());
+    state
+        .names()
+        .coveredBy(subject)
+        .forEach(id -> state.image(id).map(Image::region).ifPresent(witnesses::add));
   }
 
   private static Entity withoutProgress(Entity entity) {

@@ -22,7 +22,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,6 +106,11 @@ public final class ViewPublisher {
   private final Map<RegionId, Site> sites = new HashMap<>();
   private final Map<RegionId, IncrementalView> views = new HashMap<>();
   private final ViewInvalidator invalidator = new ViewInvalidator(views);
+  private final PositionAnnouncer positions;
+
+  /** The regions that get no view because the journal may not match their stores. */
+  private Set<RegionId> withoutView = Set.of();
+
   private long changes = -1;
   private boolean wasOwner;
   private boolean isUpdating;
@@ -119,6 +127,7 @@ public final class ViewPublisher {
     this.signingKey = signer.verifier().encoded().get(0);
     this.sender = sender;
     this.known = known;
+    this.positions = new PositionAnnouncer(sender, signer, known);
     known.enableWaiting();
   }
 
@@ -141,6 +150,9 @@ public final class ViewPublisher {
         || isUpdating
         || sites.values().stream().anyMatch(site -> site.isHeadDue)) {
       updateAll(isOwner, now);
+    }
+    if (isOwner && !withoutView.isEmpty()) {
+      positions.announce(journal.read(JournalRevision::history), withoutView, now);
     }
     changes = newest;
     wasOwner = isOwner;
@@ -184,11 +196,17 @@ public final class ViewPublisher {
     }
     isUpdating = true;
     Map<RegionId, Optional<String>> kept = journal.read(this::followRegions);
+    Set<RegionId> witnesses = journal.read(any -> invalidator.takeWitnesses());
+    withoutView =
+        kept.keySet().stream()
+            .filter(region -> kept.getOrDefault(region, Optional.empty()).isPresent())
+            .collect(Collectors.toCollection(TreeSet::new));
     sites.forEach(
         (region, site) -> {
           if (isOwner && !wasOwner) {
             site.resendHead();
           }
+          site.isHeadDue |= witnesses.contains(region);
           @Nullable IncrementalView view = views.get(region);
           if (kept.containsKey(region)) {
             known.keepLastView(region, kept.get(region), now);

@@ -58,6 +58,12 @@ public record AgentTask(
     return new TaskHeader(taskId, dispatch, jobId, region);
   }
 
+  /** Returns the header with which the journal publishes the task now. */
+  public TaskHeader head(EntityLookup state) {
+    return new TaskHeader(
+        taskId, dispatch, jobId, region, Optional.of(JournalRevision.journal(state)));
+  }
+
   /**
    * Whether the task waits for an outage to end, such as an unreachable source. The field {@code
    * outage} is also set when an agent just hands the task back. That does not count here, because

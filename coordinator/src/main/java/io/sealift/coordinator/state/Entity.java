@@ -7,7 +7,8 @@ import java.util.Set;
 /**
  * An object that is stored as a whole in one journal record. The record's key starts with the kind
  * (the constant {@code KIND} of each type) and names the object. A tombstone deletes the object.
- * Fields are only ever added, as {@code Optional}, because older records must stay readable.
+ * Fields are only ever added, as {@code Optional}, because older records must stay readable. A new
+ * entity also needs an entry in {@code RestoreTreatment}.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 public sealed interface Entity

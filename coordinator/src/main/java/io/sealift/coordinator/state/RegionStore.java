@@ -12,10 +12,15 @@ import java.util.Optional;
  *
  * @param clusterId the same for all regions
  * @param missing set while the region's agents cannot find the store
+ * @param replacedAt when an administrator last accepted a store in place of a lost one
  */
 @RecordBuilder
 public record RegionStore(
-    RegionId region, StoreId storeId, ClusterId clusterId, Optional<Missing> missing)
+    RegionId region,
+    StoreId storeId,
+    ClusterId clusterId,
+    Optional<Missing> missing,
+    Optional<Instant> replacedAt)
     implements Entity, RegionStoreBuilder.With {
   public static final String KIND = "store/";
 

@@ -28,6 +28,8 @@ import java.util.stream.Stream;
  *     deleted
  * @param readyAt the time of day since which a {@code READY} version has waited for an approval
  * @param pilotSince when the test at the present pilots began, in {@code EngineClock}
+ * @param recovery present if a restore or a rebuild has found the version, or a site's proof about
+ *     it
  */
 @JsonTypeName("image-version")
 @RecordBuilder
@@ -43,7 +45,8 @@ public record Version(
     List<PublisherSignature> signatures,
     Optional<Instant> createdAt,
     Optional<Instant> readyAt,
-    Optional<Instant> pilotSince)
+    Optional<Instant> pilotSince,
+    Optional<Recovery> recovery)
     implements Entity, VersionBuilder.With {
 
   public static final String KIND = "version/";
@@ -105,18 +108,51 @@ public record Version(
    */
   public record Importer(String accessKeyId, boolean trusted) {}
 
+  /**
+   * What a restored or rebuilt journal has learned about a version from the sites.
+   *
+   * @param foundIn the epoch of the journal that has found the version in a store; absent if the
+   *     journal already had the version
+   * @param refills whether its rule must copy it back to the region that imported it
+   */
+  @RecordBuilder
+  public record Recovery(Optional<Long> foundIn, Proof proof, boolean refills)
+      implements VersionRecoveryBuilder.With {
+    public static final Recovery NONE = new Recovery(Optional.empty(), Proof.NONE, false);
+  }
+
+  /**
+   * What the sites' signed views show about a version. A later constant overrides an earlier one.
+   */
+  public enum Proof {
+    NONE,
+    /** The version was waiting for a person or a pilot, so it may have failed its test. */
+    UNAPPROVED,
+    RELEASED
+  }
+
+  /**
+   * Whether only a person or a pilot's test may release this version, whatever its rule says now.
+   * The rule under which it was waiting may have been lost with the journal.
+   */
+  public boolean needsApproval() {
+    return status != Status.RELEASED
+        && recovery.filter(found -> found.proof() == Proof.UNAPPROVED).isPresent();
+  }
+
   public static Version of(EntityLookup state, VersionId id) {
-    return state
-        .find(Version.class, key(id))
-        .orElseGet(
-            () ->
-                VersionBuilder.builder()
-                    .id(id)
-                    .status(Status.RELEASED)
-                    .expiredAt(Map.of())
-                    .copies(List.of())
-                    .signatures(List.of())
-                    .build());
+    return state.find(Version.class, key(id)).orElseGet(() -> withoutRecord(id));
+  }
+
+  /** Returns the state of a version that has no record. */
+  public static Version withoutRecord(VersionId id) {
+    return VersionBuilder.builder()
+        .id(id)
+        .status(Status.RELEASED)
+        .expiredAt(Map.of())
+        .copies(List.of())
+        .signatures(List.of())
+        .build();
   }
 
   public static String key(VersionId id) {

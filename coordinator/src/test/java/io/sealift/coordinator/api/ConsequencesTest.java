@@ -61,6 +61,7 @@ final class ConsequencesTest extends ProblemsFixture {
             List.of(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()));
   }
 
@@ -76,7 +77,11 @@ final class ConsequencesTest extends ProblemsFixture {
 
   private static RegionStore storeOf(RegionId region) {
     return new RegionStore(
-        region, new StoreId(StoreId.PREFIX + "1"), new ClusterId(ClusterId.PREFIX + "1"), empty());
+        region,
+        new StoreId(StoreId.PREFIX + "1"),
+        new ClusterId(ClusterId.PREFIX + "1"),
+        empty(),
+        Optional.empty());
   }
 
   private void add(RegionId region) {

@@ -62,7 +62,8 @@ final class FleetProblemsTest extends ProblemsFixture {
               site,
               new StoreId(StoreId.PREFIX + "1"),
               new ClusterId(ClusterId.PREFIX + "1"),
-              empty()));
+              empty(),
+              Optional.empty()));
     }
     startCoordinator();
     pass(1, sites.toArray(RegionId[]::new));

@@ -172,6 +172,7 @@ final class ProblemsTest extends ProblemsFixture {
             List.of(),
             empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()));
     assertThat(listed(ALICE_KEY)).isEmpty();
     var off = new BandwidthCalendar(Optional.of(0L), List.of(), "UTC");
@@ -245,7 +246,8 @@ final class ProblemsTest extends ProblemsFixture {
     Instant earlier = NOW.minusSeconds(3600);
     StoreId store = new StoreId(StoreId.PREFIX + "1");
     ClusterId cluster = new ClusterId(ClusterId.PREFIX + "1");
-    api.cluster.put(new RegionStore(EAST, store, cluster, empty()).missing(empty(), earlier));
+    api.cluster.put(
+        new RegionStore(EAST, store, cluster, empty(), Optional.empty()).missing(empty(), earlier));
 
     pass(300, EAST);
 
@@ -341,7 +343,8 @@ final class ProblemsTest extends ProblemsFixture {
             far,
             new StoreId(StoreId.PREFIX + "1"),
             new ClusterId(ClusterId.PREFIX + "1"),
-            empty()));
+            empty(),
+            Optional.empty()));
 
     assertThat(remedy(ProblemCode.NO_AGENT)).isEqualTo("region logs far");
   }

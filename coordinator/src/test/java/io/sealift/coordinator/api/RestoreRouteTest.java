@@ -43,7 +43,7 @@ final class RestoreRouteTest {
   void withoutARestoreNothingIsOpen() throws Exception {
     assertThat(restore())
         .hasToString(
-            "{\"confirmed\":true,\"regions\":[],\"accessKeys\":[],\"shares\":[],\"suspendedRegions\":[],\"rules\":[],\"keyChanges\":[],\"recovered\":[],\"doubtful\":[]}");
+            "{\"confirmed\":true,\"regions\":[],\"accessKeys\":[],\"shares\":[],\"suspendedRegions\":[],\"rules\":[],\"keyChanges\":[],\"recovered\":[],\"doubtful\":[],\"returned\":[],\"keyDeletions\":[]}");
   }
 
   @Test

@@ -177,10 +177,22 @@ class PilotTest {
     web.stores.restore();
     web.work();
     web.pass(TIME);
-    assertThat(web.refusal(TestRule.to().pilots(WEST).command())).endsWith("confirm-restore");
 
     assertThat(web.administer(new Command.ConfirmRestore(List.of()))).isEmpty();
     assertReleasedOnlyAfterTheWholeTime();
+  }
+
+  @Test
+  void aNewPilotIsAcceptedAfterARestoreAndGetsTheVersionWithTheConfirmation() {
+    web.stores.backUp();
+    web.stores.restore();
+    web.work();
+
+    web.set(TestRule.to().pilots(WEST));
+    assertThat(southAndWest()).containsExactly(1, 1);
+
+    assertThat(web.administer(new Command.ConfirmRestore(List.of()))).isEmpty();
+    assertThat(southAndWest()).containsExactly(1, 2);
   }
 
   @Test

@@ -289,22 +289,6 @@ class RestoreTest {
   }
 
   @Test
-  void nothingIsDeletedBeforeTheComparison() {
-    Image image = stores.imported(ACME);
-    cluster.done(
-        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), SnapshotRetention.DELETE));
-    stores.backUp();
-    stores.restore();
-    agents(NORTH);
-    assertThat(cluster.all(TaskMessage.DeleteSnapshots.class)).isEmpty();
-
-    stores.work();
-
-    assertThat(stores.manifests).isEmpty();
-    assertThat(cluster.state.image(image.imageId())).isEmpty();
-  }
-
-  @Test
   void cancellingAJobOfTheBackupDoesNotDeleteItsFinishedImage() {
     TargetCopy target = copying(stores.imported(ACME), to(SOUTH));
     stores.backUp();

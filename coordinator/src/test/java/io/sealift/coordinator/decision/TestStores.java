@@ -148,7 +148,10 @@ final class TestStores {
     revocations
         .getOrDefault(head.region(), List.of())
         .forEach(
-            list -> reports.add(new ReportMessage.RevocationsSeen(AGENT, head.region(), list)));
+            list ->
+                reports.add(
+                    new ReportMessage.RevocationsSeen(
+                        AGENT, head.region(), list, Optional.empty())));
     reports.add(new ReportMessage.ManifestsRead(head, attempt, AGENT, last));
     return reports;
   }

@@ -182,7 +182,7 @@ class VersionRestoreTest {
     assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
     assertThat(web.version(2).label()).contains("build 1041");
     assertThat(web.imported().version()).hasToString("web:3");
-    assertThat(web.latest()).isEqualTo(2);
+    assertThat(web.latest()).as("these sites do not show that 2 was released").isEqualTo(1);
     confirm();
     assertThat(web.availableIn(SOUTH)).containsExactly(3);
   }

@@ -107,7 +107,8 @@ class VersionSafetyTest {
     web.imports(2);
     web.set(TestRule.to(NORTH, SOUTH));
     RegionStore store =
-        new RegionStore(SOUTH, new StoreId("st-1"), new ClusterId("cl-1"), empty())
+        new RegionStore(
+                SOUTH, new StoreId("st-1"), new ClusterId("cl-1"), empty(), Optional.empty())
             .missing(empty(), cluster.now);
     cluster.state.apply(store.key(), store);
 

@@ -84,7 +84,11 @@ final class TestRecovery {
     Map<String, Entity> all = new LinkedHashMap<>();
     RegionStore store =
         new RegionStore(
-            TestEntities.SOUTH, new StoreId("st-1"), new ClusterId("cl-1"), Optional.empty());
+            TestEntities.SOUTH,
+            new StoreId("st-1"),
+            new ClusterId("cl-1"),
+            Optional.empty(),
+            Optional.empty());
     all.putAll(regions());
     all.put("region-store", store);
     all.put(

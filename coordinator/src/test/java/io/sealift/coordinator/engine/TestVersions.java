@@ -132,6 +132,7 @@ final class TestVersions {
             List.of(new PublisherSignature("SHA256:abc", "sealift/1/image", "U1NIU0lH")),
             Optional.of(TestEntities.AT),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()));
   }
 }

@@ -34,10 +34,12 @@ public final class AttemptContext implements StopSignal {
       TargetDirectives directives,
       TicketVerifier tickets,
       Reporter reporter,
-      BooleanSupplier stopping) {
+      BooleanSupplier stopping,
+      EpochFence fence) {
     /** Returns a copy of these dependencies that attaches its reports to the given trace. */
     public Dependencies in(TraceParent trace) {
-      return new Dependencies(runtime, agentId, directives, tickets, reporter.in(trace), stopping);
+      return new Dependencies(
+          runtime, agentId, directives, tickets, reporter.in(trace), stopping, fence);
     }
   }
 
@@ -158,6 +160,7 @@ public final class AttemptContext implements StopSignal {
       throw new FailureException(
           FailureCode.AGENT_STOPPING, "the agent stops and gives the task back");
     }
+    dependencies.fence().requireCurrent(head);
     if (policy != StopPolicy.NEVER) {
       dependencies.directives().requireUnderstood(head.jobId());
       TargetDirective.State wanted = dependencies.directives().of(head.jobId()).state();

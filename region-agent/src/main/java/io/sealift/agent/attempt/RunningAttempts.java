@@ -163,6 +163,13 @@ public final class RunningAttempts {
     attempt.freeSlot.run();
   }
 
+  /** Returns the lowest epoch for which an attempt still works, and at most {@code present}. */
+  public long lowestEpoch(long present) {
+    return running()
+        .flatMap(attempt -> attempt.context.head().epoch().stream())
+        .reduce(present, Math::min);
+  }
+
   private long stuckAt(TaskId task) {
     return stuck().filter(attempt -> attempt.context.head().taskId().equals(task)).count();
   }

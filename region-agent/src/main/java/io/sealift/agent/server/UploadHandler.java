@@ -125,7 +125,8 @@ public final class UploadHandler {
             new TaskId(TaskId.PREFIX + place.substring(0, TASK_DIGITS)),
             job.dispatch(),
             job.jobId(),
-            job.region());
+            job.region(),
+            job.epoch());
     return new AttemptContext(dependencies, trace, head, attempt, StopPolicy.CANCEL_OR_PAUSE);
   }
 

@@ -46,6 +46,7 @@ public final class HostAuthorizer {
   private final Set<String> usedKeys = ConcurrentHashMap.newKeySet();
 
   private volatile Optional<SiteView> view = Optional.empty();
+  private volatile Optional<AnnouncedPosition> announced = Optional.empty();
   private volatile Optional<TextSigner> signer = Optional.empty();
   private volatile Optional<Instant> joinedAt = Optional.empty();
   private volatile Optional<NewerReleaseException> newer = Optional.empty();
@@ -285,5 +286,14 @@ public final class HostAuthorizer {
     List<String> taken = usedKeys.stream().limit(AgentMessage.ViewApplied.MAX_ACCESS_KEYS).toList();
     taken.forEach(usedKeys::remove);
     return taken;
+  }
+
+  /** Records how far a restored journal is ahead of the view. This changes no host's rights. */
+  void announce(Optional<AnnouncedPosition> position) {
+    announced = position;
+  }
+
+  Optional<AnnouncedPosition> announced() {
+    return announced;
   }
 }

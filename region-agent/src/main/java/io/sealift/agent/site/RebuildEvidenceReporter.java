@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * A reporter that also sends signed evidence from the site's view whenever a rebuild has read the
  * store's manifests. A head office that was restored from a backup thus learns which version
- * numbers were used and which rights were revoked. Thread-safe.
+ * numbers were used, which versions were released, and which rights were revoked. Thread-safe.
  */
 public record RebuildEvidenceReporter(Reporter next, HostAuthorizer access) implements Reporter {
   @Override
@@ -29,10 +29,34 @@ public record RebuildEvidenceReporter(Reporter next, HostAuthorizer access) impl
                 end.agentId(), end.region(), entry.text(), entry.signature()));
       }
       for (SignedRevocations list : access.view().map(SiteView::revocations).orElse(List.of())) {
-        next.publish(new ReportMessage.RevocationsSeen(end.agentId(), end.region(), list));
+        next.publish(
+            new ReportMessage.RevocationsSeen(
+                end.agentId(),
+                end.region(),
+                list,
+                access
+                    .announced()
+                    .map(AnnouncedPosition::skipsJournal)
+                    .filter(Boolean::booleanValue)));
       }
     }
     next.publish(message);
+    if (message instanceof ReportMessage.ManifestPage page && page.head().epoch().isPresent()) {
+      publishViewEntries(page);
+    }
+  }
+
+  private void publishViewEntries(ReportMessage.ManifestPage page) throws ReportFailedException {
+    List<ReportMessage.ViewEntry> entries =
+        page.snapshots().stream()
+            .flatMap(
+                found -> access.view().flatMap(view -> view.entryOf(found.snapshotId())).stream())
+            .distinct()
+            .map(entry -> new ReportMessage.ViewEntry(entry.text(), entry.signature()))
+            .toList();
+    if (!entries.isEmpty()) {
+      next.publish(new ReportMessage.ViewEntriesSeen(page.agentId(), page.region(), entries));
+    }
   }
 
   @Override

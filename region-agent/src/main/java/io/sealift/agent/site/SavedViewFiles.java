@@ -44,6 +44,7 @@ final class SavedViewFiles implements AutoCloseable {
   private static final String KEY = "key.json";
   private static final String HEAD = "head";
   private static final String TIME = "time";
+  private static final String POSITION = "position";
   private static final String PAGE = "page-";
 
   /**
@@ -57,6 +58,9 @@ final class SavedViewFiles implements AutoCloseable {
       JsonMessageCodec.lenient(ViewMessage.class);
   private static final JsonMessageCodec<CoordinatorTimeEstimator.Estimate> TIMES =
       JsonMessageCodec.lenient(CoordinatorTimeEstimator.Estimate.class);
+
+  private static final JsonMessageCodec<AnnouncedPosition> POSITIONS =
+      JsonMessageCodec.lenient(AnnouncedPosition.class);
 
   /**
    * The content of the key file: the wrapped data key that encrypts all other files of the saved
@@ -104,7 +108,7 @@ final class SavedViewFiles implements AutoCloseable {
       Files.createDirectory(directory);
       Directories.sync(Directories.of(directory));
     }
-    delete(directory, name -> name.equals(HEAD) || name.equals(TIME) || name.startsWith(PAGE));
+    delete(directory, name -> Set.of(HEAD, TIME, POSITION).contains(name) || name.startsWith(PAGE));
     Optional<StateKey> earlier = earlierKey(directory, ringId::equals, kms, context);
     StateKey key = earlier.isPresent() ? earlier.get() : newKey(ringId, kms, context);
     AtomicFile.writePrivate(directory.resolve(KEY), KEYS.encode(key));
@@ -196,6 +200,21 @@ final class SavedViewFiles implements AutoCloseable {
 
   void save(CoordinatorTimeEstimator.Estimate time) throws IOException {
     write(TIME, TIMES.encode(time));
+  }
+
+  /** Reads the position of a restored journal. Empty if the view is the newest state. */
+  Optional<AnnouncedPosition> readPosition() throws IOException, MessageFormatException {
+    return Files.exists(directory.resolve(POSITION))
+        ? Optional.of(POSITIONS.decode(read(POSITION)))
+        : Optional.empty();
+  }
+
+  void save(Optional<AnnouncedPosition> position) throws IOException {
+    if (position.isPresent()) {
+      write(POSITION, POSITIONS.encode(position.get()));
+    } else {
+      Files.deleteIfExists(directory.resolve(POSITION));
+    }
   }
 
   private static String pageName(int number, String id) {

@@ -77,6 +77,13 @@ final class SiteView {
         .toList();
   }
 
+  /** Returns the entry of an image with this snapshot, if the view has one. */
+  Optional<SignedImage> entryOf(SnapshotId snapshot) {
+    return bySnapshot.getOrDefault(snapshot, List.of()).stream()
+        .findFirst()
+        .map(image -> image.text().image());
+  }
+
   List<SignedImage> find(HostAccessKey key, ImageSelector choice) {
     return images.stream()
         .filter(image -> choice.name().map(image.name()::equals).orElse(true))

@@ -19,6 +19,7 @@ final class SiteViewAssembler {
   private final Map<Integer, IndexedViewPage> received = new HashMap<>();
   private Optional<ViewHead> waiting = Optional.empty();
   private Optional<SiteView> view = Optional.empty();
+  private Optional<AnnouncedPosition> announced = Optional.empty();
 
   /**
    * The parts of the view (head or pages) that only a newer Sealift release can parse: the parse
@@ -49,6 +50,8 @@ final class SiteViewAssembler {
               .orElseGet(() -> IndexedViewPage.of(page)));
     } else if (message instanceof ViewHead head) {
       waiting = Optional.of(head);
+    } else if (message instanceof ViewMessage.PositionReached reached) {
+      announced = Optional.of(AnnouncedPosition.after(announced(), reached));
     }
   }
 
@@ -94,6 +97,16 @@ final class SiteViewAssembler {
    */
   void restore(SiteView saved) {
     view = view.or(() -> Optional.of(saved));
+  }
+
+  /** Adopts the position that was saved before the restart, unless one has arrived since. */
+  void restore(AnnouncedPosition saved) {
+    announced = announced.or(() -> Optional.of(saved));
+  }
+
+  /** Returns the position of a restored journal, until a view from that journal replaces it. */
+  Optional<AnnouncedPosition> announced() {
+    return announced.filter(position -> view.isEmpty() || position.isAheadOf(view.get().head()));
   }
 
   Optional<SiteView> view() {

@@ -42,6 +42,11 @@ final class SiteViewListener implements RecordHandler {
     assembler.view().ifPresent(access::serve);
   }
 
+  synchronized void restore(AnnouncedPosition saved) {
+    assembler.restore(saved);
+    access.announce(assembler.announced());
+  }
+
   @Override
   public synchronized void handle(ConsumerRecord<String, byte[]> record) {
     try {
@@ -80,6 +85,10 @@ final class SiteViewListener implements RecordHandler {
       view.ifPresent(access::serve);
       report.run();
     } else if (isAfterHead && !missingPages().isEmpty()) {
+      report.run();
+    }
+    if (!assembler.announced().equals(access.announced())) {
+      access.announce(assembler.announced());
       report.run();
     }
     access.refuseAll(assembler.newer());

@@ -123,6 +123,7 @@ public final class SiteViewService implements AutoCloseable {
         access.time().resume(opened.readTime());
         saved = opened.readView();
         saved.ifPresent(listener::restore);
+        opened.readPosition().ifPresent(listener::restore);
       }
     } catch (KmsException e) {
       if (e.isOutage()) {
@@ -164,11 +165,14 @@ public final class SiteViewService implements AutoCloseable {
   }
 
   /**
-   * Returns the signed position in the journal from which the currently served view was made. Never
-   * waits.
+   * Returns the newest signed position of the journal that this site has seen: that of the served
+   * view, or a later one from a restored journal. Never waits.
    */
-  public Optional<SignedJournalPosition> servedPosition() {
-    return access.view().map(view -> view.head().state());
+  public Optional<SignedJournalPosition> seenPosition() {
+    return access
+        .announced()
+        .map(position -> position.last().state())
+        .or(() -> access.view().map(view -> view.head().state()));
   }
 
   /**
@@ -231,6 +235,7 @@ public final class SiteViewService implements AutoCloseable {
         files.get().save(view.get());
         saved = view;
       }
+      files.get().save(access.announced());
       logged = "";
     } catch (IOException | KmsException e) {
       warnOnce("cannot save the site's view, trying again", e);

@@ -40,6 +40,11 @@ public record AttemptRunner(
     this(tasks, ids, metrics, dependencies, running, new TaskResultCache(dependencies.runtime()));
   }
 
+  /** Returns an epoch before which this agent neither runs nor starts any attempt. */
+  public long fencedEpoch() {
+    return running.lowestEpoch(dependencies.fence().epoch());
+  }
+
   /**
    * Works on the task, and returns when the result, good or bad, is durably reported. Returns at
    * once if this agent already works on the task.

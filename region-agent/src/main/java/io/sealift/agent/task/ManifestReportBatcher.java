@@ -6,6 +6,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.DiscoveredSnapshot;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.ManifestProblem;
+import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.ReportMessage.ManifestPage;
 import io.sealift.protocol.message.ReportMessage.ManifestsRead;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ final class ManifestReportBatcher {
   // key 4 KiB, the list of segments 8 KiB, and a character of a catalogue entry 3 bytes.
   private static final int MAX_CATALOG_CHARACTERS = 32_768;
   private static final int MAX_KEYS = 8;
-  private static final int MAX_SNAPSHOTS = 24;
+  private static final int MAX_SNAPSHOTS = ReportMessage.ViewEntriesSeen.MAX_ENTRIES;
 
   private final AttemptContext context;
   private final List<KeyDescription> keys = new ArrayList<>();

@@ -13,8 +13,11 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.TaskId;
+import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.ReportMessage;
+import io.sealift.protocol.message.SignedJournalPosition;
 import io.sealift.protocol.message.TaskHeader;
+import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.security.ticket.TicketVerifier;
@@ -41,7 +44,13 @@ class RunningAttemptsTest {
   private final List<ReportMessage> sent = new ArrayList<>();
   private final RunningAttempts running = new RunningAttempts(new SimpleMeterRegistry());
 
+  private final EpochFence fence = new EpochFence();
+
   private AttemptContext attempt(int number) {
+    return attempt(number, Optional.empty());
+  }
+
+  private AttemptContext attempt(int number, Optional<Long> epoch) {
     Reporter reporter =
         new Reporter() {
           @Override
@@ -61,9 +70,10 @@ class RunningAttemptsTest {
             new TargetDirectives(SystemRuntime.INSTANCE, SOUTH),
             new TicketVerifier(SystemRuntime.INSTANCE.monotonic()),
             reporter,
-            () -> false),
+            () -> false,
+            fence),
         new TraceParentFactory().begin(),
-        new TaskHeader(TASK, 1, JOB, SOUTH),
+        new TaskHeader(TASK, 1, JOB, SOUTH, epoch),
         new AttemptId("a-" + number),
         StopPolicy.NEVER);
   }
@@ -81,6 +91,25 @@ class RunningAttemptsTest {
     assertThat(running.message(AGENT, SOUTH))
         .hasValueSatisfying(message -> assertThat(message.attempts()).hasSize(count));
     assertThat(sent).isEmpty();
+  }
+
+  @Test
+  void aRestoreStopsOlderAttemptsAndTheAgentNamesItsEpochOnlyWhenTheyHaveEnded()
+      throws FailureException {
+    AttemptContext older = attempt(1, Optional.of(5L));
+    running.started(older, Optional.empty(), () -> {});
+    older.check();
+
+    fence.onViewMessage(
+        new ViewMessage.PositionReached(
+            new SignedJournalPosition(new JournalPosition(6, "term", 0), "c2lnbmVk"), List.of()));
+
+    assertThatThrownBy(older::check).hasMessageContaining("was restored");
+    attempt(2, Optional.of(6L)).check();
+    attempt(3, Optional.empty()).check();
+    assertThat(running.lowestEpoch(fence.epoch())).isEqualTo(5);
+    running.ended(older);
+    assertThat(running.lowestEpoch(fence.epoch())).isEqualTo(6);
   }
 
   @Test

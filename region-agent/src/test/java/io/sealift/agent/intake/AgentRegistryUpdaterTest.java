@@ -60,6 +60,7 @@ class AgentRegistryUpdaterTest {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
 
   private void refreshAfter(Duration time) {

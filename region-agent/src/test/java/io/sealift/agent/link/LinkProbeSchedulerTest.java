@@ -69,6 +69,7 @@ class LinkProbeSchedulerTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     agents.recordRegistration(agent, now);
     return agent;

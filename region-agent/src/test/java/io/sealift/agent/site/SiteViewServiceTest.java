@@ -255,7 +255,7 @@ class SiteViewServiceTest extends WithHostService {
     sendInSecondTerm(0, 5);
 
     isRefused(RefusalReason.UNKNOWN_ACCESS_KEY, this::read);
-    assertThat(service.servedPosition().map(SignedJournalPosition::position))
+    assertThat(service.seenPosition().map(SignedJournalPosition::position))
         .contains(new JournalPosition(1, "first", 5));
   }
 

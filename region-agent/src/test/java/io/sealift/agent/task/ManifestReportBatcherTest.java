@@ -3,6 +3,7 @@ package io.sealift.agent.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.attempt.EpochFence;
 import io.sealift.agent.attempt.Reporter;
 import io.sealift.agent.attempt.StopPolicy;
 import io.sealift.agent.attempt.TargetDirectives;
@@ -65,7 +66,8 @@ class ManifestReportBatcherTest {
                       sent.add((ManifestPage) message);
                     }
                   },
-                  () -> false),
+                  () -> false,
+                  new EpochFence()),
               new TraceParentFactory().begin(),
               new TaskHeader(new TaskId("t-1"), 1, new CopyJobId("j-1"), SOUTH),
               new AttemptId("a-1"),

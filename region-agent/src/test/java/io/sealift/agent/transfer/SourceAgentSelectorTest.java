@@ -58,6 +58,7 @@ class SourceAgentSelectorTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         now);
   }

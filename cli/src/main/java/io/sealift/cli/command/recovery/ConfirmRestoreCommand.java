@@ -11,7 +11,6 @@ import io.sealift.protocol.api.OperationState;
 import io.sealift.protocol.api.RecoveryApi;
 import io.sealift.protocol.api.RecoveryApi.Confirmation;
 import io.sealift.protocol.api.RestoreJson;
-import io.sealift.protocol.api.RestoreJson.HeldRule;
 import io.sealift.protocol.api.RestoreJson.RegionComparison;
 import io.sealift.protocol.api.RestoreJson.SuspendedAccessKey;
 import io.sealift.protocol.api.RestoreJson.SuspendedShare;
@@ -100,10 +99,13 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     if (!rights.isEmpty()) {
       printout.line("");
       printout.table(
-          List.of("SUSPENDED", "NAME", "ACCOUNT", "GIVES", "PROOF"), marked(rights, 1, restore));
+          List.of("SUSPENDED", "NAME", "ACCOUNT", "GIVES", "PROOF"),
+          RestoreEffects.marked(rights, 1, restore));
       printout.line("");
     }
-    printRules(restore);
+    printAdvice();
+    RestoreEffects effects = new RestoreEffects(restore);
+    effects.print(printout);
     if (!yes) {
       printout.result(restore);
       throw CommandFailure.refused(
@@ -112,6 +114,15 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     }
 
     RestoreJson answered = confirm(client, restore);
+    // Sites that the confirmation has admitted may have brought further versions.
+    print(
+        answered.regions().stream()
+            .filter(site -> site.compared() && !restore.regions().contains(site))
+            .toList());
+    if (!answered.confirmed() && !new RestoreEffects(answered).isSameAs(effects)) {
+      printout.line("With the sites' reports, this is the result:");
+      new RestoreEffects(answered).print(printout);
+    }
     printRecovered(answered);
     Set<String> ended = new HashSet<>(except);
     answered.recovered().orElse(List.of()).forEach(proof -> ended.add(proof.name()));
@@ -182,38 +193,25 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     }
   }
 
-  /**
-   * Appends a cell to each table row that says whether its access key, share or rule may have been
-   * revoked after the backup.
-   *
-   * @param column the index of the cell with the name of the key, share or rule
-   */
-  private static List<List<String>> marked(
-      List<List<String>> rows, int column, RestoreJson restore) {
-    List<List<String>> marked = new ArrayList<>();
-    for (List<String> row : rows) {
-      // An older coordinator cannot tell what was revoked after the backup, and sends no list. Then
-      // mark every row as doubtful.
-      boolean isDoubtful =
-          restore.doubtful().map(names -> names.contains(row.get(column))).orElse(true);
-      marked.add(
-          Stream.concat(row.stream(), Stream.of(isDoubtful ? "doubtful" : "sites agree")).toList());
-    }
-    return marked;
-  }
-
   private static boolean runs(RegionComparison region) {
     return region.operation().filter(found -> found.state().is(OperationState.RUNNING)).isPresent();
   }
 
   /** Polls the restore's status until no region matches {@code isAwaited}, or the timeout ends. */
-  private static RestoreJson await(ApiClient client, Predicate<RegionComparison> isAwaited)
+  private RestoreJson await(ApiClient client, Predicate<RegionComparison> isAwaited)
       throws IOException, InterruptedException {
     RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL, TIMEOUT);
-    while (true) {
+    for (boolean isFirst = true; ; isFirst = false) {
       RestoreJson restore = client.call(RecoveryApi.GET_RESTORE);
-      if (restore.regions().stream().noneMatch(isAwaited) || retries.isOver()) {
+      List<RegionId> awaited =
+          restore.regions().stream().filter(isAwaited).map(RegionComparison::region).toList();
+      if (awaited.isEmpty() || retries.isOver()) {
         return restore;
+      }
+      if (isFirst) {
+        note(
+            "Waiting up to %d s for the list of images from %s ..."
+                .formatted(TIMEOUT.toSeconds(), ShortList.of(awaited)));
       }
       retries.pause();
     }
@@ -250,8 +248,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
         : operation.flatMap(OperationJson::failure).orElse(unfinished);
   }
 
-  private void printRules(RestoreJson restore) {
-    List<HeldRule> rules = restore.rules();
+  private void printAdvice() {
     printout.line(
         "Doubtful: the sites have not shown whether it was withdrawn after the backup. A later"
             + " proof still counts.");
@@ -259,27 +256,8 @@ public final class ConfirmRestoreCommand extends ClientCommand {
         "If the journal was lost, so are recent pins, changes of rules, and withdrawals without a"
             + " proof: repeat them first.");
     printout.line("Recent holds may be lost, too: pin the versions of such linked disks first.");
-    printout.line("Without a rule, the newest version that came back is the latest already.");
-    if (!rules.isEmpty()) {
-      printout.line("");
-      printout.table(
-          List.of("RULE OF", "LATEST", "WAITING", "KEEP", "WILL DELETE", "PROOF"),
-          marked(rules.stream().map(ConfirmRestoreCommand::row).toList(), 0, restore));
-    }
-    printout.line("");
-  }
-
-  private static List<String> row(HeldRule rule) {
-    return List.of(
-        rule.owner() + "/" + rule.name(),
-        rule.latest().map(String::valueOf).orElse("-"),
-        numbers(rule.waiting()),
-        rule.keep().map(String::valueOf).orElse("all"),
-        numbers(rule.expiring()));
-  }
-
-  private static String numbers(List<Integer> versions) {
-    return versions.isEmpty() ? "-" : DisplayText.list(versions);
+    printout.line(
+        "Without a rule, the newest released version that came back is the latest already.");
   }
 
   private static String gives(SuspendedAccessKey key) {

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * Tells users which agent to use for an upload or a download, and gives them a ticket for each
@@ -41,7 +42,11 @@ import java.util.Set;
  * invalid when one of its rights is withdrawn.
  */
 public record TransferTicketIssuer(
-    LiveAgents agents, TicketSigner tickets, IdSource ids, CatalogPolicy policy) {
+    LiveAgents agents,
+    TicketSigner tickets,
+    IdSource ids,
+    CatalogPolicy policy,
+    LongSupplier epoch) {
   /** The lifetime of a ticket. A client that needs more time requests another ticket. */
   public static final Duration VALIDITY = Duration.ofMinutes(30);
 
@@ -91,7 +96,13 @@ public record TransferTicketIssuer(
       Set<AccessRight> rights,
       Instant now) {
     AgentRegistered agent = agentOf(region, now);
-    TaskHeader head = new TaskHeader(new TaskId(TaskId.PREFIX + ids.next()), 1, jobId, region);
+    TaskHeader head =
+        new TaskHeader(
+            new TaskId(TaskId.PREFIX + ids.next()),
+            1,
+            jobId,
+            region,
+            Optional.of(epoch.getAsLong()));
     AccountId account = caller.account();
     Instant expires = tickets.now().plus(caller.limit(VALIDITY, now));
     List<UploadDiskJson> offered =

@@ -45,7 +45,8 @@ public final class AgentRoster {
   private record ContactPeriod(Instant since, Instant last) {}
 
   /** An agent's last registration, with the time at which it expires. */
-  private record Registration(TimestampedId<AgentId> agent, int slots, int freeSlots) {}
+  private record Registration(
+      TimestampedId<AgentId> agent, int slots, int freeSlots, Optional<Long> epoch) {}
 
   private static final class RegionAgents {
     final Map<AgentId, Registration> agents = new HashMap<>();
@@ -117,7 +118,10 @@ public final class AgentRoster {
       Instant expiry = time.plus(agent.silence());
       region.add(
           new Registration(
-              new TimestampedId<>(expiry, agent.agentId()), agent.slots(), agent.freeSlots()));
+              new TimestampedId<>(expiry, agent.agentId()),
+              agent.slots(),
+              agent.freeSlots(),
+              agent.epoch()));
     }
     region.moves += region.agents.size() - known;
     if (region.freeSlots <= 0) {
@@ -236,5 +240,15 @@ public final class AgentRoster {
   // Caps a total of slot counts, because an agent could report arbitrarily large values.
   private static int limited(long sum) {
     return (int) Math.max(0, Math.min(MOST_SLOTS, sum));
+  }
+
+  /**
+   * Whether a running agent of the region may still work for a journal before this epoch. Agents
+   * before release 0.3.0 cannot say so, and do not count.
+   */
+  public boolean worksBefore(RegionId region, long epoch, Instant time) {
+    return at(region, time).agents.values().stream()
+        .flatMap(agent -> agent.epoch().stream())
+        .anyMatch(own -> own < epoch);
   }
 }

@@ -86,6 +86,15 @@ public record RebuildScheduler(DecisionContext context) implements Decider {
                             ((Operation.Rebuild) running.kind()).plusNewer(target.snapshots()))));
   }
 
+  /** Whether a rebuild of the region runs that is no dry run. */
+  public static boolean isAdding(ClusterState state, RegionId region) {
+    return state
+        .work()
+        .rebuild(region)
+        .filter(running -> ((Operation.Rebuild) running.kind()).effect() == Operation.Effect.ADD)
+        .isPresent();
+  }
+
   public static boolean isUsable(ClusterState state, KeyId key) {
     return state.key(key).filter(known -> known.missingVersions().isEmpty()).isPresent()
         && state.unusable(KeyReference.of(key)).isEmpty();

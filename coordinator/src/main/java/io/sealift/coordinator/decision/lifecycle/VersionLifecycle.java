@@ -9,11 +9,13 @@ import io.sealift.coordinator.rules.PublisherSignatureValidator;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageNameRecord;
+import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.Webhook;
+import io.sealift.coordinator.state.cluster.CatalogEntry;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImportedFrom;
@@ -21,8 +23,8 @@ import io.sealift.security.publisher.PublisherSignature;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -47,26 +49,45 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
       Optional<String> label,
       Optional<ImportedFrom> importedFrom,
       Optional<Version.Importer> importer) {
+    create(
+        image,
+        version ->
+            version.with().label(label).importedFrom(importedFrom).importer(importer).build());
+  }
+
+  /**
+   * Like {@link #imageAdded}, for an image that a rebuild has found. If its version was unreleased
+   * when the manifest was written, it stays so until a site proves its release, also without a
+   * rule.
+   */
+  public void imageFound(Image image, CatalogEntry.ImageDetails described) {
+    var recovery =
+        new Version.Recovery(
+            Optional.of(JournalRevision.journal(state())), Version.Proof.NONE, true);
+    create(
+        image,
+        version ->
+            version
+                .with()
+                .status(
+                    version.has(Status.RELEASED) && described.unreleased().orElse(false)
+                        ? Status.WAITING
+                        : version.status())
+                .label(described.label())
+                .importedFrom(described.importedFrom())
+                .importer(described.importer())
+                .recovery(Optional.of(recovery))
+                .build());
+  }
+
+  private void create(Image image, UnaryOperator<Version> details) {
     VersionId id = image.version();
     if (state().names().images(id).size() == 1) {
       ImageNameRecord named = ImageNameRecord.of(state(), id.nameId());
 
       // A withdrawn version stays withdrawn if it was deleted and a rebuild finds it again.
       Status status = named.hasWithdrawn(id.number()) ? Status.WITHDRAWN : named.firstStatus();
-      Version version =
-          new Version(
-              id,
-              status,
-              label,
-              importedFrom,
-              importer,
-              false,
-              Map.of(),
-              List.of(),
-              List.of(),
-              Optional.empty(),
-              Optional.empty(),
-              Optional.empty());
+      Version version = details.apply(Version.withoutRecord(id).withStatus(status));
       if (!version.equals(Version.of(state(), id))) {
         changes().put(version);
       }
@@ -144,6 +165,15 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
     countDeletion(image);
     if (!state().names().images(id).isEmpty()) {
       keepCreationTime(id, image.createdAt());
+      if (image.isFinished()) {
+        // A rule must not bring back an image that was deleted on purpose.
+        Version rest = Version.of(state(), id);
+        rest.recovery()
+            .ifPresent(
+                found ->
+                    changes()
+                        .putIfChanged(rest.withRecovery(Optional.of(found.withRefills(false)))));
+      }
       return;
     }
     Version version = Version.of(state(), id);
@@ -207,7 +237,16 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
         version
             .withStatus(to)
             .withReadyAt(needsApproval ? Optional.of(now()) : Optional.empty())
-            .withPilotSince(Optional.empty());
+            .withPilotSince(Optional.empty())
+            // No old entry of a view can call this release into question.
+            .withRecovery(
+                version
+                    .recovery()
+                    .map(
+                        found ->
+                            to == Status.RELEASED
+                                ? found.withProof(Version.Proof.RELEASED)
+                                : found));
     changes().put(moved);
     if (to == Status.WITHDRAWN || version.has(Status.WITHDRAWN)) {
       noteWithdrawal(version.id());

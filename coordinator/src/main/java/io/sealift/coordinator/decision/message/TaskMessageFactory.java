@@ -46,7 +46,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
     if (task.work() instanceof AgentTask.Delete delete) {
       return Optional.of(
           new TaskMessage.DeleteSnapshots(
-              task.head(),
+              task.head(state),
               delete.snapshots(),
               delete.snapshots().stream()
                   .filter(
@@ -60,7 +60,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
     if (task.work() instanceof AgentTask.Check check) {
       return Optional.of(
           new TaskMessage.VerifySnapshots(
-              task.head(), check.snapshots(), check.maxBytesPerSecond()));
+              task.head(state), check.snapshots(), check.maxBytesPerSecond()));
     }
     if (task.work() instanceof AgentTask.Operate) {
       return state.operation(task.jobId()).map(operation -> operate(task, operation));
@@ -83,7 +83,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
   private TaskMessage operate(AgentTask task, Operation operation) {
     if (operation.kind() instanceof Operation.KeyChange change) {
       return new TaskMessage.ChangeKey(
-          task.head(),
+          task.head(state),
           change.action(),
           change.keyId(),
           operation.account(),
@@ -93,7 +93,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
     }
 
     if (operation.kind() instanceof Operation.Rebuild rebuild) {
-      return new TaskMessage.ReadManifests(task.head(), rebuild.tally().after());
+      return new TaskMessage.ReadManifests(task.head(state), rebuild.tally().after());
     }
     Operation.Verification verification = (Operation.Verification) operation.kind();
     List<SnapshotVerificationRange> checks =
@@ -101,7 +101,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
             .flatMap(id -> state.snapshot(id).stream())
             .flatMap(disk -> disk.wholeCheck().stream())
             .toList();
-    return new TaskMessage.VerifySnapshots(task.head(), checks, Optional.empty());
+    return new TaskMessage.VerifySnapshots(task.head(state), checks, Optional.empty());
   }
 
   private TaskMessage prepare(AgentTask task, TargetCopy target) {
@@ -118,7 +118,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
       }
     }
     return new TaskMessage.PrepareTarget(
-        task.head(), target.account(), target.keyReference(), space, plans, grants);
+        task.head(state), target.account(), target.keyReference(), space, plans, grants);
   }
 
   private TaskMessage copySegment(AgentTask task, TargetCopy target, AgentTask.Segment work) {
@@ -145,7 +145,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
                     new TransferTicket.PatchBase(
                         disk.snapshotId(), older.atSender(target, source, disk)));
     return new TaskMessage.CopySegment(
-        task.head(),
+        task.head(state),
         snapshot.plan(),
         snapshot.prepared().orElseThrow(),
         work.segment(),
@@ -207,7 +207,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
               files,
               CatalogEntry.of(state, snapshot).signed(entries, snapshot.region())));
     }
-    return new TaskMessage.CommitTarget(task.head(), commits);
+    return new TaskMessage.CommitTarget(task.head(state), commits);
   }
 
   private Snapshot snapshot(SnapshotId id) {

@@ -249,7 +249,7 @@ record CatalogEntryRestorer(
             version);
     health().updateImageStatus(image);
     if (unfinished.isEmpty()) {
-      ledger().imageAdded(image, described.label(), described.importedFrom(), described.importer());
+      ledger().imageFound(image, described);
     }
     ledger().keepCreationTime(version, described.versionCreatedAt().orElse(described.createdAt()));
     restoreSignatures(version, described, isNewVersion);

@@ -3,6 +3,7 @@ package io.sealift.coordinator.decision.region;
 import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
 import io.sealift.coordinator.decision.lifecycle.ShareDecider;
 import io.sealift.coordinator.rules.AccessKeyImportsAndHolds;
 import io.sealift.coordinator.rules.AccountCommandValidator;
@@ -13,7 +14,6 @@ import io.sealift.coordinator.state.HighestUsedVersion;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.JournalRevision;
-import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Revocations.Entry;
@@ -34,20 +34,22 @@ import java.util.stream.Stream;
  * hostile site can do is therefore to withhold its list.
  */
 public record LostRevocationRestorer(DecisionContext context, RegionId region) implements Decider {
-  public void shown(SignedRevocations proof) {
-    boolean isAsked =
-        state().work().rebuild(region).stream()
-            .anyMatch(
-                running -> ((Operation.Rebuild) running.kind()).effect() == Operation.Effect.ADD);
-    if (isAsked
+  /**
+   * Merges a site's list.
+   *
+   * @param isOutdated whether the site knows that its list may lack revocations. It then does not
+   *     count as a witness that nothing else was revoked
+   */
+  public void shown(SignedRevocations proof, boolean isOutdated) {
+    if (RebuildScheduler.isAdding(state(), region)
         && context
             .signatures()
             .verifies(SignedRevocations.PURPOSE, proof.text(), proof.signature())) {
-      Revocations.parse(proof.text()).ifPresent(this::merge);
+      Revocations.parse(proof.text()).ifPresent(proved -> merge(proved, isOutdated));
     }
   }
 
-  private void merge(Revocations proved) {
+  private void merge(Revocations proved, boolean isOutdated) {
     BatchChanges.Savepoint before = changes().savepoint();
     for (Entry entry : proved.entries()) {
       Revocations own = Revocations.of(state(), proved.name());
@@ -61,7 +63,9 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
       }
     }
     rights().failUnauthorized(lifecycle(), changes().withLostRights(before));
-    Restore.of(state()).ifPresent(restore -> changes().putIfChanged(restore.plusWitness(region)));
+    Restore.of(state())
+        .filter(any -> !isOutdated)
+        .ifPresent(restore -> changes().putIfChanged(restore.plusWitness(region)));
   }
 
   /**

@@ -2,7 +2,6 @@ package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
-import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.HighestUsedVersion;
@@ -13,6 +12,7 @@ import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.RosStack;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -31,8 +31,8 @@ import java.util.function.Consumer;
  * Computes the records that a restore appends to the journal after the backup's own records. They
  * are written in the same transaction, so no coordinator ever sees the backup without them.
  *
- * <p>The records mark the journal as restored, suspend all access keys, shares and added regions,
- * and remove all tasks. Confined to one thread.
+ * <p>The records mark the journal as restored, and give each entity its {@link RestoreTreatment}.
+ * Confined to one thread.
  */
 public final class PostRestoreRecords {
   private static final String ADMINISTRATOR = Account.KIND + Account.FIRST_ADMINISTRATOR;
@@ -66,12 +66,14 @@ public final class PostRestoreRecords {
   }
 
   private static boolean isAffected(Entity entity) {
-    return entity instanceof Account
-        || entity instanceof AgentTask
-        || entity instanceof JoinTokens
-        || (entity instanceof Region region && region.status() == Region.Status.ADDED)
-        || entity instanceof Share
-        || (entity instanceof Operation operation && operation.state() == OperationState.RUNNING);
+    return switch (RestoreTreatment.of(entity)) {
+      case FACT, RESUMED, DEFERRED -> false;
+      case SUSPENDED ->
+          !(entity instanceof Region region) || region.status() == Region.Status.ADDED;
+      case VOIDED ->
+          !(entity instanceof Operation operation) || operation.state() == OperationState.RUNNING;
+      case DROPPED -> true;
+    };
   }
 
   /**
@@ -120,6 +122,9 @@ public final class PostRestoreRecords {
       } else if (entity instanceof Operation operation) {
         put.accept(
             operation.failed("the cluster was restored from a backup; check the result", now));
+      } else if (entity instanceof RosStack stack) {
+        // The restore can make a copy fail, and a rollback would then delete the finished ones.
+        put.accept(stack.withRollback(stack.rollback().filter(RosStack.Rollback.DONE::equals)));
       } else {
         records.put(entity.key(), Optional.empty());
       }

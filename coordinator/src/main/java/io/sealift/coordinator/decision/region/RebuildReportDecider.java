@@ -97,7 +97,9 @@ public record RebuildReportDecider(DecisionContext context) implements Decider {
         && !rebuild.automatic()
         && Restore.of(state()).isEmpty()) {
       // Record a restore, so that rules release and delete nothing until an administrator confirms
-      // it. The manifests just read do not say which versions were pinned or withdrawn.
+      // it. The manifests just read do not say which versions were pinned or withdrawn. The step is
+      // repeated after that, so that the versions which it finds belong to this restore.
+      changes().undo(before);
       changes()
           .put(
               new Restore(
@@ -106,6 +108,7 @@ public record RebuildReportDecider(DecisionContext context) implements Decider {
                   false,
                   FinishedRestore.highestVersion(state()),
                   Optional.empty()));
+      return compare(operation, step);
     }
     Operation further = operation.withKind(comparison.progress());
     changes().putIfChanged(further);

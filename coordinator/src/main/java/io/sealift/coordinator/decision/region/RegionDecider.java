@@ -98,6 +98,10 @@ public record RegionDecider(DecisionContext context) implements Decider {
     if (command instanceof RegionCommand.AddRegion add) {
       if (!state().regions().contains(add.region())) {
         changes().put(Region.added(state(), add.region(), add.generation()));
+        // The restored journal knew nothing of this region, so there is nothing to compare.
+        Restore.of(state())
+            .filter(restore -> !restore.compared().contains(add.region()))
+            .ifPresent(restore -> changes().put(restore.plusCompared(add.region())));
         tell("added", add.region());
       }
       return add.region().value();

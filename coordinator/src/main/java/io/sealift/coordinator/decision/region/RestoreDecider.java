@@ -11,6 +11,7 @@ import io.sealift.coordinator.rules.AccountScopedLookup;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FinishedRestore;
+import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionKey;
@@ -41,10 +42,12 @@ public record RestoreDecider(DecisionContext context) implements Decider {
 
   /**
    * Starts comparing the restored catalogue with the region's store, if that comparison is due. The
-   * region must have an agent.
+   * region must have an agent. The comparison waits until no agent works for an earlier journal,
+   * because such work would change the store after it was listed.
    */
   public void compare(RegionId region) {
-    if (!Restore.awaitsComparison(state(), region)) {
+    if (!Restore.awaitsComparison(state(), region)
+        || roster().worksBefore(region, JournalRevision.journal(state()), engineTime())) {
       return;
     }
     CopyJobId id = Restore.of(state()).orElseThrow().comparisonOf(region);

@@ -77,7 +77,8 @@ public record StoreAssignmentDecider(DecisionContext context) implements Decider
     if (foreign) {
       List.copyOf(others).forEach(other -> changes().put(other.withClusterId(own)));
     }
-    changes().put(new RegionStore(region, store.storeId(), own, Optional.empty()));
+    changes()
+        .put(new RegionStore(region, store.storeId(), own, Optional.empty(), Optional.empty()));
     return true;
   }
 
@@ -94,7 +95,9 @@ public record StoreAssignmentDecider(DecisionContext context) implements Decider
     StoreId found = found(region);
     String operation = giveUp(account, region, "now uses another store");
     RegionStore lost = RegionStore.of(state(), region).orElseThrow();
-    changes().put(new RegionStore(region, found, lost.clusterId(), Optional.empty()));
+    changes()
+        .put(
+            new RegionStore(region, found, lost.clusterId(), Optional.empty(), Optional.of(now())));
     return operation;
   }
 

@@ -17,6 +17,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.UnconfirmedImageName;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
@@ -82,8 +83,14 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
         new ReplicationRuleValidator(state(), policy().catalog(), account).check(request);
     ImageVersions named = new ImageVersions(state(), wanted.id());
     if (!wanted.rule().equals(named.rule())) {
-      if (!named.pilots().containsAll(wanted.rule().orElseThrow().pilotRegions())) {
-        releases(named).requireConfirmed();
+      if (UnconfirmedImageName.isHeld(state(), named.id())
+          && !named.pilots().containsAll(wanted.rule().orElseThrow().pilotRegions())) {
+        // The new pilot must get no version before the confirmation, which makes it ready again.
+        named
+            .newestFirst()
+            .filter(version -> version.has(Status.READY))
+            .toList()
+            .forEach(version -> ledger().changeStatus(version, Status.WAITING));
       }
       ledger().changeRule(wanted);
       if (!named.pilots().isEmpty()) {
@@ -129,7 +136,9 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
             .takeWhile(version -> !named.isReleased(version))
             .filter(version -> version.status().isOpen() && named.isFinished(version))
             .findFirst();
-    if (!named.pilots().isEmpty() && untested.isPresent()) {
+    if (untested
+        .filter(version -> !named.pilots().isEmpty() || version.needsApproval())
+        .isPresent()) {
       throw RefusedException.conflict(
               "name",
               "without the rule, all regions would use the unapproved " + untested.get().id())

@@ -88,7 +88,9 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
     // the next one becomes ready.
     Optional<Version> next =
         due.complete().stream()
-            .filter(version -> due.isAutomatic() || !version.has(Status.READY))
+            .filter(
+                version ->
+                    (due.isAutomatic() && !version.needsApproval()) || !version.has(Status.READY))
             .min(
                 Comparator.<Version, Boolean>comparing(version -> !version.has(Status.READY))
                     .thenComparing(Version::number));

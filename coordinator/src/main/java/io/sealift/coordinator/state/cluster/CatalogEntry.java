@@ -77,6 +77,8 @@ public record CatalogEntry(
    * @param unsigned true if the version lacked a signature that its replication rule required, and
    *     otherwise absent
    * @param versionCreatedAt absent unless the version is older than this image
+   * @param unreleased true if the version was not released yet, and otherwise absent. Releases
+   *     before 0.3.0 never wrote it
    */
   public record ImageDetails(
       ImageId imageId,
@@ -92,7 +94,8 @@ public record CatalogEntry(
       Optional<Version.Importer> importer,
       Optional<List<String>> signatures,
       Optional<Boolean> unsigned,
-      Optional<Instant> versionCreatedAt) {
+      Optional<Instant> versionCreatedAt,
+      Optional<Boolean> unreleased) {
     public ImageDetails {
       disks = List.copyOf(disks);
     }
@@ -170,7 +173,8 @@ public record CatalogEntry(
         version.has(Version.Status.UNSIGNED) ? Optional.of(true) : Optional.empty(),
         image.createdAt().isAfter(versionCreatedAt)
             ? Optional.of(versionCreatedAt)
-            : Optional.empty());
+            : Optional.empty(),
+        version.has(Version.Status.RELEASED) ? Optional.empty() : Optional.of(true));
   }
 
   /**

@@ -3,6 +3,7 @@ package io.sealift.coordinator.state.cluster;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageNameRecord;
+import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
@@ -199,7 +200,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
             .filter(
                 version ->
                     isReleased(version) || (version.status().isOpen() && isFinished(version)))
-            .takeWhile(version -> in(version.id(), region).filter(this::isUsable).isEmpty())
+            .takeWhile(version -> in(version.id(), region).filter(this::seemsUsable).isEmpty())
             .count();
   }
 
@@ -210,7 +211,8 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
    * <p>True if the region's image of the version is lost, or the rule has already started a job to
    * replace it. If the journal has no such image, true if the region has lost an older version that
    * was imported there. That happens after a restore: the region probably had this version too, but
-   * the backup is too old to list it.
+   * the backup is too old to list it. The same holds for a version that has come back from another
+   * region, if this region imported it and has had another store since.
    */
   public boolean isRefilled(VersionId version, RegionId region) {
     return in(version, region)
@@ -218,7 +220,16 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
             image ->
                 image.status() == ImageStatus.LOST
                     || Version.of(state, version).copyTo(region).isPresent())
-        .orElseGet(() -> hasLostOlderImport(version, region));
+        .orElseGet(() -> hasLostOlderImport(version, region) || wasInLostStore(version, region));
+  }
+
+  private boolean wasInLostStore(VersionId version, RegionId region) {
+    return Version.of(state, version).recovery().filter(Version.Recovery::refills).isPresent()
+        && originRegion(version).equals(region)
+        && RegionStore.of(state, region)
+            .flatMap(RegionStore::replacedAt)
+            .filter(createdAt(version)::isBefore)
+            .isPresent();
   }
 
   private boolean hasLostOlderImport(VersionId version, RegionId region) {
@@ -226,6 +237,13 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
         .map(Image::version)
         .filter(lost -> lost.nameId().equals(id) && lost.number() < version.number())
         .anyMatch(lost -> originRegion(lost).equals(region));
+  }
+
+  /** Like {@link #lacking}, for what people are shown: it trusts a restored journal's records. */
+  public List<RegionId> seenLacking(VersionId version, List<RegionId> regions) {
+    return regions.stream()
+        .filter(region -> in(version, region).filter(this::seemsUsable).isEmpty())
+        .toList();
   }
 
   /** Returns those of the regions that have no usable image of the version. */
@@ -267,10 +285,16 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
         .anyMatch(this::isUsable);
   }
 
+  /**
+   * Whether a decision may rely on the image. After a restore, its region must confirm it first.
+   */
   public boolean isUsable(Image image) {
-    return image.status() == ImageStatus.AVAILABLE
-        && UnusableReason.of(state, image).isEmpty()
-        && !Restore.awaitsComparison(state, image.region());
+    return seemsUsable(image) && !Restore.awaitsComparison(state, image.region());
+  }
+
+  /** Whether the journal knows nothing against the image. Only for what people are shown. */
+  public boolean seemsUsable(Image image) {
+    return image.status() == ImageStatus.AVAILABLE && UnusableReason.of(state, image).isEmpty();
   }
 
   /**

@@ -52,7 +52,7 @@ async function admitSites(admitted, except) {
   }
 }
 
-function Confirm({ accessKeys, shares, suspendedRegions, rules, recovered = [], doubtful = [], onClose, onDone }) {
+function Confirm({ accessKeys, shares, suspendedRegions, rules, recovered = [], doubtful = [], returned = [], keyDeletions = [], onClose, onDone }) {
   const mark = (id) => doubtful.includes(id) && html`<em class="soft">${t('restore.doubtful')}</em>`;
   const keys = accessKeys.map(({ accessKeyId, accountId, description, scope }) => ({ id: accessKeyId,
     text: [description, accountId, scopeText(scope)].filter(Boolean).join(' · '), hint: html`<code>${accessKeyId}</code>` }));
@@ -70,6 +70,9 @@ function Confirm({ accessKeys, shares, suspendedRegions, rules, recovered = [], 
     ${keys.length + shared.length + sites.length > 0 && html`<p class="soft">${t('restore.hint')} ${doubtful.length > 0 && t('restore.doubtful.hint')}</p>`}
     ${recovered.length > 0 && html`<p>${t('restore.recovered', { names: recovered.map(({ name }) => name).join(', ') })}</p>`}
     ${group(t('accounts.keys'), keys)}${group(t('restore.shares'), shared)}${group(t('nav.regions'), sites)}
+    ${returned.length > 0 && html`<p class="soft">${t('restore.returned.hint')}</p>
+      <ul>${returned.map((name) => html`<li key=${name.owner + '/' + name.name}><strong>${name.owner}/${name.name}</strong> <span>${returnedText(name)}</span></li>`)}</ul>`}
+    ${keyDeletions.length > 0 && html`<p>${t('restore.keys', { names: keyDeletions.map(({ keyId }) => keyId).join(', ') })}</p>`}
     <p class="soft">${t('restore.rules.hint')}</p>
     ${rules.length > 0 && html`<ul>${rules.map((rule) => html`<li key=${rule.owner + '/' + rule.name}><strong>${rule.owner}/${rule.name}</strong> <span>${ruleText(rule)}</span> ${mark(rule.owner + '/' + rule.name)}</li>`)}</ul>`}<//>`;
 }
@@ -79,4 +82,9 @@ const ruleText = ({ latest, waiting, keep, expiring }) => [
   waiting.length > 0 && t('restore.rule.waiting', { versions: waiting.join(', ') }),
   `${t('rule.keep')}: ${keep ?? t('rule.keep.all')}`,
   expiring.length > 0 && t('restore.rule.expiring', { versions: expiring.join(', ') }),
+].filter(Boolean).join(' · ');
+
+const returnedText = ({ versions, unreleased }) => [
+  t('restore.returned', { versions: versions.join(', ') }),
+  unreleased.length > 0 && t('restore.returned.unreleased', { versions: unreleased.join(', ') }),
 ].filter(Boolean).join(' · ');

@@ -106,6 +106,7 @@ final class HostileSite implements AutoCloseable {
               Optional.empty(),
               Optional.empty(),
               Optional.empty(),
+              Optional.empty(),
               Optional.empty()));
     }
   }

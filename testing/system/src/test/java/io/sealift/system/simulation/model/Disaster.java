@@ -43,7 +43,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -70,8 +69,6 @@ final class Disaster {
   private final ByteArrayOutputStream file = new ByteArrayOutputStream();
   private Map<String, Entity> backup = Map.of();
   private Set<AccessRight> withdrawn = Set.of();
-  private final Set<SnapshotId> garbage = new HashSet<>();
-  private Set<SnapshotId> doomed = Set.of();
   private int openTargetsThatSucceeded;
 
   Disaster(CheckedCluster cluster) {
@@ -96,14 +93,8 @@ final class Disaster {
   void run() {
     cluster.runUntilDone(this::unfinished);
     everAvailable.values().stream()
-        .filter(
-            image -> !wasDeletedByUser(image) && Collections.disjoint(image.snapshots(), doomed))
+        .filter(image -> !wasDeletedByUser(image))
         .forEach(this::requireKept);
-  }
-
-  /** Whether a task from before the restore may still delete this snapshot. */
-  boolean isDoomed(SnapshotId snapshot) {
-    return doomed.contains(snapshot);
   }
 
   /** The targets that were open in the backup and available before the restore. */
@@ -172,8 +163,6 @@ final class Disaster {
 
   private void restore() {
     simulation.note("an older backup is restored");
-    // An agent may still hold the task to delete these. They were never available until now.
-    doomed = Set.copyOf(garbage);
     withdrawn = accessRights(backup.values());
     withdrawn.removeAll(accessRights(view.entities().values()));
     for (Entity entity : backup.values()) {
@@ -239,10 +228,6 @@ final class Disaster {
     for (Optional<Entity> record : records.values()) {
       if (record.orElse(null) instanceof Image image && image.status() == ImageStatus.AVAILABLE) {
         everAvailable.put(image.imageId(), image);
-      } else if (record.orElse(null) instanceof PendingSnapshotDeletion unwanted
-          && everAvailable.values().stream()
-              .noneMatch(image -> image.snapshots().contains(unwanted.snapshotId()))) {
-        garbage.add(unwanted.snapshotId());
       }
     }
     if (Restore.isUnconfirmed(view)) {

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -52,13 +51,12 @@ class VersionSimulationTest {
     if (!cluster.model.isRestored()) {
       cluster.model.requireWhole();
     }
-    requireExactStores(cluster, model, disk -> disaster.stream().anyMatch(it -> it.isDoomed(disk)));
+    requireExactStores(cluster, model);
     return model.seen;
   }
 
   /** Users may delete an image and keep its snapshots. */
-  private static void requireExactStores(
-      CheckedCluster cluster, VersionModel model, Predicate<SnapshotId> isDoomed) {
+  private static void requireExactStores(CheckedCluster cluster, VersionModel model) {
     ClusterState view = cluster.model.view;
     Map<SnapshotId, VersionId> wanted = new TreeMap<>();
     VersionUsers.NAMES.stream()
@@ -66,7 +64,7 @@ class VersionSimulationTest {
         .filter(image -> image.status() == ImageStatus.AVAILABLE)
         .forEach(image -> image.snapshots().forEach(disk -> wanted.put(disk, image.version())));
     Map<SnapshotId, VersionId> stored = model.inStores();
-    wanted.keySet().removeIf(disk -> isDoomed.test(disk) && !stored.containsKey(disk));
+
     wanted.keySet().forEach(cluster.model.audit::requireWhole);
     stored
         .keySet()

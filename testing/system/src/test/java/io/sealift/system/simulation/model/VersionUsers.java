@@ -10,7 +10,6 @@ import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.ReplicationRule;
-import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
@@ -293,18 +292,7 @@ final class VersionUsers {
     return cluster.model.isRestored()
         && target.imported()
         && target.state() instanceof TargetState.Creating
-        && (!cluster.files(target.region()).snapshots().containsAll(target.snapshots())
-            || wasCommittedLate(target));
-  }
-
-  /**
-   * Whether a task from before the restore has finished the image after the region's comparison.
-   * The restored journal then waits for uploads that the agent refuses. The changelog names this
-   * limit, and tells the user to cancel the job.
-   */
-  private boolean wasCommittedLate(TargetCopy target) {
-    return Restore.of(view).isEmpty()
-        && target.snapshots().stream().anyMatch(cluster.files(target.region())::isCommitted);
+        && !cluster.files(target.region()).snapshots().containsAll(target.snapshots());
   }
 
   private boolean is(Version.Copy copy, JobState state) {

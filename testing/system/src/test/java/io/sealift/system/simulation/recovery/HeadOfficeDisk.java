@@ -77,6 +77,12 @@ final class HeadOfficeDisk {
     }
   }
 
+  /** Deletes Kafka's files, and the coordinator's record of how far its journal had come. */
+  void eraseJournal() throws IOException {
+    cluster.broker().replace(MemoryBroker.Content.empty());
+    Files.deleteIfExists(files().journalMark());
+  }
+
   /** Runs the parts of {@code sealift restore} for the journal and the key rings. */
   void restore(VerifiedHeadOfficeBackup backup) throws InterruptedException {
     var printed = new StringWriter();

@@ -115,6 +115,24 @@ public final class Operator {
     disk.powerOn();
   }
 
+  /** Loses the journal without a backup, joins the branches again, and rebuilds all regions. */
+  public void loseJournalAndRebuild() throws IOException, InterruptedException {
+    disk.powerOff();
+    disk.eraseJournal();
+    machines.updateKafkaAccess();
+    disk.powerOn();
+    cluster.await("the head office is ready", cluster.office()::isReady, PROOF_TIMEOUT);
+    for (SimulatedSite branch : branches()) {
+      addRegion(branch);
+    }
+    for (SimulatedSite site : cluster.sites()) {
+      office.call(
+          RecoveryApi.REBUILD_REGION.of(site.region()),
+          new RecoveryApi.Rebuild(Optional.empty(), Optional.empty()));
+    }
+    cluster.run(PROOF_TIMEOUT);
+  }
+
   private void powerOff() throws InterruptedException {
     cluster.expectError(OUTDATED_RING);
     // An older journal may name a store that was replaced since.
@@ -197,6 +215,8 @@ public final class Operator {
       case "join" -> machines.pinRecoveryKey(site.get());
       case "region accept-store" -> {
         office.call(RecoveryApi.ACCEPT_STORE.of(site.get().region()));
+        // A restart, because an agent that has just been refused may not have exited yet.
+        site.get().kill();
         site.get().start();
       }
       case "rebuild" ->

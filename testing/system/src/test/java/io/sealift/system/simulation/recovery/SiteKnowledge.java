@@ -8,15 +8,11 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.JournalRevision;
-import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SuspendedRight;
-import io.sealift.coordinator.state.TargetId;
-import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
-import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageStatus;
@@ -62,9 +58,6 @@ public final class SiteKnowledge {
   private final List<AcceptedKey> keys = new ArrayList<>();
   private boolean isBack = true;
   private OptionalLong unawareJournal = OptionalLong.empty();
-
-  /** The snapshots that the older journal was about to delete when it came back. */
-  private List<SnapshotId> doomed = List.of();
 
   SiteKnowledge(SimulatedCluster cluster, JoinedMachines machines) {
     this.cluster = cluster;
@@ -128,12 +121,11 @@ public final class SiteKnowledge {
                   region,
                   "it stores " + image.version(),
                   later ->
-                      isGivenUp(later, image)
-                          || withDigest(later, digest)
-                              .anyMatch(
-                                  found ->
-                                      found.region().equals(region)
-                                          && found.status() == ImageStatus.AVAILABLE)));
+                      withDigest(later, digest)
+                          .anyMatch(
+                              found ->
+                                  found.region().equals(region)
+                                      && found.status() == ImageStatus.AVAILABLE)));
         }
       }
     }
@@ -168,19 +160,6 @@ public final class SiteKnowledge {
     }
   }
 
-  /**
-   * Whether the older journal may delete this image: it had already decided so, or it has cancelled
-   * the image's copy before it noticed its own age. The second case is a documented limit.
-   */
-  private boolean isGivenUp(ClusterState state, Image image) {
-    return image.snapshots().stream().anyMatch(doomed::contains)
-        || (unawareJournal.isPresent()
-            && state
-                .target(new TargetId(image.jobId(), image.region()))
-                .filter(target -> target.state() instanceof TargetState.Cancelled)
-                .isPresent());
-  }
-
   private List<SiteImage> viewOf(SimulatedSite branch) throws InterruptedException {
     try {
       return ask(branch, machines.login(branch.region()).orElseThrow());
@@ -196,14 +175,6 @@ public final class SiteKnowledge {
    */
   void journalWentBack(boolean isAware) {
     isBack = true;
-    doomed =
-        cluster
-            .office()
-            .state()
-            .all(PendingSnapshotDeletion.class, PendingSnapshotDeletion.KIND)
-            .stream()
-            .map(PendingSnapshotDeletion::snapshotId)
-            .toList();
     unawareJournal =
         isAware
             ? OptionalLong.empty()

@@ -10,9 +10,7 @@ import io.sealift.system.simulation.runtime.Simulation;
 import io.sealift.system.simulation.site.SimulatedSite;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 
 /** Machines die or go back in time, and the operator recovers them. */
 final class Disasters implements Feature {
@@ -21,7 +19,6 @@ final class Disasters implements Feature {
   private final Simulation simulation;
   private final Operator operator;
   private final SafeBackups backups;
-  private Optional<Instant> restoreInCopy = Optional.empty();
 
   /** A command of the operator. */
   private interface Work {
@@ -104,13 +101,8 @@ final class Disasters implements Feature {
     if (!operator.hasOldFiles()) {
       simulation.note("the head office's files are copied");
       operator.copyOfficeFiles();
-      restoreInCopy = unconfirmedRestore();
+
       return true;
-    }
-    if (restoreInCopy.isPresent() && restoreInCopy.equals(unconfirmedRestore())) {
-      // Sites get no views until the confirmation, so none could notice this loss. It is a
-      // documented limit.
-      return false;
     }
     simulation.note("the head office's old files are put back");
     cluster.office().kill();
@@ -156,9 +148,5 @@ final class Disasters implements Feature {
           .as("the images that the login of %s finds", branch)
           .isNotEmpty();
     }
-  }
-
-  private Optional<Instant> unconfirmedRestore() {
-    return Restore.of(world.state()).filter(restore -> !restore.confirmed()).map(Restore::at);
   }
 }

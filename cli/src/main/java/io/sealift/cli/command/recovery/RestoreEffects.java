@@ -1,0 +1,110 @@
+package io.sealift.cli.command.recovery;
+
+import io.sealift.cli.terminal.CommandOutput;
+import io.sealift.cli.terminal.DisplayText;
+import io.sealift.model.RegionId;
+import io.sealift.model.ShortList;
+import io.sealift.protocol.api.RestoreJson;
+import io.sealift.protocol.api.RestoreJson.HeldRule;
+import io.sealift.protocol.api.RestoreJson.ReturnedVersions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Prints what a restore has brought back, and what its confirmation will release and delete. */
+record RestoreEffects(RestoreJson restore) {
+  /** After a rebuild, all names come back, so only so many without a special case are listed. */
+  private static final int MAX_ORDINARY_NAMES = 20;
+
+  boolean isSameAs(RestoreEffects other) {
+    return restore.rules().equals(other.restore.rules())
+        && restore.returned().equals(other.restore.returned());
+  }
+
+  void print(CommandOutput printout) {
+    printReturned(printout);
+    if (!restore.rules().isEmpty()) {
+      printout.line("");
+      printout.table(
+          List.of("RULE OF", "LATEST", "WAITING", "KEEP", "WILL DELETE", "PROOF"),
+          marked(restore.rules().stream().map(RestoreEffects::row).toList(), 0, restore));
+    }
+    printout.line("");
+    for (RestoreJson.ScheduledKeyDeletion key : restore.keyDeletions().orElse(List.of())) {
+      printout.line(
+          "%s: encryption key %s will be deleted, at the earliest seven days after the confirmation; to keep it: %s"
+              .formatted(
+                  key.region(),
+                  key.keyId(),
+                  printout.program().command("key cancel-deletion", key.keyId())));
+    }
+    List<RegionId> silent =
+        restore.regions().stream()
+            .filter(site -> !site.compared())
+            .map(RestoreJson.RegionComparison::region)
+            .toList();
+    if (!silent.isEmpty()) {
+      printout.line(
+          "Still waiting for %s. More versions may come back from there, which can change these lists."
+              .formatted(ShortList.of(silent)));
+    }
+  }
+
+  private void printReturned(CommandOutput printout) {
+    List<ReturnedVersions> all = restore.returned().orElse(List.of());
+    List<ReturnedVersions> shown =
+        Stream.concat(
+                all.stream().filter(name -> !name.unreleased().isEmpty()),
+                all.stream().filter(name -> name.unreleased().isEmpty()).limit(MAX_ORDINARY_NAMES))
+            .toList();
+    if (shown.isEmpty()) {
+      return;
+    }
+    printout.line("");
+    printout.table(
+        List.of("CAME BACK", "VERSIONS", "STAY UNRELEASED"),
+        shown.stream()
+            .map(
+                name ->
+                    List.of(
+                        name.owner() + "/" + name.name(),
+                        numbers(name.versions()),
+                        numbers(name.unreleased())))
+            .toList());
+    if (shown.size() < all.size()) {
+      printout.line("... and %d more names; --json lists all".formatted(all.size() - shown.size()));
+    }
+  }
+
+  private static List<String> row(HeldRule rule) {
+    return List.of(
+        rule.owner() + "/" + rule.name(),
+        rule.latest().map(String::valueOf).orElse("-"),
+        numbers(rule.waiting()),
+        rule.keep().map(String::valueOf).orElse("all"),
+        numbers(rule.expiring()));
+  }
+
+  private static String numbers(List<Integer> versions) {
+    return versions.isEmpty() ? "-" : DisplayText.list(versions);
+  }
+
+  /**
+   * Appends a cell to each table row that says whether its access key, share or rule may have been
+   * revoked after the backup.
+   *
+   * @param column the index of the cell with the name of the key, share or rule
+   */
+  static List<List<String>> marked(List<List<String>> rows, int column, RestoreJson restore) {
+    List<List<String>> marked = new ArrayList<>();
+    for (List<String> row : rows) {
+      // An older coordinator cannot tell what was revoked after the backup, and sends no list. Then
+      // mark every row as doubtful.
+      boolean isDoubtful =
+          restore.doubtful().map(names -> names.contains(row.get(column))).orElse(true);
+      marked.add(
+          Stream.concat(row.stream(), Stream.of(isDoubtful ? "doubtful" : "sites agree")).toList());
+    }
+    return marked;
+  }
+}

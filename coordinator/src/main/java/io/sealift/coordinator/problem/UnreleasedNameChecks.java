@@ -1,0 +1,85 @@
+package io.sealift.coordinator.problem;
+
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.Version.Status;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.protocol.api.Remedy;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the names whose hosts get no version, or an older one, until a person acts. Withdrawals and
+ * restores cause this, also for a name without a replication rule.
+ */
+record UnreleasedNameChecks(ClusterState state) {
+  void check(List<ProblemFinding> found) {
+    state.all(Version.class, Version.KIND).stream()
+        .filter(
+            version ->
+                version.has(Status.WITHDRAWN)
+                    || (version.recovery().isPresent() && !version.has(Status.RELEASED)))
+        .map(version -> version.id().nameId())
+        .distinct()
+        .flatMap(name -> check(new ImageVersions(state, name)).stream())
+        .forEach(found::add);
+  }
+
+  private Optional<ProblemFinding> check(ImageVersions named) {
+    List<Version> unreleased =
+        named
+            .newestFirst()
+            .takeWhile(version -> !named.isReleased(version))
+            .filter(named::isFinished)
+            .toList();
+    Optional<Version> waiting =
+        unreleased.stream().filter(version -> version.status().isOpen()).findFirst();
+    boolean hasLatest = named.latest().isPresent();
+    // A rule's own problems explain why a version does not get its release.
+    boolean isUpToRule =
+        waiting.isPresent()
+            && named
+                .rule()
+                .filter(rule -> rule.manual() || !waiting.get().needsApproval())
+                .isPresent();
+    if (unreleased.isEmpty() || (hasLatest && (waiting.isEmpty() || isUpToRule))) {
+      return Optional.empty();
+    }
+    ProblemFinding finding =
+        hasLatest
+            ? held(waiting.orElseThrow())
+            : unusable(named.id(), waiting.orElse(unreleased.get(0)));
+    ImageNameId id = named.id();
+    return Optional.of(
+        finding
+            .causedBy(
+                isUpToRule
+                    ? RootCauseAnalysis.any(ProblemCode.RESTORE_UNCONFIRMED)
+                    : RootCauseAnalysis.NONE)
+            .ownedBy(id.account(), Optional.of(id.name()))
+            .shownTo(caller -> caller.account().equals(id.account()) && caller.covers(id)));
+  }
+
+  private static ProblemFinding held(Version version) {
+    return new ProblemFinding(
+            ProblemCode.RELEASE_HELD, version.id().nameId(), version.id() + " came back unreleased")
+        .detail(
+            "A restore has found it, but no site shows that it was released. It may have failed its"
+                + " test.")
+        .remedy(Remedy.of("if you have tested it yourself", "image release", version.id()))
+        .warning();
+  }
+
+  private static ProblemFinding unusable(ImageNameId name, Version newest) {
+    String reason = newest.has(Status.WITHDRAWN) ? "is withdrawn" : "is not released";
+    return new ProblemFinding(
+            ProblemCode.NO_USABLE_VERSION, name, name.name() + " has no usable version")
+        .detail(
+            "Hosts get nothing under this name: %s %s, and no other version is released."
+                .formatted(newest.id(), reason))
+        .remedy(
+            Remedy.of(
+                "import a new version, or if this one is good", "image release", newest.id()));
+  }
+}

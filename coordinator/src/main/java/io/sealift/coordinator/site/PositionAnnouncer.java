@@ -1,0 +1,65 @@
+package io.sealift.coordinator.site;
+
+import io.sealift.coordinator.progress.ViewSyncTracker;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.message.JournalHistory;
+import io.sealift.protocol.message.JournalPosition;
+import io.sealift.protocol.message.SignedJournalPosition;
+import io.sealift.protocol.view.ViewMessage;
+import io.sealift.security.ticket.TextSigner;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the journal's position to the sites that get no view, as after a restore. Their agents then
+ * stop all work for earlier journals, and can prove a further loss of decisions. Only the owner of
+ * the engine may use it. Confined to one thread.
+ */
+final class PositionAnnouncer {
+  /** The shortest time between two messages to a site, so that a burst of changes costs one. */
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /**
+   * A message may get lost, so it is repeated after this time until the agents have confirmed it.
+   */
+  private static final Duration REPEAT = Duration.ofSeconds(10);
+
+  private record Sent(JournalPosition position, Instant at) {}
+
+  private final ViewPublisher.Sender sender;
+  private final TextSigner signer;
+  private final ViewSyncTracker sites;
+  private final Map<RegionId, Sent> sent = new HashMap<>();
+
+  PositionAnnouncer(ViewPublisher.Sender sender, TextSigner signer, ViewSyncTracker sites) {
+    this.sender = sender;
+    this.signer = signer;
+    this.sites = sites;
+  }
+
+  /** Sends the end of the history to those of the regions whose agents need it now. */
+  void announce(JournalHistory history, Set<RegionId> regions, Instant now) {
+    sent.keySet().retainAll(regions);
+    JournalPosition end = history.end();
+    for (RegionId region : regions) {
+      if (isDue(region, end, now)) {
+        sent.put(region, new Sent(end, now));
+        var signed =
+            new SignedJournalPosition(end, signer.sign(SignedJournalPosition.PURPOSE, end.text()));
+        boolean unused =
+            sender.send(region, new ViewMessage.PositionReached(signed, history.earlier()));
+      }
+    }
+  }
+
+  private boolean isDue(RegionId region, JournalPosition end, Instant now) {
+    @Nullable Sent last = sent.get(region);
+    Duration pause = last != null && last.position().equals(end) ? REPEAT : PAUSE;
+    return (last == null || Duration.between(last.at(), now).abs().compareTo(pause) >= 0)
+        && sites.lacksPosition(region, end, now);
+  }
+}
