@@ -536,7 +536,7 @@ services:
       JVM_OPTIONS: -Xmx256m -XX:+UseSerialGC
       SEALIFT_ENDPOINT: https://api.edge:8080
       SEALIFT_COMMAND: ${SEALIFT_COMMAND:-docker compose run --rm sealift}
-      PUBLISHED_ENDPOINT: *public-url
+      SEALIFT_CONSOLE: *public-url
       # Those of the caller. Without them, the command acts as the administrator.
       SEALIFT_LOGIN:
       SEALIFT_ACCESS_KEY_ID:

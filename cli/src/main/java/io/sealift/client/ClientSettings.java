@@ -67,8 +67,8 @@ public record ClientSettings(
   public static final String DIRECTORY = "SEALIFT_DIR";
 
   /**
-   * The variable with the web console's URL for a local trial cluster. The URL is plain HTTP, so
-   * that browsers show no certificate warning.
+   * Environment: the address for browsers, if it differs from the endpoint. A local trial cluster
+   * uses plain HTTP there, so that browsers show no certificate warning.
    */
   public static final String CONSOLE = "SEALIFT_CONSOLE";
 

@@ -43,7 +43,8 @@ public final class ClusterFinder {
           ClientSettings.ENDPOINT,
           ClientSettings.ACCESS_KEY_ID,
           ClientSettings.ACCESS_KEY_SECRET,
-          ClientSettings.AUTHORITIES);
+          ClientSettings.AUTHORITIES,
+          ClientSettings.CONSOLE);
 
   private final Map<String, String> environment;
 

@@ -12,7 +12,7 @@ public final class RecoveryApi {
   public static final ApiRoute<Empty, RestoreJson> GET_RESTORE =
       ApiRoute.get("/v1/restore", RestoreJson.class);
   public static final ApiRoute<Confirmation, Empty> CONFIRM_RESTORE =
-      ApiRoute.postOnce("/v1/restore/confirm", Empty.class);
+      ApiRoute.post("/v1/restore/confirm", Empty.class);
   public static final ApiRoute<Rebuild, OperationAccepted> REBUILD_REGION =
       ApiRoute.postOnce("/v1/regions/:region/rebuild", OperationAccepted.class);
   public static final ApiRoute<Empty, OperationAccepted> ACCEPT_STORE =

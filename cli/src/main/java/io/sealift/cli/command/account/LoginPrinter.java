@@ -34,6 +34,9 @@ final class LoginPrinter {
    */
   private static final int MAX_CERTIFICATE_BYTES = 2600;
 
+  /** The system property that says that no other program can use our address, as in a container. */
+  private static final String INTERNAL_ENDPOINT = "sealift.internal-endpoint";
+
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FILE",
@@ -107,7 +110,9 @@ final class LoginPrinter {
     if (made.login().isPresent()) {
       LoginString offered = LoginString.parse(made.login().get());
       boolean isPublic = address.startsWith("https:") && !own.hasAuthorities();
-      if (isLocal(address) || !(isPublic || isLocal(offered.endpoint()))) {
+      if (isLocal(address)
+          || Boolean.getBoolean(INTERNAL_ENDPOINT)
+          || !(isPublic || isLocal(offered.endpoint()))) {
         return offered;
       }
     }
