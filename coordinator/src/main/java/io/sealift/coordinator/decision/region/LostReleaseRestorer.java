@@ -67,6 +67,8 @@ public record LostReleaseRestorer(DecisionContext context, RegionId region) impl
             || (version.has(Status.SKIPPED) && recovery.foundIn().isPresent());
     if (isLost && (named.rule().isEmpty() || isOvertaken(named, version))) {
       ledger().changeStatus(proved, Status.RELEASED);
+    } else if (isLost && version.has(Status.SKIPPED)) {
+      ledger().changeStatus(proved, Status.WAITING);
     }
   }
 
@@ -78,7 +80,7 @@ public record LostReleaseRestorer(DecisionContext context, RegionId region) impl
     return named
         .newestFirst()
         .takeWhile(other -> other.number() > version.number())
-        .anyMatch(other -> named.isReleased(other) || other.has(Status.WITHDRAWN));
+        .anyMatch(named::isReleased);
   }
 
   private void unreleased(Version version, boolean needsApproval) {

@@ -201,18 +201,21 @@ public final class SiteKnowledge {
     ClusterState state = cluster.office().state();
     missing.removeIf(fact -> fact.isInJournal().test(state));
     for (UsedNumber used : List.copyOf(numbers)) {
-      if (state.all(Image.class, Image.KIND).stream()
-          .anyMatch(
-              image ->
-                  image.version().equals(used.version())
-                      && image.digest(state).isPresent()
-                      && !image.digest(state).equals(used.digest())
-                      && !hadNumberBefore(used.version(), image.digest(state)))) {
+      List<Optional<ImageDigest>> others =
+          state.all(Image.class, Image.KIND).stream()
+              .filter(image -> image.version().equals(used.version()))
+              .map(image -> image.digest(state))
+              .filter(digest -> digest.isPresent() && !digest.equals(used.digest()))
+              .filter(digest -> !hadNumberBefore(used.version(), digest))
+              .toList();
+      if (!others.isEmpty()) {
         assertThat(mayReuse(state, used))
             .withFailMessage("%s has other content than %s knows", used.version(), used.witness())
             .isTrue();
         numbers.remove(used);
         reused.add(used);
+        others.forEach(
+            digest -> reused.add(new UsedNumber(used.witness(), used.version(), digest)));
       }
     }
     // The transaction that notices the loss may also contain earlier decisions.
@@ -223,7 +226,7 @@ public final class SiteKnowledge {
 
   /**
    * After an allowed reuse, two sites can store different content under one number. If the journal
-   * goes back again, it may find the older content first. That is not a second reuse.
+   * goes back again, it may find either content first. That is not a second reuse.
    */
   private boolean hadNumberBefore(VersionId version, Optional<ImageDigest> digest) {
     return reused.stream()
