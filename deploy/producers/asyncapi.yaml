@@ -24,7 +24,10 @@ channels:
       cancelRequest: { $ref: "#/components/messages/cancelRequest" }
   accountEvents:
     address: sealift.job-events.{account}
-    description: The events of one account, in order. A record's key is its subject.
+    description: >-
+      The events of one account, in order. A record's key is its subject. A producer whose access key names images or
+      regions reads sealift.job-events.ACCOUNT.ACCESS_KEY_ID instead, which has only its answers and the events of the
+      copies in its scope.
     parameters:
       account: { description: The id of the producer's account. }
     messages:
@@ -114,6 +117,7 @@ components:
                   partition: { $ref: "#/components/schemas/partition" }
                   offset: { $ref: "#/components/schemas/offset" }
                   keySha256: { $ref: "#/components/schemas/keySha256" }
+                  accessKeyId: { $ref: "#/components/schemas/accessKeyId" }
                   repeated: { $ref: "#/components/schemas/repeated" }
     requestRefused:
       summary: The final answer to a request or a cancel that has changed nothing.
@@ -132,6 +136,7 @@ components:
                   code: { $ref: "#/components/schemas/code" }
                   reason: { $ref: "#/components/schemas/reason" }
                   keySha256: { $ref: "#/components/schemas/keySha256" }
+                  accessKeyId: { $ref: "#/components/schemas/accessKeyId" }
                   account: { $ref: "#/components/schemas/account" }
                   requestToken: { $ref: "#/components/schemas/requestToken" }
     cancelAccepted:
@@ -152,6 +157,7 @@ components:
                   partition: { $ref: "#/components/schemas/partition" }
                   offset: { $ref: "#/components/schemas/offset" }
                   keySha256: { $ref: "#/components/schemas/keySha256" }
+                  accessKeyId: { $ref: "#/components/schemas/accessKeyId" }
                   region: { $ref: "#/components/schemas/region" }
                   requestToken: { $ref: "#/components/schemas/requestToken" }
     targetProgress:
@@ -278,6 +284,7 @@ components:
         time: { type: string, format: date-time }
         datacontenttype: { const: application/json }
         data: { type: object }
+    accessKeyId: { type: string, description: The access key that has signed the answered record. }
     account: { type: string }
     bytesDone: { type: integer, minimum: 0, description: The finished part of bytesTotal. }
     bytesPerSecond: { type: integer, minimum: 0 }

@@ -24,7 +24,10 @@ public enum FailureCode {
   SOURCE_UNREACHABLE(RecoveryKind.TIME),
   /** The source's snapshot or one of its segments is gone. */
   SOURCE_GONE(RecoveryKind.USER),
-  /** A share was revoked, the account was disabled, or the region no longer accepts such copies. */
+  /**
+   * A share was revoked, the account or the job's access key was disabled, or the region no longer
+   * accepts such copies.
+   */
   RIGHT_WITHDRAWN(RecoveryKind.USER),
   /** A file or a block is missing or altered in the source's store. */
   SOURCE_CORRUPT(RecoveryKind.USER),

@@ -1,7 +1,6 @@
 package io.sealift.cli.context;
 
 import io.sealift.cli.command.Subcommand;
-import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiConnectionDiagnosis;
 import io.sealift.client.ClientSettings;
@@ -93,8 +92,7 @@ public final class LoginCommand extends Subcommand {
     session
         .scope()
         .ifPresent(
-            scope ->
-                printout.line("This access key can only %s.".formatted(DisplayText.scope(scope))));
+            scope -> printout.line("This access key may only %s.".formatted(scope.describe())));
     replaced.ifPresent(
         id ->
             printout.line(

@@ -164,7 +164,7 @@ public final class StatusCommand extends ClientCommand {
     String rights =
         session
             .scope()
-            .map(scope -> "this key may only " + DisplayText.scope(scope))
+            .map(scope -> "this key may only " + scope.describe())
             .orElse(DisplayText.constant(session.role()));
     out.accept("Account   %s (%s)".formatted(session.accountId(), rights));
     session

@@ -35,7 +35,7 @@ final class CommandExamples {
                   "account key-create images --allow pull --image web --region south",
                   "account key-create images --allow push --image web --region north",
                   "account key-create images --allow seed --image web --region shop-1",
-                  "account key-create images --kafka producer")),
+                  "account key-create images --kafka producer --image web --region north,south")),
           Map.entry(
               "account quota",
               List.of(

@@ -2,7 +2,6 @@ package io.sealift.cli.terminal;
 
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.FailureCode;
-import io.sealift.protocol.api.AccessScopeJson;
 import io.sealift.protocol.api.JobJson;
 import io.sealift.protocol.api.OpenEnum;
 import java.time.Duration;
@@ -50,13 +49,6 @@ public final class DisplayText {
       return "waiting";
     }
     return job.paused().orElse(false) ? "paused" : constant(job.state());
-  }
-
-  /** Formats an access key's scope, for example {@code pull web in south}. */
-  public static String scope(AccessScopeJson scope) {
-    return constant(scope.allow())
-        + (scope.images().isEmpty() ? "" : " " + list(scope.images()))
-        + (scope.regions().isEmpty() ? "" : " in " + list(scope.regions()));
   }
 
   /** Joins the items with commas. */

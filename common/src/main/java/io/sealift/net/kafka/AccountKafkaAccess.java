@@ -11,11 +11,25 @@ import java.util.stream.Stream;
  *
  * @param accounts the accounts that have a topic for their events
  * @param users maps each Kafka principal that has access now to its account
+ * @param ownTopics maps each principal that must not read its account's topic to its own one, also
+ *     while the principal has no access
  */
-public record AccountKafkaAccess(Set<AccountId> accounts, Map<String, AccountId> users) {
+public record AccountKafkaAccess(
+    Set<AccountId> accounts, Map<String, AccountId> users, Map<String, String> ownTopics) {
   public AccountKafkaAccess {
     accounts = Set.copyOf(accounts);
     users = Map.copyOf(users);
+    ownTopics = Map.copyOf(ownTopics);
+  }
+
+  /** Returns the same topics without any principal that has access. */
+  public AccountKafkaAccess withoutUsers() {
+    return new AccountKafkaAccess(accounts, Map.of(), ownTopics);
+  }
+
+  /** Returns the topic from which a principal of the account reads its events. */
+  public String eventTopic(String principal, AccountId account) {
+    return ownTopics.getOrDefault(principal, Topics.jobEvents(account));
   }
 
   /**
@@ -25,7 +39,11 @@ public record AccountKafkaAccess(Set<AccountId> accounts, Map<String, AccountId>
   List<String> topics() {
     return accounts.isEmpty()
         ? List.of()
-        : Stream.concat(Stream.of(Topics.UNAUTHENTICATED), accounts.stream().map(Topics::jobEvents))
+        : Stream.of(
+                Stream.of(Topics.UNAUTHENTICATED),
+                accounts.stream().map(Topics::jobEvents),
+                ownTopics.values().stream())
+            .flatMap(topics -> topics)
             .toList();
   }
 

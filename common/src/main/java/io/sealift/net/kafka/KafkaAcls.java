@@ -54,7 +54,10 @@ final class KafkaAcls {
    */
   static Set<AclBinding> of(AccountKafkaAccess producers) {
     KafkaAcls access = new KafkaAcls();
-    producers.users().forEach(access::producer);
+    producers
+        .users()
+        .forEach(
+            (user, account) -> access.producer(user, account, producers.eventTopic(user, account)));
     producers
         .topics()
         .forEach(topic -> access.topics(Principals.COORDINATOR, AclOperation.WRITE, topic));
@@ -156,9 +159,9 @@ final class KafkaAcls {
         AclOperation.READ);
   }
 
-  private void producer(String producer, AccountId account) {
+  private void producer(String producer, AccountId account, String eventTopic) {
     topics(producer, AclOperation.WRITE, Topics.COPY_REQUESTS);
-    topics(producer, AclOperation.READ, Topics.jobEvents(account), Topics.UNAUTHENTICATED);
+    topics(producer, AclOperation.READ, eventTopic, Topics.UNAUTHENTICATED);
     Topics.accountGroups(account)
         .forEach(group -> allow(producer, ResourceType.GROUP, group, AclOperation.READ));
   }

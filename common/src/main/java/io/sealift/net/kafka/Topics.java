@@ -71,6 +71,11 @@ public final class Topics {
     return JOB_EVENTS + "." + account;
   }
 
+  /** Returns the topic with the events for one producer whose scope names regions or images. */
+  public static String jobEvents(AccountId account, String accessKeyId) {
+    return jobEvents(account) + "." + accessKeyId;
+  }
+
   /**
    * Returns the names of the consumer groups that an account is allowed to use: {@code
    * sealift.accounts.ACCOUNT.1} to {@code .5}. Free names would let it exhaust a broker's memory,

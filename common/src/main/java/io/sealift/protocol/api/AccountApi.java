@@ -103,8 +103,8 @@ public final class AccountApi {
    *     ACCOUNT/web}
    * @param expiresInSeconds by default, the key does not expire
    * @param description up to 64 characters, such as the name of the key's host
-   * @param kafka true for a Kafka producer: the key gets a certificate, and the account a topic
-   *     with its events. Cannot be combined with {@code allow}
+   * @param kafka true for a Kafka producer: the key gets a certificate and a topic with events. It
+   *     implies the permission {@code COPY}, and cannot be combined with another one
    */
   public record AccessKeyRequest(
       Optional<KeyPermission> allow,
@@ -162,8 +162,8 @@ public final class AccountApi {
    * The credentials and addresses that a producer needs to connect to Kafka. They are valid as long
    * as the access key is valid.
    *
-   * @param eventTopics the topics that the producer may read; the first one has the account's
-   *     events
+   * @param eventTopics the topics that the producer may read; the first one has the events of its
+   *     jobs
    * @param consumerGroups the groups that the producer may join
    * @param authorities the certificates to trust, in PEM
    * @param certificate in PEM

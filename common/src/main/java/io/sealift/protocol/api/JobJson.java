@@ -21,6 +21,8 @@ import java.util.Optional;
  *     deleted
  * @param priority 0 to 9; higher runs first
  * @param archived true if the job ended long ago, so that it cannot be retried
+ * @param accessKeyId the access key with the permission {@code COPY} that the job depends on: the
+ *     key that submitted it, or that key's successor. Absent for all other jobs
  * @param group only in a list with {@code byVersion}, if this entry stands for several jobs. Then
  *     {@code state} is that of all of them, {@code createdAt} is that of the newest, and {@code
  *     targets} has up to five targets that are not available. The other fields describe the most
@@ -45,7 +47,8 @@ public record JobJson(
     Optional<Instant> finishedAt,
     Optional<Boolean> archived,
     List<TargetJson> targets,
-    Optional<JobGroup> group)
+    Optional<JobGroup> group,
+    Optional<String> accessKeyId)
     implements JobJsonBuilder.With {
   /**
    * The selected jobs of one version. A region's later job replaces its ended ones in all numbers

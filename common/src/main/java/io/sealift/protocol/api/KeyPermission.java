@@ -1,12 +1,14 @@
 package io.sealift.protocol.api;
 
 /**
- * The work that an access key with a scope may do. {@code PULL} lists, shows and reads images.
- * {@code PUSH} also imports new versions. {@code SEED} only fills an existing version in a region,
- * and reads no image.
+ * The work that an access key with a scope may do. {@code PULL} lists and reads images. {@code
+ * PUSH} lists and reads images, and imports new versions. {@code SEED} fills an existing version
+ * from a file, and reads no image. {@code COPY} submits, follows and cancels copies, and reads no
+ * image.
  */
 public enum KeyPermission {
   PULL,
   PUSH,
-  SEED
+  SEED,
+  COPY
 }

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.access;
 
 import io.sealift.coordinator.state.Region;
-import io.sealift.model.AccountId;
+import io.sealift.net.kafka.AccountKafkaAccess;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -37,9 +37,9 @@ public interface KafkaAccessProvisioner {
   CompletionStage<Optional<String>> delete(Region region);
 
   /**
-   * Creates the Kafka topic for an account's events. Call this before the account's first producer
-   * key is saved, because the engine writes to the topic from then on. Refuses with {@code
-   * CONFLICT} if the coordinator may not change ACLs, or with {@code UNAVAILABLE} if Kafka fails.
+   * Creates the Kafka topics for a producer's events. Call this before the producer's key is saved,
+   * because the engine writes to the topics from then on. Refuses with {@code CONFLICT} if the
+   * coordinator may not change ACLs, or with {@code UNAVAILABLE} if Kafka fails.
    */
-  CompletionStage<Void> createTopic(AccountId account);
+  CompletionStage<Void> createTopics(AccountKafkaAccess topics);
 }

@@ -5,8 +5,8 @@ import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.net.kafka.AccountKafkaAccess;
 import io.sealift.net.kafka.KafkaAdministration;
 import io.sealift.net.kafka.TopicMismatchException;
 import io.sealift.protocol.api.RefusedException;
@@ -96,10 +96,12 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
    */
   public void prepare(Collection<RegionId> regions) throws IOException, InterruptedException {
     provision(regions, Map.of());
-    Set<AccountId> accounts = view.read(state -> Set.copyOf(state.accessKeys().withProducers()));
+    // The time decides only who has access, and not which topics exist.
+    AccountKafkaAccess wanted =
+        view.read(state -> ProducerAclReconciler.wanted(state, Instant.EPOCH));
     if (producers.isPresent()) {
-      producers.get().createTopics(accounts);
-    } else if (!accounts.isEmpty()) {
+      producers.get().createTopics(wanted);
+    } else if (!wanted.accounts().isEmpty()) {
       LOGGER
           .atError()
           .addKeyValue("reason", NO_ADMIN)
@@ -116,13 +118,13 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
   }
 
   @Override
-  public CompletionStage<Void> createTopic(AccountId account) {
+  public CompletionStage<Void> createTopics(AccountKafkaAccess topics) {
     ProducerAclReconciler access =
         producers.orElseThrow(() -> RefusedException.conflict("kafka", NO_ADMIN));
     return later(
             () -> {
-              access.createTopics(Set.of(account));
-              return account;
+              access.createTopics(topics);
+              return topics;
             })
         .thenAccept(created -> {});
   }

@@ -1,18 +1,20 @@
 package io.sealift.coordinator.access;
 
 import io.sealift.coordinator.query.ClusterStateReplica;
+import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.net.kafka.AccountKafkaAccess;
 import io.sealift.net.kafka.KafkaAdministration;
 import io.sealift.net.kafka.Principals;
+import io.sealift.net.kafka.Topics;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Keeps the Kafka ACLs of the accounts' producers in sync with their access keys. Kafka checks the
@@ -36,8 +38,8 @@ final class ProducerAclReconciler {
     this.replicas = replicas;
   }
 
-  void createTopics(Set<AccountId> accounts) throws IOException, InterruptedException {
-    admin.provision(new AccountKafkaAccess(accounts, Map.of()), replicas);
+  void createTopics(AccountKafkaAccess producers) throws IOException, InterruptedException {
+    admin.provision(producers.withoutUsers(), replicas);
   }
 
   void follow(ClusterStateReplica view, Instant now) throws IOException, InterruptedException {
@@ -63,12 +65,20 @@ final class ProducerAclReconciler {
    */
   static AccountKafkaAccess wanted(ClusterState state, Instant now) {
     Map<String, AccountId> users = new HashMap<>();
+    Map<String, String> ownTopics = new HashMap<>();
     for (AccountId account : state.accessKeys().withProducers()) {
-      state.account(account).orElseThrow().accessKeys().stream()
+      List<StoredAccessKey> keys = state.account(account).orElseThrow().accessKeys();
+      keys.stream()
+          .filter(StoredAccessKey::hasOwnTopic)
+          .forEach(
+              key ->
+                  ownTopics.put(
+                      Principals.producer(key.id()), Topics.jobEvents(account, key.id())));
+      keys.stream()
           .filter(key -> key.produces() && key.enabled())
           .filter(key -> now.isBefore(key.expiresAt().orElse(Instant.MAX)))
           .forEach(key -> users.put(Principals.producer(key.id()), account));
     }
-    return new AccountKafkaAccess(state.accessKeys().withProducers(), users);
+    return new AccountKafkaAccess(state.accessKeys().withProducers(), users, ownTopics);
   }
 }

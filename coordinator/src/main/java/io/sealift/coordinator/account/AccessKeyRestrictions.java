@@ -1,5 +1,6 @@
 package io.sealift.coordinator.account;
 
+import io.sealift.coordinator.rules.CopyKeyRestrictions;
 import io.sealift.coordinator.rules.RequestFieldValidator;
 import io.sealift.coordinator.rules.SeedKeyRestrictions;
 import io.sealift.coordinator.state.AccessScope;
@@ -9,7 +10,7 @@ import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.ReadableTime;
-import io.sealift.model.RegionId;
+import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.ApiRoute;
@@ -104,6 +105,35 @@ public final class AccessKeyRestrictions {
           ImageApi.GET_IMAGE.toString());
 
   /**
+   * The API actions allowed to an access key with the {@code copy} scope. None of them returns a
+   * ticket or a data key. {@link CopyKeyRestrictions} checks the objects of these requests.
+   */
+  private static final Set<String> COPY =
+      Set.of(
+          AccountApi.GET_SESSION.toString(),
+          AccountApi.CREATE_TOKEN.toString(),
+          RegionApi.LIST_REGIONS.toString(),
+          RegionApi.LIST_SITES.toString(),
+          RegionApi.LIST_PROBLEMS.toString(),
+          VersionApi.LIST_NAMES.toString(),
+          VersionApi.LOOK_UP_IMAGE.toString(),
+          ImageApi.LIST_IMAGES.toString(),
+          ImageApi.GET_IMAGE.toString(),
+          KeyApi.LIST_KEYS.toString(),
+          KeyApi.GET_KEY.toString(),
+          JobApi.CREATE_JOB.toString(),
+          JobApi.GET_JOB.toString(),
+          JobApi.FOLLOW_JOB.toString(),
+          JobApi.SHOW_TIMELINE.toString(),
+          JobApi.CANCEL_JOB.toString(),
+          "kafka:" + Topics.COPY_REQUESTS,
+          "ecs:DescribeRegions",
+          "ecs:DescribeImages",
+          "ecs:DescribeImageFromFamily",
+          "ecs:CopyImage",
+          "ecs:CancelCopyImage");
+
+  /**
    * The actions that an administrator may perform for another account. None of them reads or
    * imports a disk, gives access to one, or disables a key.
    */
@@ -181,6 +211,7 @@ public final class AccessKeyRestrictions {
               case PULL -> PULL.contains(action);
               case PUSH -> PULL.contains(action) || PUSH.contains(action);
               case SEED -> SEED.contains(action);
+              case COPY -> COPY.contains(action);
             });
   }
 
@@ -194,7 +225,14 @@ public final class AccessKeyRestrictions {
     Predicate<Image> isOwnImage =
         image -> seedKey.map(key -> key.sees(image)).orElseGet(() -> caller.covers(image));
     Predicate<CopyJob> isOwnJob =
-        job -> seedKey.map(key -> key.sees(job)).orElseGet(() -> isImportOf(state, caller, job));
+        job ->
+            seedKey
+                .map(key -> key.sees(job))
+                .or(
+                    () ->
+                        CopyKeyRestrictions.of(state, caller.accessKeyId())
+                            .map(key -> key.sees(job)))
+                .orElseGet(() -> isImportOf(state, caller, job));
     path.forEach(
         (field, id) -> {
           boolean isCovered =
@@ -241,11 +279,7 @@ public final class AccessKeyRestrictions {
    * @throws RefusedException with {@code OUT_OF_SCOPE} otherwise
    */
   public static void requireRegion(CallerIdentity caller, String region) {
-    require(
-        caller,
-        scope ->
-            scope.regions().isEmpty()
-                || scope.regions().stream().map(RegionId::value).anyMatch(region::equals));
+    require(caller, scope -> scope.covers(region));
   }
 
   /**

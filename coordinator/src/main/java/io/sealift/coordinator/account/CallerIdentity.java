@@ -62,6 +62,10 @@ public record CallerIdentity(
     return scope.filter(AccessScope::onlySeeds).isPresent();
   }
 
+  public boolean onlyCopies() {
+    return scope.filter(AccessScope::onlyCopies).isPresent();
+  }
+
   public boolean hasExpired(Instant now) {
     return expiresAt.filter(end -> !now.isBefore(end)).isPresent();
   }

@@ -79,7 +79,8 @@ public final class KafkaRecordAuthenticator implements CopyRequestAuthenticator 
     try {
       String action = cancelledJob.isPresent() ? JobApi.CANCEL_JOB.toString() : "kafka:" + topic;
       AccessKeyRestrictions.requireAction(identity, action, now);
-      if (cancelledJob.isPresent() && identity.scope().isPresent()) {
+      // The engine itself checks the jobs of a copy key, so that a wrong id is no dead letter.
+      if (cancelledJob.isPresent() && identity.scope().isPresent() && !identity.onlyCopies()) {
         AccessKeyRestrictions.requireObjects(
             state, identity, Map.of("jobId", cancelledJob.get().value()));
       }

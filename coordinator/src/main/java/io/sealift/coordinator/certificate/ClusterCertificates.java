@@ -117,7 +117,7 @@ public final class ClusterCertificates implements AutoCloseable {
    *
    * @throws RefusedException with {@code CONFLICT} if this coordinator has no authority
    */
-  public KafkaCredentials forProducer(AccountId account, String accessKeyId) {
+  public KafkaCredentials forProducer(AccountId account, String accessKeyId, String eventTopic) {
     Instant now = clock.instant();
     CertificateDirectory directory = requireAuthority().at(now);
     try {
@@ -127,7 +127,7 @@ public final class ClusterCertificates implements AutoCloseable {
               .issueForClient(Principals.producer(accessKeyId), now, PRODUCER_LIFETIME);
       return new KafkaCredentials(
           kafka,
-          List.of(Topics.jobEvents(account), Topics.UNAUTHENTICATED),
+          List.of(eventTopic, Topics.UNAUTHENTICATED),
           Topics.accountGroups(account),
           Pem.of(directory.authorities()),
           Pem.of(issued.chain()),

@@ -25,6 +25,7 @@ import io.sealift.coordinator.decision.scrub.RepairDecider;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.decision.version.VersionDecider;
 import io.sealift.coordinator.rules.AccountScopedLookup;
+import io.sealift.coordinator.rules.CopyKeyRestrictions;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRequestValidator;
 import io.sealift.coordinator.rules.ImageUsabilityValidator;
@@ -81,9 +82,14 @@ record CommandDecider(DecisionContext context) implements Decider {
           .isPresent()) {
         throw new RefusedException(RefusalReason.SUSPENDED_ACCESS_KEY, "");
       }
+      message
+          .accessKeyId()
+          .ifPresent(key -> CopyKeyRestrictions.requireCommand(state(), key, message.command()));
       if (message.command() instanceof Command.SubmitImport submit) {
         importAnswer = Optional.of(new ImportDecider(context, message.account(), submit).decide());
         subject = importAnswer.flatMap(ImportAnswer::jobId).map(CopyJobId::value);
+      } else if (message.command() instanceof Command.SubmitCopy submit) {
+        subject = Optional.of(copy(message.account(), submit, message.accessKeyId()).value());
       } else {
         subject = Optional.of(carryOut(message.account(), message.command()));
       }
@@ -100,9 +106,7 @@ record CommandDecider(DecisionContext context) implements Decider {
   }
 
   private String carryOut(AccountId account, Command command) {
-    if (command instanceof Command.SubmitCopy submit) {
-      return copy(account, submit).value();
-    } else if (command instanceof Command.CompleteImport complete) {
+    if (command instanceof Command.CompleteImport complete) {
       return completeImport(account, complete);
     } else if (command instanceof Command.ControlJob control) {
       return control(own(account).requireJob(control.jobId().value()), control);
@@ -209,11 +213,14 @@ record CommandDecider(DecisionContext context) implements Decider {
     return operate(account, wanted);
   }
 
-  CopyJobId copy(AccountId account, Command.SubmitCopy submit) {
+  /** Starts a copy, or finds it by its token. The job of a copy key names that key. */
+  CopyJobId copy(AccountId account, Command.SubmitCopy submit, Optional<String> accessKeyId) {
+    Optional<String> copyKey =
+        accessKeyId.filter(key -> CopyKeyRestrictions.of(state(), key).isPresent());
     CopyRequest request = submit.request();
     return jobs()
         .findByToken(account, request.requestToken(), request)
-        .orElseGet(() -> jobs().copy(account, plan(account, submit), request).jobId());
+        .orElseGet(() -> jobs().copy(account, plan(account, submit), request, copyKey).jobId());
   }
 
   private CopyPlan plan(AccountId account, Command.SubmitCopy submit) {

@@ -7,6 +7,7 @@ import io.sealift.coordinator.decision.batch.RefusedRequest;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.JobControl;
 import io.sealift.coordinator.rules.AccountScopedLookup;
+import io.sealift.coordinator.rules.CopyKeyRestrictions;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.AccountId;
@@ -43,9 +44,11 @@ record KafkaRequestDecider(
   }
 
   private CopyJob submit(CopyRequest request) {
+    Command.SubmitCopy command = new Command.SubmitCopy(request);
+    requireAllowed(command);
     BatchChanges.Savepoint before = changes().savepoint();
     boolean isRepeated = jobs().findByToken(sender, request.requestToken(), request).isPresent();
-    CopyJobId id = new CommandDecider(context).copy(sender, new Command.SubmitCopy(request));
+    CopyJobId id = new CommandDecider(context).copy(sender, command, sent.accessKeyId());
     CopyJob job = state().job(id).orElseThrow();
     if (isRepeated) {
       repeat(job);
@@ -78,14 +81,19 @@ record KafkaRequestDecider(
     boolean oversees =
         state().account(sender).filter(own -> own.role() == AccountRole.ADMINISTRATOR).isPresent();
     CopyJobId id = request.cancel();
+    Command.ControlJob command =
+        new Command.ControlJob(id, request.region(), Command.Action.CANCEL);
+    requireAllowed(command);
     AccountId owner = oversees ? state().job(id).map(CopyJob::account).orElse(sender) : sender;
     new JobControl(context)
-        .control(
-            new AccountScopedLookup(state(), owner).requireJob(id.value()),
-            new Command.ControlJob(id, request.region(), Command.Action.CANCEL));
+        .control(new AccountScopedLookup(state(), owner).requireJob(id.value()), command);
     CopyJob job = state().job(id).orElseThrow();
     changes().emit(events().cancelAccepted(sender, request, job).with(sent.data()));
     return job;
+  }
+
+  private void requireAllowed(Command command) {
+    sent.accessKeyId().ifPresent(key -> CopyKeyRestrictions.requireCommand(state(), key, command));
   }
 
   private KafkaRequestResult orRefuse(Optional<RequestToken> token, Supplier<CopyJob> decision) {

@@ -74,11 +74,11 @@ final class CopyRequestReader {
       Optional<CancelRequest> cancel = PartiallyParsedRequest.cancelIn(value);
       if (cancel.isPresent()) {
         audit.addValue("cancel", cancel.get().cancel());
-        record(audit, decider.cancel(changes, signer, cancel.get(), sent(record), now));
+        record(audit, decider.cancel(changes, signer, cancel.get(), sent(record, account), now));
       } else {
         CopyRequest request = codec.decode(value);
         audit.addResponse(request);
-        record(audit, decider.request(changes, signer, request, sent(record), now));
+        record(audit, decider.request(changes, signer, request, sent(record, account), now));
       }
     } catch (MessageFormatException e) {
       if (account.isEmpty()) {
@@ -119,12 +119,17 @@ final class CopyRequestReader {
     // sender's token look refused.
     Optional<RequestToken> token =
         account.flatMap(signer -> PartiallyParsedRequest.of(record.value()).token());
-    decider.refuse(changes, new RefusedRequest(sent(record), account, token, refusal), now);
+    decider.refuse(
+        changes, new RefusedRequest(sent(record, account), account, token, refusal), now);
   }
 
-  private static RefusedRequest.RecordPosition sent(ConsumerRecord<String, byte[]> record) {
+  private static RefusedRequest.RecordPosition sent(
+      ConsumerRecord<String, byte[]> record, Optional<AccountId> signer) {
     return new RefusedRequest.RecordPosition(
-        record.partition(), record.offset(), RecordKeyDecoder.sha256(record));
+        record.partition(),
+        record.offset(),
+        RecordKeyDecoder.sha256(record),
+        signer.map(verified -> headers(record).get(KafkaRecordSignature.ACCESS_KEY_ID)));
   }
 
   private RequestAuditRecorder audit(ConsumerRecord<String, byte[]> record, BatchChanges changes) {

@@ -1,7 +1,10 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.decision.batch.BatchChanges;
+import io.sealift.coordinator.decision.batch.RefusedRequest;
 import io.sealift.coordinator.progress.TargetProgress;
+import io.sealift.coordinator.rules.CopyKeyRestrictions;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
@@ -46,18 +49,37 @@ public final class UserEventRouter {
     Set<AccountId> readers =
         hasAccountTopics ? changes.state().accessKeys().withProducers() : Set.of();
     List<ProducerRecord<String, byte[]>> records = new ArrayList<>();
+    Map<AccountId, List<CopyKeyRestrictions>> limitedKeys = new HashMap<>();
     for (JobEventMessage event : changes.events()) {
       records.add(record(Topics.JOB_EVENTS, event));
       if (event.data().get("account") instanceof String name) {
         AccountId account = new AccountId(name);
         if (readers.contains(account)) {
           records.add(record(Topics.jobEvents(account), event));
+          limitedKeys.computeIfAbsent(account, id -> limitedKeys(changes.state(), id)).stream()
+              .filter(key -> concerns(key, event))
+              .forEach(
+                  key -> records.add(record(Topics.jobEvents(account, key.accessKeyId()), event)));
         }
       } else if (event.type().equals(JobEventMessage.REFUSAL) && !readers.isEmpty()) {
         records.add(record(Topics.UNAUTHENTICATED, withoutKey(event)));
       }
     }
     return records;
+  }
+
+  private static List<CopyKeyRestrictions> limitedKeys(ClusterState state, AccountId account) {
+    return state.account(account).orElseThrow().accessKeys().stream()
+        .filter(Account.StoredAccessKey::hasOwnTopic)
+        .flatMap(key -> CopyKeyRestrictions.of(state, key.id()).stream())
+        .toList();
+  }
+
+  /** Whether the event answers a request of the key, or is about a job that the key may follow. */
+  private static boolean concerns(CopyKeyRestrictions key, JobEventMessage event) {
+    return key.accessKeyId().equals(event.data().get(RefusedRequest.RecordPosition.ACCESS_KEY_ID))
+        || (event.data().get("jobId") instanceof String id
+            && key.state().job(id).filter(key::sees).isPresent());
   }
 
   /**

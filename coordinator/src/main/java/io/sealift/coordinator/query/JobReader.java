@@ -171,7 +171,8 @@ public final class JobReader {
         job.finishedAt(),
         Optional.empty(),
         state.targets(job).stream().map(target -> json(state, target, now)).toList(),
-        Optional.empty());
+        Optional.empty(),
+        job.accessKeyId());
   }
 
   /**

@@ -14,6 +14,7 @@ import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
+import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.coordinator.state.SuspendedRight;
@@ -88,7 +89,7 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
               .formatted(all >= MAX_ALL_KEYS ? all : MAX_KEYS));
     }
     requireNewKey(request.key());
-    request.scope().ifPresent(scope -> requireValid(account, scope));
+    request.scope().ifPresent(scope -> requireValid(account, scope, request.kafka().orElse(false)));
     request
         .description()
         .ifPresent(text -> RequestFieldValidator.requirePrintable("description", text));
@@ -109,8 +110,12 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
     return CatalogChange.of(request.key().id(), account.withAccessKeys(keys));
   }
 
-  private void requireValid(Account account, AccessScope scope) {
-    if (scope.allow() != KeyPermission.PULL && account.role() == AccountRole.VIEWER) {
+  private void requireValid(Account account, AccessScope scope, boolean produces) {
+    if (produces && !scope.onlyCopies()) {
+      throw RefusedException.invalid("allow", "the key of a Kafka producer can only copy");
+    }
+    // The producer of a read-only account submits nothing, but it can follow the events.
+    if (!produces && scope.allow() != KeyPermission.PULL && account.role() == AccountRole.VIEWER) {
       throw RefusedException.invalid(
           "allow",
           "account %s is read-only, so its keys cannot %s"
@@ -210,10 +215,20 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
     String suspension = SuspendedRight.AccessKey.key(request.accessKeyId());
     return new CatalogChange(
         request.accessKeyId(),
-        Stream.<Entity>concat(Stream.of(changed), legacy.after(request)).toList(),
+        Stream.of(Stream.of(changed), legacy.after(request), inheritedJobs(request))
+            .<Entity>flatMap(entities -> entities)
+            .toList(),
         request.change() == KeyChange.DELETE
             ? List.of(suspension, AccessKeyUse.KIND + request.accessKeyId())
             : List.of(suspension));
+  }
+
+  private Stream<CopyJob> inheritedJobs(ChangeAccessKey request) {
+    return request.successor().stream()
+        .flatMap(
+            successor ->
+                CopyKeyRestrictions.of(state, request.accessKeyId()).stream()
+                    .flatMap(key -> key.jobsFor(successor)));
   }
 
   /**

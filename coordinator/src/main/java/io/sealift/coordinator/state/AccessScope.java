@@ -7,17 +7,19 @@ import io.sealift.protocol.api.ImageName;
 import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.api.OpenEnum;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Collectors;
 
 /**
  * Restricts an access key to a part of its account's rights.
  *
- * @param regions the regions in which the key may read and import; empty for all regions
+ * @param regions the regions in which the key may work; empty for all regions
  * @param images names of the account, as {@code web}, or shared ones, as {@code ACCOUNT/web}; empty
  *     for all names
  */
 public record AccessScope(KeyPermission allow, List<RegionId> regions, List<String> images) {
+
+  /** The scope of a key that may copy all images of its account between all regions. */
+  public static final AccessScope ALL_COPIES =
+      new AccessScope(KeyPermission.COPY, List.of(), List.of());
 
   public AccessScope {
     regions = List.copyOf(regions);
@@ -28,23 +30,42 @@ public record AccessScope(KeyPermission allow, List<RegionId> regions, List<Stri
     return regions.isEmpty() || regions.contains(region);
   }
 
+  /** Whether the scope includes a region as a request names it, which may be no valid id. */
+  public boolean covers(String region) {
+    return regions.isEmpty() || regions.stream().map(RegionId::value).anyMatch(region::equals);
+  }
+
   public boolean covers(AccountId holder, ImageNameId nameId) {
     return ImageName.isInScope(images, holder, nameId.account(), nameId.name());
   }
 
   /**
-   * Whether the scope allows listing and reading the image. The account's own access to the image
-   * must be checked separately. Always false for an upload-only ({@code seed}) key, so that code
-   * which does not handle such keys denies them access.
+   * Whether the scope allows listing the image; {@link #readsIn} decides about its bytes. The
+   * account's own access to the image must be checked separately. Always false for an upload-only
+   * ({@code seed}) key, so that code which does not handle such keys denies them access.
    *
    * @param holder the account that owns the access key
    */
   public boolean covers(AccountId holder, Image image) {
-    return readsIn(image.region()) && covers(holder, image.version().nameId());
+    return !onlySeeds() && covers(image.region()) && covers(holder, image.version().nameId());
   }
 
+  /** Whether the scope allows reading the bytes of images in the region. */
   public boolean readsIn(RegionId region) {
-    return !onlySeeds() && covers(region);
+    return switch (allow) {
+      case PULL, PUSH -> covers(region);
+      case SEED, COPY -> false;
+    };
+  }
+
+  /** Whether this is the scope of a copy key, which neither sends nor receives an image's bytes. */
+  public boolean onlyCopies() {
+    return allow == KeyPermission.COPY;
+  }
+
+  /** Whether the scope names regions or images. */
+  public boolean isLimited() {
+    return !regions.isEmpty() || !images.isEmpty();
   }
 
   /**
@@ -61,11 +82,7 @@ public record AccessScope(KeyPermission allow, List<RegionId> regions, List<Stri
 
   /** Describes the scope for users, such as {@code pull web, db in south}. */
   public String describe() {
-    return allow.name().toLowerCase(Locale.ROOT)
-        + (images.isEmpty() ? "" : " " + String.join(", ", images))
-        + (regions.isEmpty()
-            ? ""
-            : regions.stream().map(RegionId::value).collect(Collectors.joining(", ", " in ", "")));
+    return json().describe();
   }
 
   public AccessScopeJson json() {

@@ -74,6 +74,16 @@ public record Account(
       Optional<Boolean> kafka)
       implements AccountStoredAccessKeyBuilder.With {
     /**
+     * Limits a producer's key to copies. Release 0.2.0 stored such keys without a scope, so this
+     * also applies to its journals, backups and commands.
+     */
+    public StoredAccessKey {
+      if (kafka.orElse(false) && scope.isEmpty()) {
+        scope = Optional.of(AccessScope.ALL_COPIES);
+      }
+    }
+
+    /**
      * Creates an ordinary access key, which belongs neither to a joined machine nor to a Kafka
      * producer.
      */
@@ -103,6 +113,14 @@ public record Account(
     /** Whether this key has a producer's certificate for Kafka. */
     public boolean produces() {
       return kafka.orElse(false);
+    }
+
+    /**
+     * Whether this is a producer that must not read all events of its account, because its scope
+     * names regions or images.
+     */
+    public boolean hasOwnTopic() {
+      return produces() && scope.filter(AccessScope::isLimited).isPresent();
     }
 
     /** Whether this key is enabled, and may read images in the region. Ignores its expiry. */

@@ -27,6 +27,8 @@ import java.util.Optional;
  *     itself
  * @param imageVersion the image's version when the job started; kept so that it can still be shown
  *     after the images are deleted
+ * @param accessKeyId the copy key that submitted the job, or its successor; the job fails when that
+ *     key stops working. Empty for the jobs of all other keys
  */
 @JsonTypeName("job")
 @RecordBuilder
@@ -45,7 +47,8 @@ public record CopyJob(
     Instant createdAt,
     Optional<Instant> finishedAt,
     Optional<TraceParent> trace,
-    Optional<VersionId> imageVersion)
+    Optional<VersionId> imageVersion,
+    Optional<String> accessKeyId)
     implements Entity, CopyJobBuilder.With {
   public static final String KIND = "job/";
 
@@ -55,6 +58,42 @@ public record CopyJob(
   public CopyJob {
     sourceSnapshots = List.copyOf(sourceSnapshots);
     targets = List.copyOf(targets);
+  }
+
+  /** Creates a job that depends on no access key. */
+  public CopyJob(
+      CopyJobId jobId,
+      AccountId account,
+      JobKind kind,
+      JobState state,
+      RequestToken requestToken,
+      Optional<RegionId> sourceRegion,
+      Optional<ImageId> sourceImage,
+      List<SnapshotId> sourceSnapshots,
+      List<RegionId> targets,
+      int priority,
+      Optional<Long> maxBytesPerSecond,
+      Instant createdAt,
+      Optional<Instant> finishedAt,
+      Optional<TraceParent> trace,
+      Optional<VersionId> imageVersion) {
+    this(
+        jobId,
+        account,
+        kind,
+        state,
+        requestToken,
+        sourceRegion,
+        sourceImage,
+        sourceSnapshots,
+        targets,
+        priority,
+        maxBytesPerSecond,
+        createdAt,
+        finishedAt,
+        trace,
+        imageVersion,
+        Optional.empty());
   }
 
   @Override

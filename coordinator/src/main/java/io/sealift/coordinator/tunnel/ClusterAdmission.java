@@ -24,8 +24,8 @@ import java.util.Set;
 
 /**
  * Admits the cluster's sites and users. A site reaches Kafka, the head office's agents, and the
- * regions that it probes or copies from. An access key reaches only the head office's agents.
- * Thread-safe.
+ * regions that it probes or copies from. An access key reaches only the head office's agents, and a
+ * copy key reaches nothing. Thread-safe.
  */
 public record ClusterAdmission(
     ClusterTunnels tunnels,
@@ -92,6 +92,10 @@ public record ClusterAdmission(
             .filter(this::isValid)
             .orElseThrow(
                 () -> new TunnelRefusedException("it does not accept this access key", true));
+    if (user.onlyCopies()) {
+      throw new TunnelRefusedException(
+          "this access key may only " + user.scope().orElseThrow().describe(), true);
+    }
     Optional<RegionId> region = target.agent().map(QualifiedAgentId::region);
     if (!isOfAgent(target.port())
         || target.callId().isPresent()

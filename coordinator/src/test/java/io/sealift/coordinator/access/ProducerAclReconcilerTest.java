@@ -2,6 +2,7 @@ package io.sealift.coordinator.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.TestRegions;
@@ -11,6 +12,7 @@ import io.sealift.model.RandomIdSource;
 import io.sealift.net.kafka.AccountKafkaAccess;
 import io.sealift.net.kafka.Principals;
 import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.KeyPermission;
 import io.sealift.security.signature.AccessKey;
 import java.time.Instant;
 import java.util.List;
@@ -50,6 +52,16 @@ class ProducerAclReconcilerTest {
   void anAccountGetsEventsUntilItsLastProducerIsDeleted() {
     assertThat(wanted(key.withEnabled(false)).accounts()).containsExactly(ALICE);
     assertThat(wanted(key.withKafka(Optional.empty())).accounts()).isEmpty();
+  }
+
+  @Test
+  void aProducerForNamedImagesHasItsOwnTopic() {
+    String user = Principals.producer(key.id());
+    var scope = new AccessScope(KeyPermission.COPY, List.of(), List.of("web"));
+
+    assertThat(wanted(key).eventTopic(user, ALICE)).isEqualTo("sealift.job-events.alice");
+    assertThat(wanted(key.withScope(Optional.of(scope))).eventTopic(user, ALICE))
+        .isEqualTo("sealift.job-events.alice." + key.id());
   }
 
   @Test

@@ -26,10 +26,22 @@ final class FakeEngine implements CommandSender {
     CommandOutcome decide(AccountId account, Command command) throws EngineUnavailableException;
   }
 
+  /** A decision that also depends on the caller's access key. */
+  @FunctionalInterface
+  interface KeyedDecision {
+    CommandOutcome decide(AccountId account, Command command, Optional<String> accessKeyId)
+        throws EngineUnavailableException;
+  }
+
   private final List<Sent> sent = new CopyOnWriteArrayList<>();
-  private volatile Decision decision = (account, command) -> accepted("nothing-was-planned");
+  private volatile KeyedDecision decision =
+      (account, command, key) -> accepted("nothing-was-planned");
 
   void decides(Decision planned) {
+    decidesByKey((account, command, key) -> planned.decide(account, command));
+  }
+
+  void decidesByKey(KeyedDecision planned) {
     decision = planned;
   }
 
@@ -62,7 +74,7 @@ final class FakeEngine implements CommandSender {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return decision.decide(account, command);
+            return decision.decide(account, command, accessKeyId);
           } catch (EngineUnavailableException e) {
             throw new CompletionException(e);
           }

@@ -65,7 +65,7 @@ public final class MemoryCoordinator implements AutoCloseable {
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }
-    started.engine.decides(engine::decide);
+    started.engine.decidesByKey(engine::decide);
     started.dryRun = new CopyDryRunPlanner(policy, started.agents, () -> started.now);
     engine.restart(
         policy,

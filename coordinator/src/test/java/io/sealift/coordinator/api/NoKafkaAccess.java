@@ -2,7 +2,7 @@ package io.sealift.coordinator.api;
 
 import io.sealift.coordinator.access.KafkaAccessProvisioner;
 import io.sealift.coordinator.state.Region;
-import io.sealift.model.AccountId;
+import io.sealift.net.kafka.AccountKafkaAccess;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +33,7 @@ final class NoKafkaAccess implements KafkaAccessProvisioner {
   }
 
   @Override
-  public CompletionStage<Void> createTopic(AccountId account) {
+  public CompletionStage<Void> createTopics(AccountKafkaAccess topics) {
     return CompletableFuture.allOf();
   }
 }

@@ -9,9 +9,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.decision.TestPolicies;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.tunnel.ClusterTunnels;
 import io.sealift.coordinator.tunnel.LocalTargets;
+import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
@@ -24,6 +26,7 @@ import io.sealift.net.tunnel.KafkaForwarder;
 import io.sealift.net.tunnel.TunnelClient;
 import io.sealift.net.tunnel.TunnelCredentials;
 import io.sealift.net.tunnel.TunnelTarget;
+import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.TunnelAccess;
 import io.sealift.protocol.view.ViewMessage;
@@ -250,6 +253,18 @@ class TunnelTest {
       assertRefused(
           client((challenge, to) -> real.prove(challenges.get(0), to)), BLOCK, "does not accept");
     }
+  }
+
+  @Test
+  void aProducerReachesNoAgent() throws Exception {
+    AccessKey key = new AccessKey("ak-producer", "secret");
+    api.cluster.account(
+        new AccountId("shop"),
+        AccountRole.ADMINISTRATOR,
+        new Account.StoredAccessKey(key.id(), api.sealer.seal(key.id(), key.secret()), true)
+            .withKafka(Optional.of(true)));
+
+    assertRefused(client(TunnelCredentials.of(key)), BLOCK, "this access key may only copy");
   }
 
   @Test

@@ -102,7 +102,7 @@ class ClusterCertificatesTest {
 
   @Test
   void aProducersCertificateIsValidOnlyForAClient() throws Exception {
-    String pem = certificates.forProducer(new AccountId("alice"), "AK1").certificate();
+    String pem = certificates.forProducer(new AccountId("alice"), "AK1", "events").certificate();
 
     assertThat(Pem.certificates("", pem).get(0).getExtendedKeyUsage()).containsExactly(CLIENT_AUTH);
   }

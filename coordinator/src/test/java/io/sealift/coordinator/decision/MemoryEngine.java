@@ -5,6 +5,7 @@ import static io.sealift.coordinator.TestCommands.submitImport;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -94,7 +95,13 @@ public final class MemoryEngine {
   }
 
   public synchronized CommandOutcome decide(AccountId account, Command command) {
-    CommandOutcome outcome = cluster.command(account, command);
+    return decide(account, command, Optional.empty());
+  }
+
+  public synchronized CommandOutcome decide(
+      AccountId account, Command command, Optional<String> accessKeyId) {
+    CommandOutcome outcome =
+        cluster.command(new CommandMessage("c-" + cluster.next(), account, command, accessKeyId));
     if (outcome
         .importAnswer()
         .filter(answer -> answer.outcome().isAnyOf(Outcome.NEW_VERSION, Outcome.FILLS))

@@ -318,6 +318,8 @@ class SiteViewTest {
                             Optional.of(
                                 new AccessScope(
                                     KeyPermission.SEED, List.of(SOUTH), List.of("web")))),
+                    key("copies", SOUTH).withScope(Optional.of(AccessScope.ALL_COPIES)),
+                    key("produces", SOUTH).withScope(Optional.empty()).withKafka(Optional.of(true)),
                     key("off", SOUTH).withEnabled(false))));
     publish();
 

@@ -32,25 +32,29 @@ public final class AccessKeyCreateCommand extends ClientCommand {
 
   @Option(
       names = "--allow",
-      paramLabel = "pull|push|seed",
+      paramLabel = "pull|push|seed|copy",
       description =
-          "pull lists, shows and reads images. push also imports new versions. seed only fills an"
-              + " existing version from a file, and needs --region and --image. By default, the key"
-              + " has all rights of its account.")
+          "pull lists and reads images. push lists and reads images, and imports new versions. seed"
+              + " fills an existing version from a file, and reads no image; it needs --region and"
+              + " --image. copy submits, follows and cancels copies, and reads no image. By"
+              + " default, the key has all rights of its account.")
   private @Nullable KeyPermission allow;
 
   @Option(
       names = {"-r", "--region"},
       paramLabel = "REGION",
       split = ",",
-      description = "With --allow: only in these regions.")
+      description =
+          "With --allow or --kafka: only in these regions. A copy needs its source and its"
+              + " targets.")
   private List<String> regions = List.of();
 
   @Option(
       names = "--image",
       paramLabel = "NAME",
       split = ",",
-      description = "With --allow: only these names, as web, or OWNER/web for a shared one.")
+      description =
+          "With --allow or --kafka: only these names, as web, or OWNER/web for a shared one.")
   private List<String> images = List.of();
 
   @Mixin private ExpiryOption expiry = new ExpiryOption();
@@ -65,8 +69,9 @@ public final class AccessKeyCreateCommand extends ClientCommand {
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String account = UrlPathIdValidator.require("ACCOUNT", accountId);
-    if (allow == null && !(regions.isEmpty() && images.isEmpty())) {
-      throw CommandFailure.usage("--region and --image need --allow pull, push or seed");
+    Optional<KeyPermission> permission = producer.permission(Optional.ofNullable(allow));
+    if (permission.isEmpty() && !(regions.isEmpty() && images.isEmpty())) {
+      throw CommandFailure.usage("--region and --image need --allow or --kafka");
     }
     List<RegionId> ids = new ArrayList<>();
     for (String region : regions) {
@@ -74,7 +79,7 @@ public final class AccessKeyCreateCommand extends ClientCommand {
     }
     AccessKeyRequest request =
         new AccessKeyRequest(
-            Optional.ofNullable(allow),
+            permission,
             unlessEmpty(ids),
             unlessEmpty(images),
             expiry.seconds(),

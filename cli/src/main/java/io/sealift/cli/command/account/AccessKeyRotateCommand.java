@@ -68,7 +68,8 @@ public final class AccessKeyRotateCommand extends AccessKeyChangeCommand {
     }
     Optional<AccessScopeJson> scope = old.scope();
     return new AccessKeyRequest(
-        scope.isPresent() ? Optional.of(permission(scope.get())) : Optional.empty(),
+        producer.permission(
+            scope.isPresent() ? Optional.of(permission(scope.get())) : Optional.empty()),
         scope.map(AccessScopeJson::regions).flatMap(AccessKeyCreateCommand::unlessEmpty),
         scope.map(AccessScopeJson::images).flatMap(AccessKeyCreateCommand::unlessEmpty),
         expiry.seconds(),

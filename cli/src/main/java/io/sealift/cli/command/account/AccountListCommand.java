@@ -5,6 +5,7 @@ import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.QuantityFormat;
+import io.sealift.protocol.api.AccessScopeJson;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountApi.AccessKeyJson;
 import io.sealift.protocol.api.AccountApi.AccountJson;
@@ -57,9 +58,8 @@ public final class AccountListCommand extends ClientCommand {
     return List.of(
         account,
         key.accessKeyId(),
-        key.scope()
-                .map(DisplayText::scope)
-                .orElse(key.kafka().orElse(false) ? "all, with Kafka" : "all")
+        key.scope().map(AccessScopeJson::describe).orElse("all rights")
+            + (key.kafka().orElse(false) ? ", with Kafka" : "")
             + (key.enabled() ? "" : " (disabled)"),
         key.expiresAt().map(at -> DisplayText.expiry(at, now)).orElse("never"),
         key.lastUsedAt().map(at -> lastUse(at, now)).orElse("never"),

@@ -7,6 +7,7 @@ import io.sealift.client.report.UserMessages;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.api.AccountApi.KafkaCredentials;
 import io.sealift.protocol.api.AccountApi.NewAccessKey;
+import io.sealift.protocol.api.KeyPermission;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class KafkaProducerFiles {
       names = "--kafka",
       paramLabel = "DIR",
       description =
-          "Make the key for a Kafka producer: write it to this new directory, with a certificate"
+          "Make a copy key for a Kafka producer: write it to this new directory, with a certificate"
               + " and the settings for Java clients and librdkafka.")
   private @Nullable Path directory;
 
@@ -36,6 +37,15 @@ final class KafkaProducerFiles {
 
   boolean isWanted() {
     return directory != null;
+  }
+
+  /**
+   * Returns the permission to request, which is {@code COPY} for a producer unless the user has
+   * chosen one. The request must name it, so that a coordinator of 0.2.0 refuses the request
+   * instead of creating a key with all rights.
+   */
+  Optional<KeyPermission> permission(Optional<KeyPermission> chosen) {
+    return isWanted() ? chosen.or(() -> Optional.of(KeyPermission.COPY)) : chosen;
   }
 
   /**

@@ -6,6 +6,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
 import io.sealift.model.ShortList;
+import io.sealift.protocol.api.AccessScopeJson;
 import io.sealift.protocol.api.OperationJson;
 import io.sealift.protocol.api.OperationState;
 import io.sealift.protocol.api.RecoveryApi;
@@ -283,7 +284,9 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   }
 
   private static String gives(SuspendedAccessKey key) {
-    return key.scope().map(DisplayText::scope).orElse("role " + DisplayText.constant(key.role()))
+    return key.scope()
+            .map(AccessScopeJson::describe)
+            .orElse("all rights, role " + DisplayText.constant(key.role()))
         + key.expiresAt().map(at -> ", expiry: " + DisplayText.expiry(at, Instant.now())).orElse("")
         + key.description().map(text -> " (" + text + ")").orElse("");
   }

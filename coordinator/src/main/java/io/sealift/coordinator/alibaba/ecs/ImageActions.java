@@ -14,6 +14,7 @@ import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command.SubmitCopy;
 import io.sealift.coordinator.command.CopyOption;
+import io.sealift.coordinator.rules.CopyKeyRestrictions;
 import io.sealift.coordinator.rules.CopyRequestValidator;
 import io.sealift.coordinator.rules.DeletionValidator;
 import io.sealift.coordinator.rules.ImageChangeValidator;
@@ -191,9 +192,12 @@ record ImageActions(EcsActionContext services) {
     Set<CopyOption> options = CopyOption.ECS;
     if (call.isDryRun()) {
       throw services.dryRun(
-          state ->
-              new CopyRequestValidator(state, services.policy(), 1, call.account())
-                  .check(request, options));
+          state -> {
+            CopyKeyRestrictions.requireCommand(
+                state, call.identity().accessKeyId(), new SubmitCopy(request, options));
+            new CopyRequestValidator(state, services.policy(), 1, call.account())
+                .check(request, options);
+          });
     }
     return call.send(
         new SubmitCopy(request, options),

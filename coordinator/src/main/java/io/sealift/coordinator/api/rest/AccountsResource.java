@@ -26,6 +26,9 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
+import io.sealift.net.kafka.AccountKafkaAccess;
+import io.sealift.net.kafka.Principals;
+import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountApi.AccessKeyJson;
 import io.sealift.protocol.api.AccountApi.AccessKeyRequest;
@@ -34,6 +37,7 @@ import io.sealift.protocol.api.AccountApi.AccountsJson;
 import io.sealift.protocol.api.AccountApi.DisableRequest;
 import io.sealift.protocol.api.AccountApi.DisabledAccessKey;
 import io.sealift.protocol.api.AccountApi.ImportedVersion;
+import io.sealift.protocol.api.AccountApi.KafkaCredentials;
 import io.sealift.protocol.api.AccountApi.NewAccessKey;
 import io.sealift.protocol.api.AccountApi.NewAccount;
 import io.sealift.protocol.api.AccountRole;
@@ -48,6 +52,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -124,13 +129,13 @@ public record AccountsResource(
    * that a failure here cannot leave a saved key with an undelivered secret.
    */
   private NewAccessKey shown(
-      RestCall call, String account, AccessKey key, Optional<AccountId> producer) {
+      RestCall call, String account, AccessKey key, Optional<KafkaCredentials> producer) {
     return new NewAccessKey(
         account,
         key.id(),
         key.secret(),
         certificates.authority().flatMap(own -> own.login(key, call.now())).map(LoginString::text),
-        producer.map(id -> certificates.forProducer(id, key.id())));
+        producer);
   }
 
   private CompletionStage<Response> createAccessKey(RestCall call) {
@@ -142,7 +147,7 @@ public record AccountsResource(
       throw RefusedException.invalid("expiresInSeconds", "must be at least 1");
     }
     AccessKeyRestrictions.requireNoLaterExpiry(call.identity(), expiresAt);
-    call.audit().addValue("allow", body.allow().map(KeyPermission::name).orElse("ALL"));
+    call.audit().addValue("allow", permission(body).map(KeyPermission::name).orElse("ALL"));
     body.regions()
         .orElse(List.of())
         .forEach(region -> call.audit().addIds("region", region.value()));
@@ -150,8 +155,7 @@ public record AccountsResource(
     String account = call.id(ACCOUNT, text -> text);
     AccessKeyFactory.GeneratedKey minted = mint.create();
     Optional<Boolean> produces = body.kafka().filter(wanted -> wanted);
-    Optional<AccountId> producer = produces.map(wanted -> producer(call, account, body));
-    NewAccessKey shown = shown(call, account, minted.key(), producer);
+    produces.ifPresent(wanted -> call.audit().addValue("kafka", true));
     AddAccessKey command =
         new AddAccessKey(
             account,
@@ -160,28 +164,35 @@ public record AccountsResource(
             expiresAt,
             body.description(),
             produces);
-    if (producer.isEmpty()) {
+    if (produces.isEmpty()) {
+      NewAccessKey shown = shown(call, account, minted.key(), Optional.empty());
       return commands.send(call, command, key -> Response.ok(shown));
     }
+    return createProducerKey(call, command, minted.key());
+  }
+
+  private CompletionStage<Response> createProducerKey(
+      RestCall call, AddAccessKey command, AccessKey key) {
     // Validate the command first, so that a refused request leaves no topic behind.
     var unused =
         view.read(state -> new AccountCommandValidator(state, call.account()).addKey(command));
+    AccountId account = new AccountId(command.accountId());
+    String principal = Principals.producer(key.id());
+    AccountKafkaAccess topics =
+        new AccountKafkaAccess(
+            Set.of(account),
+            Map.of(),
+            command.scope().orElseThrow().isLimited()
+                ? Map.of(principal, Topics.jobEvents(account, key.id()))
+                : Map.of());
+    KafkaCredentials credentials =
+        certificates.forProducer(account, key.id(), topics.eventTopic(principal, account));
+    NewAccessKey shown = shown(call, account.value(), key, Optional.of(credentials));
     return kafka
-        .createTopic(producer.get())
-        .thenCompose(created -> commands.send(call, command, key -> key))
+        .createTopics(topics)
+        .thenCompose(created -> commands.send(call, command, id -> id))
         // Return the secret even if the ACL update fails, because each coordinator retries it.
-        .thenCompose(key -> kafka.updateAccess().handle((done, failure) -> Response.ok(shown)));
-  }
-
-  private AccountId producer(RestCall call, String account, AccessKeyRequest body) {
-    call.audit().addValue("kafka", true);
-    if (body.allow().isPresent()) {
-      throw RefusedException.invalid(
-          "allow",
-          "a Kafka producer reads all events of its account, so its key can have no scope");
-    }
-    return view.read(state -> new AccountCommandValidator(state, call.account()).account(account))
-        .accountId();
+        .thenCompose(id -> kafka.updateAccess().handle((done, failure) -> Response.ok(shown)));
   }
 
   /**
@@ -201,8 +212,13 @@ public record AccountsResource(
         : changed;
   }
 
+  private static Optional<KeyPermission> permission(AccessKeyRequest body) {
+    return body.allow()
+        .or(() -> body.kafka().filter(wanted -> wanted).map(wanted -> KeyPermission.COPY));
+  }
+
   private static Optional<AccessScope> scope(AccessKeyRequest body) {
-    if (body.allow().isEmpty() && (body.regions().isPresent() || body.images().isPresent())) {
+    if (permission(body).isEmpty() && (body.regions().isPresent() || body.images().isPresent())) {
       throw RefusedException.invalid("allow", "is needed with regions or images");
     }
     // Refuse empty lists: a script that sends one by mistake must not get a key for all regions or
@@ -213,7 +229,7 @@ public record AccountsResource(
       throw RefusedException.invalid(
           "body", "regions and images must not be empty; leave them out for all");
     }
-    return body.allow()
+    return permission(body)
         .map(
             allow ->
                 new AccessScope(

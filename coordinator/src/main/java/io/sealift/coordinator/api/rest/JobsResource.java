@@ -14,6 +14,7 @@ import io.sealift.coordinator.query.JobLookup;
 import io.sealift.coordinator.query.JobQuery;
 import io.sealift.coordinator.query.JobReader;
 import io.sealift.coordinator.query.PageRequest;
+import io.sealift.coordinator.rules.CopyKeyRestrictions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -96,7 +97,19 @@ public record JobsResource(
     CopyRequest request = call.body(CopyRequest.class);
     if (request.dryRun().orElse(false)) {
       List<PlannedTarget> planned =
-          call.read(state -> dryRun.check(state, call.account(), request));
+          call.read(
+              state -> {
+                CopyKeyRestrictions.requireCommand(
+                    state, call.identity().accessKeyId(), new Command.SubmitCopy(request));
+                return dryRun.check(state, call.account(), request).stream()
+                    .map(
+                        target ->
+                            target.withBase(
+                                target
+                                    .base()
+                                    .filter(base -> isInScope(state, call.identity(), base))))
+                    .toList();
+              });
       return keyTrials
           .tried(call.account(), call.trace(), planned)
           .thenApply(targets -> Response.ok(new PlannedJob(true, targets)));
@@ -178,15 +191,16 @@ public record JobsResource(
    * job.
    */
   private static JobJson inScope(RestCall call, JobJson job) {
-    CallerIdentity caller = call.identity();
     Predicate<BaseJson> isSeen =
-        base ->
-            caller.scope().isEmpty()
-                || call.read(state -> state.image(base.id()).filter(caller::covers).isPresent());
+        base -> call.read(state -> isInScope(state, call.identity(), base));
     return job.withTargets(
         job.targets().stream()
             .map(target -> target.withBase(target.base().filter(isSeen)))
             .toList());
+  }
+
+  private static boolean isInScope(ClusterState state, CallerIdentity caller, BaseJson base) {
+    return caller.scope().isEmpty() || state.image(base.id()).filter(caller::covers).isPresent();
   }
 
   private static CopyJobId jobId(RestCall call) {

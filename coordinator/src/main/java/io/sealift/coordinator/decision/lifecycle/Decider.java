@@ -75,7 +75,7 @@ public interface Decider {
   }
 
   default TargetPermissionChecker rights() {
-    return new TargetPermissionChecker(state(), policy().catalog());
+    return new TargetPermissionChecker(state(), policy().catalog(), now());
   }
 
   default SnapshotHealthUpdater health() {

@@ -45,6 +45,12 @@ import java.util.Optional;
  */
 public record JobFactory(DecisionContext context) implements Decider {
   public CopyJob copy(AccountId account, CopyPlan plan, Object request) {
+    return copy(account, plan, request, Optional.empty());
+  }
+
+  /** Creates a copy job that fails when the given access key is disabled or expires. */
+  public CopyJob copy(
+      AccountId account, CopyPlan plan, Object request, Optional<String> accessKeyId) {
     CopyJob job =
         new CopyJob(
             newJobId(),
@@ -61,7 +67,8 @@ public record JobFactory(DecisionContext context) implements Decider {
             now(),
             Optional.empty(),
             changes().cause(),
-            plan.targets().stream().flatMap(target -> target.version().stream()).findFirst());
+            plan.targets().stream().flatMap(target -> target.version().stream()).findFirst(),
+            accessKeyId);
     accept(job, request, plan.sourceImage().flatMap(image -> image.digest(state())));
     for (CopyPlan.Target target : plan.targets()) {
       if (target.isPresent()) {

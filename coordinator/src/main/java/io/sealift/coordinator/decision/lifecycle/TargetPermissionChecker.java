@@ -21,6 +21,7 @@ import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.JobKind;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -30,8 +31,10 @@ import java.util.stream.Stream;
  * io.sealift.coordinator.rules.CopyRequestValidator} checks a new copy. This class checks again
  * when a waiting target starts, when its user resumes or retries it, and for the affected targets
  * when a right is withdrawn.
+ *
+ * @param now the wall clock's time, against which access keys expire
  */
-public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy) {
+public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, Instant now) {
   /** The reason why a target must not continue. */
   public record MissingRight(FailureCode code, String reason) {}
 
@@ -64,6 +67,16 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy) 
     return failUnauthorized(lifecycle, state.references().targetsOf(key));
   }
 
+  /**
+   * Fails the targets whose job depends on an access key that no longer works. Must be called
+   * regularly, because no command announces that a key has expired.
+   */
+  public void failWithEndedAccessKeys(TargetLifecycle lifecycle) {
+    int unused =
+        failUnauthorized(
+            lifecycle, state.work().openTargets().stream().filter(this::hasLostAccessKey));
+  }
+
   private int failUnauthorized(TargetLifecycle lifecycle, Stream<TargetCopy> targets) {
     int ended = 0;
     for (TargetCopy target : targets.distinct().toList()) {
@@ -91,7 +104,8 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy) 
       return references.targetsOf(KeyReference.of(key.description().keyId()));
     }
     AccountId account = ((Account) weakened).accountId();
-    return isDisabled(account) ? references.targetsOf(account) : Stream.empty();
+    boolean isDisabled = isDisabled(account);
+    return references.targetsOf(account).filter(target -> isDisabled || hasLostAccessKey(target));
   }
 
   /**
@@ -111,6 +125,7 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy) 
     Stream<Optional<MissingRight>> losses =
         Stream.of(
             isRepair ? Optional.empty() : ofAccount(target.account()),
+            ofAccessKey(job),
             ofKey(target.account(), target.keyReference()),
             isRepair ? Optional.empty() : ofEncryption(target, job),
             target
@@ -127,6 +142,25 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy) 
     return isDisabled(account)
         ? lost("account %s is disabled: it has no enabled access key".formatted(account))
         : Optional.empty();
+  }
+
+  private boolean hasLostAccessKey(TargetCopy target) {
+    return state.job(target.jobId()).flatMap(this::ofAccessKey).isPresent();
+  }
+
+  private Optional<MissingRight> ofAccessKey(CopyJob job) {
+    return job.accessKeyId().flatMap(this::ofAccessKey);
+  }
+
+  private Optional<MissingRight> ofAccessKey(String id) {
+    Optional<Account.StoredAccessKey> key = state.accessKeys().find(id).filter(this::mayWork);
+    if (key.isEmpty()) {
+      return lost("the job's access key %s is disabled or deleted".formatted(id));
+    }
+    return key.get()
+        .expiresAt()
+        .filter(end -> !now.isBefore(end))
+        .flatMap(end -> lost("the job's access key %s has expired".formatted(id)));
   }
 
   private boolean isDisabled(AccountId id) {

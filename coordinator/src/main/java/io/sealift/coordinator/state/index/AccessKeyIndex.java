@@ -42,6 +42,13 @@ public final class AccessKeyIndex {
     return Optional.ofNullable(owners.get(accessKeyId));
   }
 
+  /** Returns the access key with this id, whichever account owns it. */
+  public Optional<Account.StoredAccessKey> find(String accessKeyId) {
+    return ownerOf(accessKeyId)
+        .flatMap(owner -> state.find(Account.class, Account.KIND + owner))
+        .flatMap(account -> account.accessKey(accessKeyId));
+  }
+
   /**
    * Returns the accounts that have an access key for a Kafka producer. The set is a live view,
    * valid only until the state changes.

@@ -72,7 +72,7 @@ const when = (at) => (at ? html`<${When} at=${at} />` : html`<span class="soft">
 const keyColumns = (onChange, onEnd) => [
   { id: 'name', label: t('accounts.key'), cell: (key) => html`<div class="row"><code data-access-key=${key.accessKeyId}>${key.accessKeyId}</code>${key.description && html`<span class="name cut" title=${key.description}>${key.description}</span>`}</div>` },
   { id: 'account', label: t('accounts.account'), cell: (key) => key.accountId },
-  { id: 'scope', label: t('scope'), cell: (key) => (key.kafka ? t('scope.kafka') : scopeText(key.scope)) },
+  { id: 'scope', label: t('scope'), cell: (key) => (key.kafka ? t('scope.kafka', { scope: scopeText(key.scope) }) : scopeText(key.scope)) },
   { id: 'status', label: t('images.state'), cell: (key) => (key.enabled && new Date(key.expiresAt) <= Date.now()
     ? html`<${State} state="FAILED" text=${t('scope.expired')} />`
     : html`<${State} state=${key.enabled ? 'ENABLED' : 'DISABLED'} />`) },

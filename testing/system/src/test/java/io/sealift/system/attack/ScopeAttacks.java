@@ -60,6 +60,15 @@ record ScopeAttacks(Scene scene) {
               "POST /v1/imports.*",
               "POST /v1/jobs/\\{jobId}/cancel"));
 
+  private static final Pattern COPY =
+      Pattern.compile(
+          String.join(
+              "|",
+              "GET /v1/(regions|problems|names|lookup|images|sites|sessions/current)",
+              "GET /v1/(images/\\{imageId}|keys.*|jobs/.*)",
+              "POST /v1/(tokens|jobs|jobs/\\{jobId}/cancel)",
+              "ecs:(Describe(Regions|Images|ImageFromFamily)|(Cancel)?CopyImage)"));
+
   private static final Map<String, String> IN_PATHS =
       Map.of(
           "{imageId}",
@@ -87,14 +96,20 @@ record ScopeAttacks(Scene scene) {
     for (User owner : List.of(scene.alice, scene.account("root", "ADMINISTRATOR"))) {
       everyAction(tally, scene.limited(owner, "{'allow':'PULL'}"), PULL);
       everyAction(tally, scene.limited(owner, "{'allow':'PUSH'}"), PUSH);
-      User seeder =
-          scene.limited(owner, "{'allow':'SEED','regions':['{region}'],'images':['{name}']}");
-      tally.attack("signing in with a seed key", signIn(seeder), 403);
-      everyAction(
+      withoutConsole(
           tally,
-          uses(seeder, Map.of()).stream().filter(use -> !use.way().equals("session")).toList(),
+          scene.limited(owner, "{'allow':'SEED','regions':['{region}'],'images':['{name}']}"),
           SEED);
+      withoutConsole(tally, scene.limited(owner, "{'allow':'COPY'}"), COPY);
     }
+  }
+
+  private void withoutConsole(Tally tally, User user, Pattern allowed) throws Exception {
+    tally.attack("signing in with a seed or copy key", signIn(user), 403);
+    everyAction(
+        tally,
+        uses(user, Map.of()).stream().filter(use -> !use.way().equals("session")).toList(),
+        allowed);
   }
 
   private List<Answer> everyAction(Tally tally, User user, Pattern allowed) throws Exception {

@@ -113,6 +113,8 @@ class KeptClusterIT {
         .satisfies(limit -> assertThat(limit.path("bytesPerSecond").asLong()).isEqualTo(2_500_000));
     JsonNode accounts = cluster.runAs(ADMINISTRATOR, "account list");
     assertThat(accounts.findValuesAsText("kafka")).contains("true");
+    assertThat(accounts.findParents("kafka"))
+        .allSatisfy(key -> assertThat(key.at("/scope/allow").asText()).isEqualTo("COPY"));
     assertThat(accounts.findValuesAsText("enabled")).contains("false");
     // South is the pilot, so the same name means another version there.
     assertThat(cluster.file("web-1.digest")).hasContent(digestOfApp(cluster, "north"));

@@ -391,7 +391,7 @@ class ConsolePagesIT {
     user.examine("restore");
     user.button("Review").click();
     assertThat(user.page().locator("dialog")).containsText("Will be deleted: 9, 10");
-    assertThat(user.page().getByLabel("pve1 · ci · Pull · web")).isChecked();
+    assertThat(user.page().getByLabel("pve1 · ci · pull web")).isChecked();
     user.page().getByLabel("for contractor").uncheck();
     user.examine("restore-confirm");
     user.confirm();

@@ -260,12 +260,29 @@ class OperatorsConsoleIT {
     assertThat(user.page().locator("tr:has-text('hasty') [data-access-key]")).hasCount(2);
     assertThat(client.get("/v1/accounts").findValues("accessKeyId").size())
         .isEqualTo(user.page().locator("[data-access-key]").count());
-    assertThat(accessKey(user, key.id())).containsText("Pull · web, db · " + NORTH);
+    assertThat(accessKey(user, key.id())).containsText("pull web, db in " + NORTH);
 
     ConsoleUser host = users.come().open("").signedIn(key);
     assertThat(host.heading("No images yet")).isVisible();
     assertThat(host.button("Import disk")).hasCount(0);
     assertThat(host.page().getByRole(AriaRole.LINK).getByText("Jobs")).hasCount(0);
+  }
+
+  @Test
+  void aCopyKeyNamesTwoRegions() {
+    client.createAccount("copier", "OPERATOR");
+    ConsoleUser user = administrator("#/accounts");
+
+    user.row("copier").getByText("New access key").click();
+    user.choose("key-allow", "COPY");
+    user.choose("key-region", SOUTH);
+    user.choose("key-source", NORTH);
+    user.examine("access-key-copy");
+    user.button("Create access key").click();
+    String id = user.page().locator("#made-id").inputValue();
+    user.button("I saved it").click();
+
+    assertThat(accessKey(user, id)).containsText("copy in %s, %s".formatted(NORTH, SOUTH));
   }
 
   @Test

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.config.ConfigResource;
@@ -67,12 +68,16 @@ class ProducersIT {
     cluster.close();
   }
 
-  private TestProducer producer(String account) throws IOException {
+  private TestProducer producer(String account, String... limits) throws IOException {
     if (!account.equals(ADMINISTRATOR)) {
       user.here("account", "create", account);
     }
     Path directory = Files.createTempDirectory(work, account);
-    user.here("account", "key-create", account, "--kafka", directory.toString());
+    user.here(
+        Stream.concat(
+                Stream.of("account", "key-create", account, "--kafka", directory.toString()),
+                Stream.of(limits))
+            .toArray(String[]::new));
     return new TestProducer(directory);
   }
 
@@ -217,6 +222,40 @@ class ProducersIT {
       }
       assertThat(cluster.client().job(job).path("state").asText()).isEqualTo("RUNNING");
       owner.ask(cancel(job));
+    }
+  }
+
+  @Test
+  void aLimitedProducerNeitherCopiesNorSeesOtherImages() throws Exception {
+    String inside = slowCopy("inside");
+    String outside = slowCopy("outside");
+    try (TestProducer limited = producer(ADMINISTRATOR, "--image=inside", "--region=north,south");
+        TestProducer other = producer(ADMINISTRATOR)) {
+      String foreign = other.ask(outside).path("subject").asText();
+      String job = limited.ask(inside).path("subject").asText();
+      limited.await(event -> type(event).equals("target.creating"));
+
+      assertThat(limited.events().toString()).doesNotContain(foreign);
+      assertThat(limited.ask(outside).at("/data/reason").asText())
+          .contains("may only copy inside in north, south");
+      assertThat(limited.ask(cancel(foreign)).at("/data/code").asText()).isEqualTo("NOT_FOUND");
+      assertThat(other.ask(cancel(job)).at("/data/code").asText()).isEqualTo("FORBIDDEN");
+      assertThatThrownBy(
+              () -> TopicRecords.read(limited.kafka, Topics.JOB_EVENTS + "." + ADMINISTRATOR))
+          .isInstanceOf(TopicAuthorizationException.class);
+      assertThat(type(limited.ask(cancel(job)))).isEqualTo("cancel.accepted");
+      other.ask(cancel(foreign));
+    }
+  }
+
+  @Test
+  void theJobOfADisabledProducerFails() throws Exception {
+    try (TestProducer producer = producer(ADMINISTRATOR)) {
+      String job = producer.ask(slowCopy("stolen")).path("subject").asText();
+
+      user.here("account", "key-disable", ADMINISTRATOR, producer.keyId);
+
+      assertThat(cluster.client().job(job).toString()).contains("RIGHT_WITHDRAWN", producer.keyId);
     }
   }
 
