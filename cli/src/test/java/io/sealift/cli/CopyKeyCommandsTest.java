@@ -44,7 +44,7 @@ class CopyKeyCommandsTest extends WithCoordinator {
 
     assertEnded(
         run("image export web --output " + directory.resolve("web.raw")), 4, "may only copy");
-    assertEnded(run("image delete web:1 --yes"), 4, "may only copy");
+    assertEnded(run("image delete web:1"), 4, "may only copy");
     assertEnded(run("image replicate web --to b"), 4, "may only copy");
   }
 

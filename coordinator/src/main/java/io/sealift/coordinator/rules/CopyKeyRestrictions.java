@@ -7,7 +7,6 @@ import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
@@ -191,13 +190,7 @@ public record CopyKeyRestrictions(
         .isEmpty()) {
       return Stream.empty();
     }
-    return state
-        .references()
-        .targetsOf(account)
-        .map(TargetCopy::jobId)
-        .distinct()
-        .flatMap(id -> state.job(id).stream())
-        .filter(this::hasSubmitted)
+    return state.accessKeys().runningJobsOf(accessKeyId).stream()
         .map(job -> job.withAccessKeyId(Optional.of(successor)));
   }
 

@@ -150,7 +150,8 @@ class CopyKeyTest {
                 new SubmitCopy(
                     allowed.withImageId(Optional.of(image.imageId().value())), CopyOption.ECS)))
         .allSatisfy(
-            command -> assertThat(refusal(command)).contains("may only copy web in north, south"));
+            command ->
+                assertThat(refusal(command)).contains("may only copy web in north-1, south-1"));
     assertThat(send(KEY, new SubmitCopy(allowed)).refusal()).isEmpty();
   }
 

@@ -72,9 +72,7 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
    * regularly, because no command announces that a key has expired.
    */
   public void failWithEndedAccessKeys(TargetLifecycle lifecycle) {
-    int unused =
-        failUnauthorized(
-            lifecycle, state.work().openTargets().stream().filter(this::hasLostAccessKey));
+    int unused = failUnauthorized(lifecycle, withEndedAccessKey());
   }
 
   private int failUnauthorized(TargetLifecycle lifecycle, Stream<TargetCopy> targets) {
@@ -104,8 +102,7 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
       return references.targetsOf(KeyReference.of(key.description().keyId()));
     }
     AccountId account = ((Account) weakened).accountId();
-    boolean isDisabled = isDisabled(account);
-    return references.targetsOf(account).filter(target -> isDisabled || hasLostAccessKey(target));
+    return isDisabled(account) ? references.targetsOf(account) : withEndedAccessKey();
   }
 
   /**
@@ -125,7 +122,7 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
     Stream<Optional<MissingRight>> losses =
         Stream.of(
             isRepair ? Optional.empty() : ofAccount(target.account()),
-            ofAccessKey(job),
+            job.accessKeyId().flatMap(this::ofAccessKey),
             ofKey(target.account(), target.keyReference()),
             isRepair ? Optional.empty() : ofEncryption(target, job),
             target
@@ -144,12 +141,12 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
         : Optional.empty();
   }
 
-  private boolean hasLostAccessKey(TargetCopy target) {
-    return state.job(target.jobId()).flatMap(this::ofAccessKey).isPresent();
-  }
-
-  private Optional<MissingRight> ofAccessKey(CopyJob job) {
-    return job.accessKeyId().flatMap(this::ofAccessKey);
+  private Stream<TargetCopy> withEndedAccessKey() {
+    return state.accessKeys().withRunningJobs().stream()
+        .filter(id -> ofAccessKey(id).isPresent())
+        .flatMap(id -> state.accessKeys().runningJobsOf(id).stream())
+        .flatMap(job -> state.targets(job).stream())
+        .filter(target -> !target.state().isEnd());
   }
 
   private Optional<MissingRight> ofAccessKey(String id) {

@@ -2,23 +2,31 @@ package io.sealift.coordinator.state.index;
 
 import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.model.AccountId;
+import io.sealift.protocol.api.JobState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Derived index: the account of each access key. Disabled keys are included. */
+/**
+ * Derived index: the account and the running jobs of each access key. Disabled keys are included.
+ */
 public final class AccessKeyIndex {
   private final Map<String, AccountId> owners = new HashMap<>();
   private final Set<AccountId> producing = new HashSet<>();
+  private final Map<String, Set<String>> runningJobs = new TreeMap<>();
   private final EntityLookup state;
 
   AccessKeyIndex(EntityLookup state) {
@@ -36,6 +44,30 @@ public final class AccessKeyIndex {
         producing.add(account.accountId());
       }
     }
+    if (before instanceof CopyJob job && job.state() == JobState.RUNNING) {
+      job.accessKeyId().ifPresent(key -> forget(key, job));
+    }
+    if (after instanceof CopyJob job && job.state() == JobState.RUNNING) {
+      job.accessKeyId()
+          .ifPresent(key -> runningJobs.computeIfAbsent(key, id -> new TreeSet<>()).add(job.key()));
+    }
+  }
+
+  private void forget(String accessKeyId, CopyJob job) {
+    runningJobs.computeIfPresent(
+        accessKeyId, (id, jobs) -> jobs.remove(job.key()) && jobs.isEmpty() ? null : jobs);
+  }
+
+  /** Returns the access keys on which a running job depends. They may have been deleted. */
+  public List<String> withRunningJobs() {
+    return List.copyOf(runningJobs.keySet());
+  }
+
+  /** Returns the running jobs that depend on the access key. */
+  public List<CopyJob> runningJobsOf(String accessKeyId) {
+    return runningJobs.getOrDefault(accessKeyId, Set.of()).stream()
+        .flatMap(key -> state.find(CopyJob.class, key).stream())
+        .toList();
   }
 
   public Optional<AccountId> ownerOf(String accessKeyId) {

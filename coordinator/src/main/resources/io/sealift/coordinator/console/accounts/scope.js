@@ -41,7 +41,7 @@ export function NewKey({ account, onClose, onCreate }) {
     <${Field} id="key-description" label=${t('scope.user')}><input id="key-description" name="description" maxlength="64" placeholder="pve1" autocomplete="off" /><//>
     <${Field} id="key-allow" label=${t('scope')} hint=${t(`scope.${allow}.what`)}><select id="key-allow" name="allow" aria-describedby="key-allow-hint" value=${allow} onChange=${(event) => setAllow(event.target.value)}>
       ${levels.map((level) => html`<option key=${level} value=${level}>${t('scope.' + level)}</option>`)}</select><//>
-    ${allow !== 'ALL' && html`<${Field} id="key-region" label=${t('region')}><select id="key-region" name="region" onChange=${(event) => setRegion(event.target.value)}>${!isNarrow && html`<option value="">${t('scope.any')}</option>`}
+    ${allow !== 'ALL' && html`<${Field} id="key-region" label=${t('region')}><select id="key-region" name="region" value=${region || (isNarrow ? regions[0] : '')} onChange=${(event) => setRegion(event.target.value)}>${!isNarrow && html`<option value="">${t('scope.any')}</option>`}
         ${options}</select><//>
       ${allow === 'COPY' && region && html`<${Field} id="key-source" label=${t('scope.source')} hint=${t('scope.source.what')}><select id="key-source" name="source" aria-describedby="key-source-hint">${options}</select><//>`}
       <${Field} id="key-images" label=${t('nav.images')} hint=${t('scope.images')}><input id="key-images" name="images" aria-describedby="key-images-hint" required=${isNarrow} placeholder=${isNarrow ? 'web' : t('scope.any')} autocomplete="off" /><//>`}

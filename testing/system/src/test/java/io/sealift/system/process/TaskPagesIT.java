@@ -259,8 +259,7 @@ class TaskPagesIT {
 
     String targets =
         administrator.run(
-            PageCommands.find("guides/clients.md", "openssl dgst", ".sealift/client.env", "sdk.env")
-                + "\necho $job >job");
+            PageCommands.find("guides/clients.md", "openssl dgst") + "\necho $job >job");
 
     assertThat(targets).matches("south \\w+ \\d+ %\nwest \\w+ \\d+ %\n");
     cluster
