@@ -271,6 +271,7 @@ class CopyDryRunPlannerTest {
             NOW.minusSeconds(10),
             Optional.of(NOW),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()));
   }
 

@@ -60,42 +60,6 @@ public record CopyJob(
     targets = List.copyOf(targets);
   }
 
-  /** Creates a job that depends on no access key. */
-  public CopyJob(
-      CopyJobId jobId,
-      AccountId account,
-      JobKind kind,
-      JobState state,
-      RequestToken requestToken,
-      Optional<RegionId> sourceRegion,
-      Optional<ImageId> sourceImage,
-      List<SnapshotId> sourceSnapshots,
-      List<RegionId> targets,
-      int priority,
-      Optional<Long> maxBytesPerSecond,
-      Instant createdAt,
-      Optional<Instant> finishedAt,
-      Optional<TraceParent> trace,
-      Optional<VersionId> imageVersion) {
-    this(
-        jobId,
-        account,
-        kind,
-        state,
-        requestToken,
-        sourceRegion,
-        sourceImage,
-        sourceSnapshots,
-        targets,
-        priority,
-        maxBytesPerSecond,
-        createdAt,
-        finishedAt,
-        trace,
-        imageVersion,
-        Optional.empty());
-  }
-
   @Override
   public String key() {
     return KIND + jobId;

@@ -26,7 +26,7 @@ final class FakeEngine implements CommandSender {
     CommandOutcome decide(AccountId account, Command command) throws EngineUnavailableException;
   }
 
-  /** A decision that also depends on the caller's access key. */
+  /** A decision that depends on the sender's access key. */
   @FunctionalInterface
   interface KeyedDecision {
     CommandOutcome decide(AccountId account, Command command, Optional<String> accessKeyId)
@@ -38,10 +38,10 @@ final class FakeEngine implements CommandSender {
       (account, command, key) -> accepted("nothing-was-planned");
 
   void decides(Decision planned) {
-    decidesByKey((account, command, key) -> planned.decide(account, command));
+    decidesWithKey((account, command, key) -> planned.decide(account, command));
   }
 
-  void decidesByKey(KeyedDecision planned) {
+  void decidesWithKey(KeyedDecision planned) {
     decision = planned;
   }
 

@@ -161,6 +161,7 @@ final class FakeJournal {
             NOW,
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()));
     target(id, owner, kind, target);
   }

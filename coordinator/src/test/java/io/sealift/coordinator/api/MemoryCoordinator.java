@@ -65,7 +65,7 @@ public final class MemoryCoordinator implements AutoCloseable {
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }
-    started.engine.decidesByKey(engine::decide);
+    started.engine.decidesWithKey(engine::decide);
     started.dryRun = new CopyDryRunPlanner(policy, started.agents, () -> started.now);
     engine.restart(
         policy,

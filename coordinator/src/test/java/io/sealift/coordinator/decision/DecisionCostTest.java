@@ -182,6 +182,7 @@ class DecisionCostTest {
               job.createdAt(),
               job.finishedAt(),
               job.trace(),
+              Optional.empty(),
               Optional.empty());
       cluster.state.apply(other.key(), other);
       TargetCopy waits =

@@ -94,10 +94,11 @@ public final class MemoryEngine {
     cluster.journal.add(Map.entry(entity.key(), Optional.of(entity)));
   }
 
-  public synchronized CommandOutcome decide(AccountId account, Command command) {
+  public CommandOutcome decide(AccountId account, Command command) {
     return decide(account, command, Optional.empty());
   }
 
+  /** Decides a command that an access key has sent. */
   public synchronized CommandOutcome decide(
       AccountId account, Command command, Optional<String> accessKeyId) {
     CommandOutcome outcome =

@@ -249,6 +249,7 @@ class EngineOwnerSessionTest {
         Instant.EPOCH,
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -268,6 +268,7 @@ final class TestEntities {
         AT,
         Optional.of(AT),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -288,6 +289,7 @@ final class TestEntities {
         plain.createdAt(),
         Optional.empty(),
         Optional.of(TRACE),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -305,6 +307,7 @@ final class TestEntities {
         5,
         Optional.empty(),
         AT,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty());

@@ -196,6 +196,7 @@ class ClusterGaugesTest {
             NOW,
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     TargetCopy target = target("j-3", false, new TargetState.Creating(NOW));
     view.apply(job.key(), job);

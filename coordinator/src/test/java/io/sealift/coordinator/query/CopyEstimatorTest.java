@@ -182,6 +182,7 @@ class CopyEstimatorTest {
             target.createdAt(),
             Optional.of(target.state().since()),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     state.apply(job.key(), job);
     state.apply(target.key(), target);

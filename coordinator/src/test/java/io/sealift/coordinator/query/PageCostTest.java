@@ -82,7 +82,8 @@ class PageCostTest {
             at,
             runs ? empty() : Optional.of(at),
             empty(),
-            Optional.empty()));
+            Optional.empty(),
+            empty()));
     put(
         new Snapshot(
             disk,

@@ -88,6 +88,7 @@ final class QueuePositionsTest {
             NOW,
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     // Replay may show a target before its job.
     if (number % 2 == 0) {

@@ -112,7 +112,8 @@ record ImportJobFactory(DecisionContext context) implements Decider {
         now(),
         Optional.empty(),
         changes().cause(),
-        plan.version());
+        plan.version(),
+        Optional.empty());
   }
 
   /**

@@ -136,7 +136,8 @@ public record JobFactory(DecisionContext context) implements Decider {
                 .imagesOf(broken.snapshotId())
                 .filter(image -> !image.attributes().name().isEmpty())
                 .map(Image::version)
-                .findFirst());
+                .findFirst(),
+            Optional.empty());
     changes().put(job);
     changes().emit(events().accepted(job, Optional.empty()));
     var unnamed = new Image.Attributes("", Optional.empty(), Optional.empty(), Map.of());
