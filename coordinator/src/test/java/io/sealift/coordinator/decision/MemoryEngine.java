@@ -5,6 +5,7 @@ import static io.sealift.coordinator.TestCommands.submitImport;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -93,8 +94,15 @@ public final class MemoryEngine {
     cluster.journal.add(Map.entry(entity.key(), Optional.of(entity)));
   }
 
-  public synchronized CommandOutcome decide(AccountId account, Command command) {
-    CommandOutcome outcome = cluster.command(account, command);
+  public CommandOutcome decide(AccountId account, Command command) {
+    return decide(account, command, Optional.empty());
+  }
+
+  /** Decides a command that an access key has sent. */
+  public synchronized CommandOutcome decide(
+      AccountId account, Command command, Optional<String> accessKeyId) {
+    CommandOutcome outcome =
+        cluster.command(new CommandMessage("c-" + cluster.next(), account, command, accessKeyId));
     if (outcome
         .importAnswer()
         .filter(answer -> answer.outcome().isAnyOf(Outcome.NEW_VERSION, Outcome.FILLS))
