@@ -81,4 +81,18 @@ class CopyKeyCommandsTest extends WithCoordinator {
 
     assertThat(lastBody()).isEqualTo("{'allow':'COPY','kafka':true}");
   }
+
+  @Test
+  void disablingItNamesTheStoppedJobsAndTheFinishedCopies() {
+    imported("web");
+    use("account key-create alice --allow copy");
+    String finished = json("image copy web --to b --wait").get("jobId").asText();
+    engine.hold("c");
+    String running = json("image copy web --region a --to c").get("jobId").asText();
+    String stolen = key.id();
+    key = MemoryCoordinator.ADMINISTRATOR;
+
+    assertThat(run("account key-disable alice " + stolen).err())
+        .contains("stopped its running jobs: " + running, "its finished copies stay: " + finished);
+  }
 }

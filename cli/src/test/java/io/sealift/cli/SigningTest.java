@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.client.report.ExitCode;
+import io.sealift.coordinator.api.MemoryCoordinator;
 import io.sealift.security.publisher.SshPrivateKey;
+import io.sealift.security.signature.AccessKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -273,6 +275,57 @@ class SigningTest extends WithTransfers {
 
       assertRefused(trusting("golden:2"), "the cluster says that \"golden:2\" is " + other);
     }
+  }
+
+  /** The head office answers alice's "golden" with that of bob, which has the same signer. */
+  private void offerImageOfAnotherAccount() {
+    AccessKey own = key;
+    key = MemoryCoordinator.BOB;
+    signed(backdoor, "ci");
+    JsonNode foreign = json("image show golden");
+    key = own;
+    proxy.alter("GET /v1/lookup", answer -> answer.set("image", foreign));
+    proxy.alter("GET /v1/sites", answer -> answer.withObject("/session").put("accountId", "bob"));
+  }
+
+  private void useNewKeyOfAlice() {
+    key = MemoryCoordinator.ADMINISTRATOR;
+    JsonNode made = json("account key-create alice --allow push");
+    key = new AccessKey(made.get("accessKeyId").asText(), made.get("accessKeySecret").asText());
+  }
+
+  @Test
+  void theHeadOfficeCannotChooseTheAccountOfABareNameEvenAtTheFirstContact() {
+    useNewKeyOfAlice();
+    offerImageOfAnotherAccount();
+
+    assertRefused(trusting("golden"), "belongs to account bob, but it belongs to alice");
+  }
+
+  @Test
+  void aKeyOfAnEarlierReleaseKeepsTheAccountThatThisHostSawFirst() {
+    more.put("HOME", directory.toString());
+    signed(genuine, "ci");
+    offerImageOfAnotherAccount();
+
+    assertRefused(
+        trusting("golden"),
+        "means an image of account alice, but the cluster offers one of account bob");
+  }
+
+  @Test
+  void theHeadOfficeGetsNoSignatureForAnotherAccount() {
+    useNewKeyOfAlice();
+    proxy.alter(
+        IMPORTS + "/check",
+        answer ->
+            answer.optional("toSign").ifPresent(next -> ((ObjectNode) next).put("owner", "bob")));
+
+    assertEnded(
+        importing(genuine, "--sign", file("ci")),
+        ExitCode.REFUSED.value(),
+        "another build than yours");
+    assertThat(proxy.bodies(IMPORTS)).isEmpty();
   }
 
   @Test

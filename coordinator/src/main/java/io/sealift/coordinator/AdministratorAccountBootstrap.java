@@ -84,7 +84,7 @@ final class AdministratorAccountBootstrap implements OutboxMessageFactory.Admini
 
   @Override
   public synchronized void renewKey() {
-    AccessKey fresh = AccessKey.random(ids);
+    AccessKey fresh = AccessKey.random(ids, Account.FIRST_ADMINISTRATOR.value());
     try {
       AtomicFile.writePrivate(file, AccessKeyFile.lines(fresh));
       key = fresh;

@@ -4,6 +4,8 @@ import io.sealift.coordinator.api.ApiServer;
 import io.sealift.coordinator.api.ApiServices;
 import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.coordinator.certificate.CertificateInUse.Holder;
+import io.sealift.net.server.ConnectionGuard;
+import io.sealift.net.server.KnownClientAddresses;
 import io.sealift.runtime.telemetry.CertificateGauges;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.tls.ApiCertificateSelector;
@@ -34,7 +36,10 @@ public record ApiPorts(int api, int metrics) {
       Consumer<AutoCloseable> opened)
       throws IOException, InterruptedException {
 
-    Vertx vertx = ApiServer.newVertx(settings.api());
+    Vertx vertx =
+        ApiServer.newVertx(
+            settings.api(),
+            KnownClientAddresses.in(settings.dataDirectory(), ConnectionGuard.ADDRESSES_PER_USER));
     opened.accept(() -> vertx.close().toCompletionStage().toCompletableFuture().join());
     Optional<ApiCertificateSelector> shown =
         settings.certificate().isEmpty()

@@ -9,6 +9,8 @@ import io.sealift.agent.kms.vault.VaultKey;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaTopicClients;
 import io.sealift.net.kafka.TopicClients;
+import io.sealift.net.server.ConnectionGuard;
+import io.sealift.net.server.KnownClientAddresses;
 import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
@@ -40,7 +42,10 @@ public record AgentEnvironment(
         new ShareGroup(settings.kafka(), settings.region()),
         VaultKey.of(settings.keys().vault(), telemetry.registry()),
         new AgentHealthChecks(settings),
-        AgentNetwork.system(settings.headOffice()),
+        AgentNetwork.system(
+            settings.headOffice(),
+            KnownClientAddresses.in(
+                settings.keys().directory(), ConnectionGuard.ADDRESSES_PER_USER)),
         AgentHardware.SYSTEM);
   }
 

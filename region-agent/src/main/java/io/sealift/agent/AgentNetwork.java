@@ -8,6 +8,7 @@ import io.sealift.net.dial.MachineAddresses;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.PinnedTlsClientCache;
 import io.sealift.net.http.PullConnection;
+import io.sealift.net.server.KnownClientAddresses;
 import io.sealift.net.tunnel.DialBack;
 import io.sealift.net.tunnel.TunnelClient;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
@@ -42,11 +43,11 @@ public record AgentNetwork(
     Function<AgentRegistered, AgentDialers> routes,
     BiConsumer<ViewMessage.TunnelWanted, Endpoint> dialBack) {
   /** Returns real sockets, which fall back to the head office's tunnels. */
-  public static AgentNetwork system(Optional<TunnelClient> headOffice) {
+  public static AgentNetwork system(Optional<TunnelClient> headOffice, KnownClientAddresses known) {
     Function<AgentRegistered, AgentDialers> routes =
         headOffice.isPresent() ? headOffice.get()::dialersOf : AgentDialers::of;
     return new AgentNetwork(
-        AgentHttpServer::newVertx,
+        () -> AgentHttpServer.newVertx(known),
         BlockConnection::open,
         own -> overTls(routes, own),
         new PortProbe(routes)::of,

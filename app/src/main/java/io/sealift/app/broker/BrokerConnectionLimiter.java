@@ -2,6 +2,7 @@ package io.sealift.app.broker;
 
 import io.sealift.net.kafka.Principals;
 import io.sealift.net.server.HandshakeRateLimiter;
+import io.sealift.net.server.KnownClientAddresses;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -66,6 +67,9 @@ final class BrokerConnectionLimiter {
    * request's size.
    */
   private static final int REQUEST_BYTES = 256;
+
+  /** How many addresses the broker remembers for each Kafka user. */
+  static final int ADDRESSES_PER_USER = 8;
 
   private final KnownClientAddresses known;
   private Predicate<String> hasRules = user -> false;
@@ -212,7 +216,7 @@ final class BrokerConnectionLimiter {
     handshakes.forEach(each -> each.isOld = true);
     starts = newBudget();
     sites.forEach(this::nextPeriod);
-    known.save();
+    known.sync();
   }
 
   private void nextPeriod(String user, SiteUsage site) {

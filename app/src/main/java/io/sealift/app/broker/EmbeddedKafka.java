@@ -1,5 +1,6 @@
 package io.sealift.app.broker;
 
+import io.sealift.net.server.KnownClientAddresses;
 import io.sealift.net.server.TcpSocketTuning;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -80,7 +81,7 @@ public final class EmbeddedKafka implements AutoCloseable {
       this.storage = BrokerStorage.open(directory);
       this.connections =
           new BrokerConnectionLimiter(
-              new KnownClientAddresses(directory.resolve("known-addresses")));
+              KnownClientAddresses.in(directory, BrokerConnectionLimiter.ADDRESSES_PER_USER));
       this.port = port == 0 ? FreePortFinder.remembered(directory.resolve(PORT_FILE)) : port;
       this.settings =
           KafkaServerProperties.of(

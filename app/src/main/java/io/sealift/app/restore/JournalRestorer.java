@@ -282,7 +282,7 @@ public record JournalRestorer(CoordinatorDataDirectory files, short replicas, Co
   }
 
   private Account.StoredAccessKey newAdministratorKey(IdSource ids) throws IOException {
-    AccessKey key = AccessKey.random(ids);
+    AccessKey key = AccessKey.random(ids, Account.FIRST_ADMINISTRATOR.value());
     String sealed = SecretSealer.open(files.secrets()).seal(key.id(), key.secret());
     AtomicFile.writePrivate(files.administrator(), AccessKeyFile.lines(key));
     return new Account.StoredAccessKey(key.id(), sealed, true);

@@ -2,6 +2,7 @@ package io.sealift.app.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.net.server.KnownClientAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,7 +31,7 @@ class BrokerConnectionLimiterTest {
   private final List<AutoCloseable> open = new ArrayList<>(List.of(selector, server));
 
   BrokerConnectionLimiterTest(@TempDir Path directory) throws IOException {
-    file = directory.resolve("known");
+    file = directory.resolve("known-addresses");
   }
 
   @AfterEach
@@ -53,10 +54,10 @@ class BrokerConnectionLimiterTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void theSlowHandshakeOfAnAddressFromBeforeARestartOutlastsAFlood() throws IOException {
-    KnownClientAddresses before = new KnownClientAddresses(file);
+    KnownClientAddresses before = loadAddresses();
     before.add("127.0.9.1", "agent-shop");
     new BrokerConnectionLimiter(before).nextPeriod();
-    BrokerConnectionLimiter guard = new BrokerConnectionLimiter(new KnownClientAddresses(file));
+    BrokerConnectionLimiter guard = new BrokerConnectionLimiter(loadAddresses());
     Socket known = accept(guard, "127.0.9.1");
 
     for (int number = 0; number < 600; number++) {
@@ -74,7 +75,7 @@ class BrokerConnectionLimiterTest {
   @EnabledOnOs(OS.LINUX)
   @CsvSource({"127.0.9.1, 500", "127.0.9.2, 30"})
   void oneAddressStartsFewHandshakesAndKeepsNoOtherOut(String from, int most) throws IOException {
-    KnownClientAddresses known = new KnownClientAddresses(file);
+    KnownClientAddresses known = loadAddresses();
     known.add("127.0.9.1", "agent-shop");
     BrokerConnectionLimiter guard = new BrokerConnectionLimiter(known);
 
@@ -89,7 +90,7 @@ class BrokerConnectionLimiterTest {
 
   @Test
   void aSiteWithManyAddressesReplacesOnlyItsOwn() throws IOException {
-    KnownClientAddresses known = new KnownClientAddresses(file);
+    KnownClientAddresses known = loadAddresses();
     known.add("10.0.0.1", "agent-south");
 
     for (int number = 0; number < 100; number++) {
@@ -103,11 +104,17 @@ class BrokerConnectionLimiterTest {
 
   @Test
   void aZeroedFileOfAddressesIsReplaced() throws IOException {
-    KnownClientAddresses known = new KnownClientAddresses(Files.write(file, new byte[40]));
+    Files.write(file, new byte[40]);
+    KnownClientAddresses known = loadAddresses();
 
     known.add("10.0.0.1", "agent-south");
-    known.save();
+    known.sync();
 
     assertThat(file).hasContent("10.0.0.1=agent-south");
+  }
+
+  private KnownClientAddresses loadAddresses() {
+    return KnownClientAddresses.in(
+        file.resolveSibling(""), BrokerConnectionLimiter.ADDRESSES_PER_USER);
   }
 }

@@ -14,6 +14,7 @@ import io.sealift.coordinator.tunnel.TunnelGrant;
 import io.sealift.coordinator.tunnel.TunnelServer;
 import io.sealift.net.dial.LoopbackSockets;
 import io.sealift.net.server.ConnectionGuard;
+import io.sealift.net.server.KnownClientAddresses;
 import io.sealift.protocol.api.SiteApi;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.tls.Pem;
@@ -52,7 +53,8 @@ class HeadOfficeRouteTest {
 
   private final TlsCertificate authority =
       CertificateAuthority.create("sealift-ca-1", Instant.now(), DAY);
-  private final Vertx vertx = ApiServer.newVertx(ApiSettings.listeningOn(HERE, 0));
+  private final Vertx vertx =
+      ApiServer.newVertx(ApiSettings.listeningOn(HERE, 0), KnownClientAddresses.inMemory());
   private final List<String> notes = new ArrayList<>();
   @TempDir private Path site;
   private ServerSocket kafka;

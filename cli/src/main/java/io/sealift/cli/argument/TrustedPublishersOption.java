@@ -6,6 +6,7 @@ import io.sealift.client.report.UserMessages;
 import io.sealift.client.trust.DigestCheck;
 import io.sealift.client.trust.TrustedKeysFile;
 import io.sealift.client.trust.UntrustedImageException;
+import io.sealift.model.AccountId;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
@@ -40,12 +41,13 @@ public final class TrustedPublishersOption {
     /**
      * Checks the image's digest against its disks' digests, and against the digest in the user's
      * argument {@code typed}, if that has one. With {@code --trust}, also checks that a trusted
-     * publisher has signed the image.
+     * publisher has signed the image, and that a bare name has resolved to an image of {@code
+     * account}.
      *
      * @throws UntrustedImageException if the digest does not match, or a required signature is
      *     missing
      */
-    void require(String typed, ImageJson image) throws UntrustedImageException;
+    void require(String typed, AccountId account, ImageJson image) throws UntrustedImageException;
   }
 
   /**
@@ -61,12 +63,12 @@ public final class TrustedPublishersOption {
     }
     Optional<TrustedKeysFile> trust =
         file == null ? Optional.empty() : Optional.of(TrustedKeysFile.read(file));
-    return (typed, image) -> {
+    return (typed, account, image) -> {
       DigestCheck.require(typed, image);
       if (trust.isPresent()) {
         notes.accept(
             "%s is signed by %s"
-                .formatted(ImageNames.version(image), trust.get().require(typed, image)));
+                .formatted(ImageNames.version(image), trust.get().require(typed, account, image)));
       }
     };
   }

@@ -10,6 +10,7 @@ import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.SiteImageCatalog;
 import io.sealift.client.trust.DigestCheck;
 import io.sealift.client.trust.TrustedKeysFile;
+import io.sealift.model.AccountId;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.api.ImageJson;
@@ -122,7 +123,7 @@ public final class TemplateReconciler {
     latest.notice().ifPresent(notes);
     isPilot = latest.state().is(VersionState.READY);
     ImageJson image = latest.image();
-    requireTrusted(image);
+    requireTrusted(site.account(), image);
     TemplateOwnershipTag mark =
         entry.mark(image.version(), image.build().orElseThrow(), history.stamp());
     mark.requireReadable();
@@ -152,12 +153,13 @@ public final class TemplateReconciler {
    * Verifies the image's digest, and its signature if required. Runs before every change, including
    * a rollback to an existing template.
    */
-  private void requireTrusted(ImageJson image) throws IOException, CommandFailure {
+  private void requireTrusted(AccountId account, ImageJson image)
+      throws IOException, CommandFailure {
     DigestCheck.require(entry.image(), image);
     if (entry.trust().isPresent()) {
       Path file = Path.of(entry.trust().get());
       RootPathChecks.requireOnlyRoot(file, "--trust", "copy it to a directory of root");
-      var unused = TrustedKeysFile.read(file).require(entry.image(), image);
+      var unused = TrustedKeysFile.read(file).require(entry.image(), account, image);
     }
   }
 

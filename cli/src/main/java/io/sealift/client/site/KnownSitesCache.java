@@ -4,6 +4,8 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClientStateFileCodec;
 import io.sealift.client.SavedContexts;
+import io.sealift.client.trust.UntrustedImageException;
+import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountApi.SessionJson;
 import io.sealift.protocol.api.RegionApi;
@@ -142,9 +144,16 @@ public final class KnownSitesCache {
     return answer;
   }
 
-  synchronized void save(SitesJson answer) {
+  /**
+   * Merges a coordinator's answer into the cache.
+   *
+   * @throws IOException if the answer moves the access key to another account
+   */
+  synchronized void save(SitesJson answer) throws IOException {
     // Read the file again, because another process may have saved further agents.
-    CachedSites merged = merge(file.flatMap(KnownSitesCache::read).or(() -> known), answer);
+    Optional<CachedSites> saved = file.flatMap(KnownSitesCache::read);
+    requireSameAccount(saved, answer.session().accountId());
+    CachedSites merged = merge(saved.or(() -> known), answer);
     known = Optional.of(merged);
     try {
       if (file.isPresent()) {
@@ -159,6 +168,25 @@ public final class KnownSitesCache {
       }
     } catch (IOException e) {
       isWritten = false;
+    }
+  }
+
+  /**
+   * An access key never changes its account. If its secret names none, the first answer on this
+   * host counts, as with SSH's known hosts.
+   */
+  private void requireSameAccount(Optional<CachedSites> saved, AccountId claimed)
+      throws IOException {
+    AccountId own =
+        client
+            .accessKey()
+            .account()
+            .or(() -> saved.map(sites -> sites.session().accountId()))
+            .orElse(claimed);
+    if (!own.equals(claimed)) {
+      throw new UntrustedImageException(
+          "the cluster says that access key %s belongs to account %s, but it belongs to %s; tell your administrator, because the head office may be compromised"
+              .formatted(client.accessKey().id(), claimed, own));
     }
   }
 

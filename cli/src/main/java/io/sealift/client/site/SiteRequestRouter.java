@@ -90,6 +90,17 @@ public final class SiteRequestRouter {
   }
 
   /**
+   * Returns the account of the access key, which owns the images that bare names mean. The head
+   * office cannot change this answer.
+   *
+   * @throws NoCoordinatorException if the account is unknown, and no coordinator is reachable
+   */
+  public AccountId account() throws IOException, InterruptedException {
+    Optional<AccountId> ofSecret = client.accessKey().account();
+    return ofSecret.isPresent() ? ofSecret.get() : session().accountId();
+  }
+
+  /**
    * Returns the names of the regions that the access key can use, from this host's site cache. Asks
    * a coordinator only if nothing is cached.
    *
@@ -321,7 +332,11 @@ public final class SiteRequestRouter {
   }
 
   private SiteClient site(SavedSite site) {
-    AccountId account = saved.known().orElseThrow().session().accountId();
+    AccountId account =
+        client
+            .accessKey()
+            .account()
+            .orElseGet(() -> saved.known().orElseThrow().session().accountId());
     return sites.computeIfAbsent(
         site, any -> new SiteClient(site, account, client.tunnels(), notes));
   }

@@ -2,6 +2,7 @@ package io.sealift.client.trust;
 
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.model.AccountId;
 import io.sealift.model.release.NewerFormatDetector;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.api.ImageJson;
@@ -66,16 +67,25 @@ public record TrustedKeysFile(Path path, List<PublisherKey> keys) {
    *
    * @param typed the image name that the user typed; checked because the cluster could substitute
    *     another signed image
+   * @param account the account of this host's access key, which owns the image if {@code typed}
+   *     names no other
    * @return the signer's name, or else the key's fingerprint
    * @throws UntrustedImageException if the image is not the named one, or no trusted key has signed
    *     it
    */
-  public String require(String typed, ImageJson image) throws UntrustedImageException {
+  public String require(String typed, AccountId account, ImageJson image)
+      throws UntrustedImageException {
     String version = ImageNames.version(image);
     if (ImageName.parse(typed).filter(name -> names(name, image)).isEmpty()) {
       throw new UntrustedImageException(
           "--trust: the cluster says that \"%s\" is %s; a signature is for a name, so give the name"
               .formatted(typed, version));
+    }
+    String owner = ImageName.parse(typed).flatMap(ImageName::account).orElse(account.value());
+    if (!owner.equals(image.owner().value())) {
+      throw new UntrustedImageException(
+          "--trust: \"%s\" means an image of account %s, but the cluster offers one of account %s; tell your administrator, because the head office may be compromised"
+              .formatted(typed, owner, image.owner()));
     }
     List<SignatureJson> given = image.signatures().orElse(List.of());
     List<String> signers =
@@ -114,7 +124,6 @@ public record TrustedKeysFile(Path path, List<PublisherKey> keys) {
 
   private static boolean names(ImageName name, ImageJson image) {
     return name.name().equals(image.name())
-        && name.account().orElse(image.owner().value()).equals(image.owner().value())
         && name.version().orElse("latest").matches("latest|0*" + image.version());
   }
 }

@@ -9,7 +9,7 @@ import java.io.IOException;
 public final class UntrustedImageException extends IOException {
   private static final long serialVersionUID = 1;
 
-  UntrustedImageException(String message) {
+  public UntrustedImageException(String message) {
     super(message);
   }
 }

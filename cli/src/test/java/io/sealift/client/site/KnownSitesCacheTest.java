@@ -70,7 +70,7 @@ class KnownSitesCacheTest {
     return sites("host").known().orElseThrow().sites();
   }
 
-  private void login() {
+  private void login() throws IOException {
     sites("host")
         .save(answer("old", new SiteJson(SOUTH, AGENTS, Optional.empty(), Optional.empty())));
   }
@@ -92,7 +92,7 @@ class KnownSitesCacheTest {
   }
 
   @Test
-  void aRemovedRegionKeepsItsAgentsAndKeys() {
+  void aRemovedRegionKeepsItsAgentsAndKeys() throws IOException {
     login();
     sites("host").save(answer("new"));
 
@@ -100,7 +100,7 @@ class KnownSitesCacheTest {
   }
 
   @Test
-  void aSilentRegionKeepsItsAgentsAndKeys() {
+  void aSilentRegionKeepsItsAgentsAndKeys() throws IOException {
     login();
     sites("host")
         .save(
@@ -111,7 +111,7 @@ class KnownSitesCacheTest {
   }
 
   @Test
-  void anOldSigningKeyEndsWhenTheSiteHasCaughtUp() {
+  void anOldSigningKeyEndsWhenTheSiteHasCaughtUp() throws IOException {
     login();
     sites("host")
         .save(answer("new", new SiteJson(SOUTH, AGENTS, Optional.of("slow"), Optional.empty())));

@@ -1,6 +1,5 @@
 package io.sealift.net.server;
 
-import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import com.github.benmanes.caffeine.cache.Ticker;
@@ -80,7 +79,8 @@ public final class ConnectionGuard {
    */
   private static final int ONE_STRANGERS_STARTS = 64;
 
-  private static final int MAX_KNOWN = 10_000;
+  /** How many addresses are remembered for one access key or site, which many hosts may share. */
+  public static final int ADDRESSES_PER_USER = 256;
 
   // Identify an IPv6 client by its /64 prefix, because it usually controls that whole network.
   private static final int IPV6_NETWORK_BYTES = 8;
@@ -110,11 +110,11 @@ public final class ConnectionGuard {
   // The open connections, oldest first.
   private final Set<GuardedConnection> places = new LinkedHashSet<>();
   private final Set<GuardedConnection> closing = new HashSet<>();
-  private final Cache<String, Boolean> known =
-      Caffeine.newBuilder().maximumSize(MAX_KNOWN).executor(Runnable::run).build();
+  private final KnownClientAddresses known;
 
-  public ConnectionGuard(Limits limits, Ticker time) {
+  public ConnectionGuard(Limits limits, KnownClientAddresses known, Ticker time) {
     this.limits = limits;
+    this.known = known;
     this.budgets =
         Caffeine.newBuilder()
             .ticker(time)
@@ -200,7 +200,7 @@ public final class ConnectionGuard {
     return place.address.equals(addressOf(channel.localAddress()))
         || budgets
             .get(channel.parent())
-            .admits(place.client, known.asMap().containsKey(place.client));
+            .admits(place.client, known.userOf(place.client).isPresent());
   }
 
   static InetAddress addressOf(SocketAddress socket) {
@@ -215,7 +215,7 @@ public final class ConnectionGuard {
     Map<String, Integer> counts = new HashMap<>();
     rivals.forEach(place -> counts.merge(place.client, 1, Integer::sum));
     counts.replaceAll(
-        (client, count) -> known.asMap().containsKey(client) ? count - KNOWN_PLACES : count);
+        (client, count) -> known.userOf(client).isPresent() ? count - KNOWN_PLACES : count);
     return counts;
   }
 
@@ -294,8 +294,8 @@ public final class ConnectionGuard {
     /**
      * Stops counting and timing an authenticated connection, because another limit applies to it.
      */
-    public void release() {
-      authenticated();
+    public void release(String user) {
+      authenticated(user);
       closed(this);
     }
 
@@ -319,11 +319,13 @@ public final class ConnectionGuard {
 
     /**
      * Records that a request had valid credentials. The connection no longer counts as anonymous,
-     * and its IP address gets higher connection limits from now on.
+     * and its IP address gets higher connection limits from now on, also after a restart.
+     *
+     * @param user names the holder of the credentials, in one line
      */
-    public void authenticated() {
+    public void authenticated(String user) {
       isAnonymous = false;
-      known.put(client, true);
+      known.add(client, user);
     }
 
     /**

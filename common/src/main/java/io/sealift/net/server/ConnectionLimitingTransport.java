@@ -34,21 +34,28 @@ public final class ConnectionLimitingTransport {
 
   /**
    * Creates a Vert.x instance in which all servers share these connection limits. The instance also
-   * runs a timer that turns on TCP keep-alive for all remote connections of this process.
+   * runs a timer that turns on TCP keep-alive for all remote connections of this process, and saves
+   * the known addresses.
    */
-  public static Vertx vertx(VertxOptions options, ConnectionGuard.Limits limits) {
-    return vertx(options, limits, port -> false);
+  public static Vertx vertx(
+      VertxOptions options, ConnectionGuard.Limits limits, KnownClientAddresses known) {
+    return vertx(options, limits, known, port -> false);
   }
 
   /**
-   * Like {@link #vertx(VertxOptions, ConnectionGuard.Limits)}, for servers behind a load balancer.
+   * Like {@link #vertx(VertxOptions, ConnectionGuard.Limits, KnownClientAddresses)}, for servers
+   * behind a load balancer.
    *
    * @param isProxied whether connections from other machines to a port must begin with a header of
    *     the PROXY protocol
    */
   public static Vertx vertx(
-      VertxOptions options, ConnectionGuard.Limits limits, IntPredicate isProxied) {
-    var acceptor = new Acceptor(new ConnectionGuard(limits, Ticker.systemTicker()), isProxied);
+      VertxOptions options,
+      ConnectionGuard.Limits limits,
+      KnownClientAddresses known,
+      IntPredicate isProxied) {
+    var acceptor =
+        new Acceptor(new ConnectionGuard(limits, known, Ticker.systemTicker()), isProxied);
     Transport wanted = options.getPreferNativeTransport() ? Transport.EPOLL : null;
     boolean isNative = wanted != null && wanted.available();
     Transport transport =
@@ -57,7 +64,10 @@ public final class ConnectionLimitingTransport {
     vertx.exceptionHandler(ConnectionLimitingTransport::logUnhandled);
     vertx.setPeriodic(
         TcpSocketTuning.PERIOD.toMillis(),
-        timer -> vertx.executeBlocking(Executors.callable(TcpSocketTuning::keepAlive), false));
+        timer -> {
+          vertx.executeBlocking(Executors.callable(TcpSocketTuning::keepAlive), false);
+          vertx.executeBlocking(Executors.callable(known::sync), true);
+        });
     return vertx;
   }
 

@@ -1,6 +1,7 @@
 package io.sealift.protocol.api;
 
 import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.operations.audit.AuditReader;
 import java.time.Instant;
@@ -115,7 +116,7 @@ public final class AccountApi {
       Optional<Boolean> kafka) {}
 
   /**
-   * @param successor the access key that replaces the disabled key and inherits its holds. If
+   * @param successor the access key that replaces the disabled key and inherits its records. If
    *     absent, the disabled key is treated as stolen. File checksums from its imports are then no
    *     longer trusted, and the versions replaced by its imports are exempt from retention
    */
@@ -124,8 +125,25 @@ public final class AccountApi {
   /**
    * @param imported the versions that were imported with this access key and are not withdrawn; for
    *     each name, the oldest first
+   * @param undone absent before release 0.3.0
+   * @param held the versions that linked disks of this access key hold. Retention still keeps them
+   * @param finishedJobs the copies that this access key has made, except for archived jobs
    */
-  public record DisabledAccessKey(String accessKeyId, List<ImportedVersion> imported) {}
+  public record DisabledAccessKey(
+      String accessKeyId,
+      List<ImportedVersion> imported,
+      Optional<UndoneRecords> undone,
+      Optional<List<String>> held,
+      Optional<List<CopyJobId>> finishedJobs) {}
+
+  /**
+   * The records of an access key that no longer count since this request.
+   *
+   * @param hostReports how many reports of hosts were removed
+   * @param mismatchReports how many reports of wrong bytes were removed
+   * @param stoppedJobs the imports and copies that were running
+   */
+  public record UndoneRecords(int hostReports, int mismatchReports, List<CopyJobId> stoppedJobs) {}
 
   /**
    * @param version as {@code web:7}

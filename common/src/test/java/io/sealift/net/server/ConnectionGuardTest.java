@@ -11,12 +11,14 @@ import io.netty.channel.DefaultChannelId;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ConnectionGuardTest {
   private static final String SERVER = "10.0.0.9";
@@ -26,11 +28,13 @@ class ConnectionGuardTest {
   private long nanos;
   private Duration pause = Duration.ofMillis(50);
   private Channel port = new EmbeddedChannel();
+  private KnownClientAddresses known = KnownClientAddresses.inMemory();
   private ConnectionGuard guard = guard(3);
 
   private ConnectionGuard guard(int connections) {
     return new ConnectionGuard(
         new ConnectionGuard.Limits(connections, Duration.ofSeconds(10), Duration.ofSeconds(60)),
+        known,
         () -> nanos);
   }
 
@@ -160,7 +164,7 @@ class ConnectionGuardTest {
   @Test
   void aKnownAddressKeepsItsConnectionsInAFloodAndOpensMore() {
     guard = guard(1000);
-    open(OTHER).place().authenticated();
+    open(OTHER).place().authenticated("ak-host");
     List<Connection> before = open(OTHER, KNOWN_PLACES / 2);
 
     floodFromManyAddresses();
@@ -175,7 +179,7 @@ class ConnectionGuardTest {
   @Test
   void aKnownAddressThatFloodsKeepsNoNewClientOut() {
     guard = guard(1000);
-    open(GREEDY).place().authenticated();
+    open(GREEDY).place().authenticated("ak-host");
     Connection newcomer = open(OTHER);
 
     open(GREEDY, 900);
@@ -199,7 +203,7 @@ class ConnectionGuardTest {
   void strangersStartFewHandshakesInASecondAndKnownAddressesKeepTheirOwn() {
     guard = guard(1000);
     pause = Duration.ZERO;
-    open(OTHER).place().authenticated();
+    open(OTHER).place().authenticated("ak-host");
     nanos += Duration.ofSeconds(1).toNanos();
 
     assertThat(open(GREEDY, 500)).filteredOn(Connection::isAlive).hasSize(KNOWN_PLACES);
@@ -219,7 +223,7 @@ class ConnectionGuardTest {
     ConnectionGuard.GuardedConnection place = open(GREEDY).place();
 
     assertThat(IntStream.range(0, 1000).filter(n -> place.admitsRequest())).hasSize(KNOWN_PLACES);
-    place.authenticated();
+    place.authenticated("ak-host");
     assertThat(IntStream.range(0, 1000).filter(n -> place.admitsRequest())).hasSize(1000);
   }
 
@@ -236,7 +240,7 @@ class ConnectionGuardTest {
   @Test
   void anAnonymousClientThatSendsWithoutReadingIsCut() {
     List<Connection> both = open(OTHER, 2);
-    both.get(0).place().authenticated();
+    both.get(0).place().authenticated("ak-host");
 
     for (Connection connection : both) {
       connection.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
@@ -258,7 +262,7 @@ class ConnectionGuardTest {
     assertThat(slow.isAliveAfter(1)).isFalse();
 
     Connection served = open(GREEDY);
-    served.place().authenticated();
+    served.place().authenticated("ak-host");
     served.place().requestReceived();
     assertThat(served.isAliveAfter(1000)).isTrue();
     served.place().responseSent();
@@ -273,5 +277,21 @@ class ConnectionGuardTest {
     gone.place().responseSent();
 
     assertThat(gone.runScheduledPendingTasks()).isEqualTo(-1);
+  }
+
+  @Test
+  void anAddressIsStillKnownAfterARestart(@TempDir Path directory) {
+    known = KnownClientAddresses.in(directory, ConnectionGuard.ADDRESSES_PER_USER);
+    guard = guard(1000);
+    open(OTHER).place().authenticated("agent-shop");
+    known.sync();
+
+    known = KnownClientAddresses.in(directory, ConnectionGuard.ADDRESSES_PER_USER);
+    guard = guard(1000);
+    pause = Duration.ZERO;
+    floodFromManyAddresses();
+
+    assertThat(open("10.0.0.3").isAlive()).as("a stranger").isFalse();
+    assertThat(open(OTHER, KNOWN_PLACES)).allMatch(Connection::isAlive);
   }
 }

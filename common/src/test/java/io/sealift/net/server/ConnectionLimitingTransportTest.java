@@ -30,7 +30,8 @@ class ConnectionLimitingTransportTest {
     Vertx vertx =
         ConnectionLimitingTransport.vertx(
             new VertxOptions().setPreferNativeTransport(prefersNative),
-            new ConnectionGuard.Limits(1, never, never));
+            new ConnectionGuard.Limits(1, never, never),
+            KnownClientAddresses.inMemory());
     try (Socket silent =
         new Socket(
             InetAddress.getLoopbackAddress(),

@@ -26,7 +26,10 @@ class ProxyHeaderReaderTest {
 
   private final Vertx vertx =
       ConnectionLimitingTransport.vertx(
-          new VertxOptions(), new ConnectionGuard.Limits(10, NEVER, NEVER), any -> true);
+          new VertxOptions(),
+          new ConnectionGuard.Limits(10, NEVER, NEVER),
+          KnownClientAddresses.inMemory(),
+          any -> true);
   private final int port =
       vertx
           .createHttpServer()

@@ -14,8 +14,8 @@ public record AccessKeyFactory(SecretSealer sealer, IdSource ids) {
   /** A new access key. {@code sealedSecret} is its secret, encrypted for storage in the journal. */
   public record GeneratedKey(AccessKey key, String sealedSecret) {}
 
-  public GeneratedKey create() {
-    return sealed(AccessKey.random(ids));
+  public GeneratedKey createFor(String account) {
+    return sealed(AccessKey.random(ids, account));
   }
 
   /** Creates an access key with a given secret, which a joining machine has generated itself. */

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.account;
 
+import io.sealift.coordinator.state.Account;
 import io.sealift.model.IdSource;
 import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
@@ -29,7 +30,9 @@ public final class AccessKeyFile {
    * @throws IOException if the file is malformed, or open to other users
    */
   public static AccessKey openOrCreate(Path file, IdSource ids) throws IOException {
-    String text = CoordinatorDataDirectory.readOrCreate(file, () -> lines(AccessKey.random(ids)));
+    String text =
+        CoordinatorDataDirectory.readOrCreate(
+            file, () -> lines(AccessKey.random(ids, Account.FIRST_ADMINISTRATOR.value())));
     Map<String, String> values = new LinkedHashMap<>();
     for (String line : text.lines().map(String::strip).toList()) {
       int equals = line.indexOf('=');

@@ -22,6 +22,7 @@ import io.sealift.net.dial.PortKind;
 import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.server.ConnectionGuard;
 import io.sealift.net.server.ConnectionLimitingTransport;
+import io.sealift.net.server.KnownClientAddresses;
 import io.sealift.net.server.PathProbeHandler;
 import io.sealift.net.server.TcpSocketTuning;
 import io.sealift.runtime.config.Loopback;
@@ -109,10 +110,13 @@ public final class ApiServer implements AutoCloseable {
     this.plainMetrics = server(vertx, HttpListenerOptions.plain(settings)).requestHandler(page);
   }
 
-  public static Vertx newVertx(ApiSettings settings) {
+  public static Vertx newVertx(ApiSettings settings, KnownClientAddresses known) {
     VertxOptions options = new VertxOptions().setEventLoopPoolSize(2).setWorkerPoolSize(4);
     return ConnectionLimitingTransport.vertx(
-        options, settings.limits(), port -> settings.proxyProtocol() && port == settings.port());
+        options,
+        settings.limits(),
+        known,
+        port -> settings.proxyProtocol() && port == settings.port());
   }
 
   private static HttpServer server(Vertx vertx, HttpServerOptions options) {

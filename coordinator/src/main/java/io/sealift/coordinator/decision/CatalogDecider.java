@@ -117,12 +117,6 @@ record CatalogDecider(DecisionContext context) implements Decider {
         .deleteGroup((AccountCommand.DeleteGroup) command);
   }
 
-  private String apply(CatalogChange change) {
-    change.put().forEach(changes()::put);
-    change.removed().forEach(changes()::remove);
-    return change.subject();
-  }
-
   private String createImage(AccountId account, CreateImageRequest request) {
     if (jobs().findByToken(account, request.token(), request).isPresent()) {
       return CreateImageValidator.idOf(account, request.token()).value();

@@ -22,6 +22,7 @@ import io.sealift.coordinator.decision.region.RestoreDecider;
 import io.sealift.coordinator.decision.region.StoreAssignmentDecider;
 import io.sealift.coordinator.decision.scrub.FaultySourceDecider;
 import io.sealift.coordinator.decision.scrub.RepairDecider;
+import io.sealift.coordinator.decision.version.HostReportDecider;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.decision.version.VersionDecider;
 import io.sealift.coordinator.rules.AccountScopedLookup;
@@ -82,14 +83,16 @@ record CommandDecider(DecisionContext context) implements Decider {
           .isPresent()) {
         throw new RefusedException(RefusalReason.SUSPENDED_ACCESS_KEY, "");
       }
-      message
-          .accessKeyId()
-          .ifPresent(key -> CopyKeyRestrictions.requireCommand(state(), key, message.command()));
+      message.accessKeyId().ifPresent(key -> requireAllowed(key, message.command()));
       if (message.command() instanceof Command.SubmitImport submit) {
         importAnswer = Optional.of(new ImportDecider(context, message.account(), submit).decide());
         subject = importAnswer.flatMap(ImportAnswer::jobId).map(CopyJobId::value);
       } else if (message.command() instanceof Command.SubmitCopy submit) {
         subject = Optional.of(copy(message.account(), submit, message.accessKeyId()).value());
+      } else if (message.command() instanceof ImageVersionCommand.ReportHost report) {
+        subject = Optional.of(hostReports(message).record(report.report()));
+      } else if (message.command() instanceof ImageVersionCommand.RemoveHost remove) {
+        subject = Optional.of(hostReports(message).remove(remove.host()));
       } else {
         subject = Optional.of(carryOut(message.account(), message.command()));
       }
@@ -103,6 +106,18 @@ record CommandDecider(DecisionContext context) implements Decider {
     }
     changes()
         .put(new CommandOutcome(message.commandId(), subject, refusal, importAnswer, engineTime()));
+  }
+
+  /** Also refuses a request that was in flight when its access key was disabled. */
+  private void requireAllowed(String accessKeyId, Command command) {
+    if (state().accessKeys().find(accessKeyId).filter(key -> !key.enabled()).isPresent()) {
+      throw RefusedException.notPermitted("authorization", "this access key is disabled");
+    }
+    CopyKeyRestrictions.requireCommand(state(), accessKeyId, command);
+  }
+
+  private HostReportDecider hostReports(CommandMessage message) {
+    return new HostReportDecider(context, message.account(), message.accessKeyId());
   }
 
   private String carryOut(AccountId account, Command command) {

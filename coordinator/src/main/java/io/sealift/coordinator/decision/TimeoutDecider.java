@@ -170,8 +170,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
     expiries.add(Decision.repeated("outcomes and request tokens", this::expire));
     expiries.add(Decision.repeated("abandoned imports", this::endAbandonedImports));
     expiries.add(
-        Decision.repeated(
-            "jobs of ended access keys", () -> rights().failWithEndedAccessKeys(lifecycle())));
+        Decision.repeated("expired access keys", new AccessKeyExpiryDecider(context)::decide));
     // End times are wall-clock times, so EngineClock cannot be used. Cap the wall clock near the
     // journal's last trusted reading, so that a forward jump archives nothing early.
     Instant certain = Collections.min(List.of(now(), ClockReading.confirmed(state(), now())));

@@ -215,8 +215,8 @@ public final class RequestPipeline {
       Instant now) {
     try {
       AuthenticationResult authentication = check.apply(now);
-      ConnectionGuard.connectionOf(exchange.request()).authenticated();
       CallerIdentity identity = authentication.identity();
+      ConnectionGuard.connectionOf(exchange.request()).authenticated(identity.accessKeyId());
       audit.setCaller(identity.account().value(), identity.role().name());
       return authentication;
     } catch (RefusedException e) {

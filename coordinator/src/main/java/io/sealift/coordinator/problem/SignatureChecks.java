@@ -43,7 +43,7 @@ final class SignatureChecks {
         UnsettledVersions.of(named)
             .newestFirst()
             .filter(version -> version.has(Version.Status.UNSIGNED) && named.isFinished(version))
-            .filter(version -> version.importer().map(Version.Importer::trusted).orElse(true))
+            .filter(Version::isTrusted)
             .toList();
     if (unsigned.isEmpty()) {
       return Optional.empty();

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the names whose hosts get no version, or an older one, until a person acts. Withdrawals and
- * restores cause this, also for a name without a replication rule.
+ * Finds the names whose hosts get no version, or an older one, until a person acts. Withdrawals,
+ * restores and disabled access keys cause this, also for a name without a replication rule.
  */
 record UnreleasedNameChecks(ClusterState state) {
   void check(List<ProblemFinding> found) {
@@ -19,6 +19,7 @@ record UnreleasedNameChecks(ClusterState state) {
         .filter(
             version ->
                 version.has(Status.WITHDRAWN)
+                    || version.needsApproval()
                     || (version.recovery().isPresent() && !version.has(Status.RELEASED)))
         .map(version -> version.id().nameId())
         .distinct()
@@ -41,7 +42,10 @@ record UnreleasedNameChecks(ClusterState state) {
         waiting.isPresent()
             && named
                 .rule()
-                .filter(rule -> rule.manual() || !waiting.get().needsApproval())
+                .filter(
+                    rule ->
+                        (rule.manual() && waiting.get().isTrusted())
+                            || !waiting.get().needsApproval())
                 .isPresent();
     if (unreleased.isEmpty() || (hasLatest && (waiting.isEmpty() || isUpToRule))) {
       return Optional.empty();
@@ -62,11 +66,17 @@ record UnreleasedNameChecks(ClusterState state) {
   }
 
   private static ProblemFinding held(Version version) {
+    String message =
+        version.isTrusted()
+            ? " came back unreleased"
+            : " was imported with an access key that no longer works";
     return new ProblemFinding(
-            ProblemCode.RELEASE_HELD, version.id().nameId(), version.id() + " came back unreleased")
+            ProblemCode.RELEASE_HELD, version.id().nameId(), version.id() + message)
         .detail(
-            "A restore has found it, but no site shows that it was released. It may have failed its"
-                + " test.")
+            version.isTrusted()
+                ? "A restore has found it, but no site shows that it was released. It may have"
+                    + " failed its test."
+                : "The key was disabled or has expired, so the rule does not release its versions.")
         .remedy(Remedy.of("if you have tested it yourself", "image release", version.id()))
         .warning();
   }

@@ -35,6 +35,7 @@ public final class RepeatedHostReports {
         state
             .find(FollowingHost.class, host.key())
             .filter(known -> known.keepsReporting() && known.report().equals(host.report()))
+            .filter(known -> known.accessKeyId().equals(host.accessKeyId()))
             .isPresent();
     if (isRepeated) {
       heard.put(host.key(), now);

@@ -14,7 +14,6 @@ import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.coordinator.state.SuspendedRight;
@@ -30,7 +29,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Validates commands that change accounts, access keys and resource groups. */
 public record AccountCommandValidator(ClusterState state, AccountId caller) {
@@ -186,12 +184,12 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
         keys.add(key.withEnabled(request.change() == KeyChange.ENABLE));
       }
     }
-    AccessKeyImportsAndHolds legacy =
-        new AccessKeyImportsAndHolds(state, account.accountId(), request.accessKeyId());
+    AccessKeyRecords records =
+        new AccessKeyRecords(state, account.accountId(), request.accessKeyId());
     // Even a deleted access key can be disabled if it was used for imports. This marks its versions
     // as untrusted when the key's theft is noticed late.
     if (!found
-        && (request.change() != KeyChange.DISABLE || legacy.versions().findAny().isEmpty())) {
+        && (request.change() != KeyChange.DISABLE || records.versions().findAny().isEmpty())) {
       throw RefusedException.notFound("accessKeyId", "the account has no such key")
           .remedy("to see the keys", "account list");
     }
@@ -214,21 +212,12 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
     // restore would enable the key again.
     String suspension = SuspendedRight.AccessKey.key(request.accessKeyId());
     return new CatalogChange(
-        request.accessKeyId(),
-        Stream.of(Stream.of(changed), legacy.after(request), inheritedJobs(request))
-            .<Entity>flatMap(entities -> entities)
-            .toList(),
-        request.change() == KeyChange.DELETE
-            ? List.of(suspension, AccessKeyUse.KIND + request.accessKeyId())
-            : List.of(suspension));
-  }
-
-  private Stream<CopyJob> inheritedJobs(ChangeAccessKey request) {
-    return request.successor().stream()
-        .flatMap(
-            successor ->
-                CopyKeyRestrictions.of(state, request.accessKeyId()).stream()
-                    .flatMap(key -> key.jobsFor(successor)));
+            request.accessKeyId(),
+            List.of(changed),
+            request.change() == KeyChange.DELETE
+                ? List.of(suspension, AccessKeyUse.KIND + request.accessKeyId())
+                : List.of(suspension))
+        .and(records.after(request));
   }
 
   /**

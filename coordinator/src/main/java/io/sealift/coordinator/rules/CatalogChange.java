@@ -2,6 +2,7 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.state.Entity;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The changes that follow from a command.
@@ -18,5 +19,13 @@ public record CatalogChange(String subject, List<Entity> put, List<String> remov
 
   static CatalogChange of(String subject, Entity... put) {
     return new CatalogChange(subject, List.of(put), List.of());
+  }
+
+  /** Returns these changes followed by the others, under this subject. */
+  public CatalogChange and(CatalogChange other) {
+    return new CatalogChange(
+        subject,
+        Stream.concat(put.stream(), other.put.stream()).toList(),
+        Stream.concat(removed.stream(), other.removed.stream()).toList());
   }
 }

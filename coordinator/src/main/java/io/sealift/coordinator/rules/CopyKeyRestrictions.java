@@ -19,7 +19,6 @@ import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.CopyTargetRequest;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Restricts an access key with the permission {@code copy}, such as that of a Kafka producer. The
@@ -178,20 +177,6 @@ public record CopyKeyRestrictions(
             && state.targets(job).stream()
                 .flatMap(target -> target.image(state).stream())
                 .allMatch(image -> scope.covers(account, image)));
-  }
-
-  /**
-   * Returns this key's running jobs as they belong to its successor after a rotation. Returns none
-   * if the successor has another scope, so that these jobs end with this key.
-   */
-  Stream<CopyJob> jobsFor(String successor) {
-    if (of(state, successor)
-        .filter(next -> next.account.equals(account) && next.scope.equals(scope))
-        .isEmpty()) {
-      return Stream.empty();
-    }
-    return state.accessKeys().runningJobsOf(accessKeyId).stream()
-        .map(job -> job.withAccessKeyId(Optional.of(successor)));
   }
 
   private RefusedException outOfScope() {

@@ -7,11 +7,13 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.ImageId;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.TextSanitizer;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Validates and enforces holds, which protect an image from deletion while a VM's linked disk needs
@@ -58,8 +60,7 @@ public final class HoldValidator {
       throw new RefusedException(
           RefusalReason.IMAGE_NOT_AVAILABLE, FIELD, image.imageId(), image.status());
     }
-    if (Hold.on(state, image.imageId()).size() >= MAX_FOR_IMAGE
-        || state.counts().holds(image.account()) >= MAX_FOR_ACCOUNT) {
+    if (isFull(state, image)) {
       throw RefusedException.conflict(
           FIELD,
           "an image can have %d holds, and an account %d; detach some disks first"
@@ -76,6 +77,22 @@ public final class HoldValidator {
           "access key %s has as many holds as one key may have; detach some disks, or give each host its own key"
               .formatted(key));
     }
+  }
+
+  /** The holds of access keys that are no longer valid take no room from those of other keys. */
+  private static boolean isFull(ClusterState state, Image image) {
+    Stream<ImageId> counted =
+        state.counts().holds(image.account()) < MAX_FOR_ACCOUNT
+            ? Stream.of(image.imageId())
+            : state.counts().heldImages(image.account());
+    List<Hold> valid =
+        counted
+            .flatMap(id -> Hold.on(state, id).stream())
+            .filter(hold -> hold.accessKeys().stream().anyMatch(state.accessKeys()::isValid))
+            .toList();
+    return valid.size() >= MAX_FOR_ACCOUNT
+        || valid.stream().filter(hold -> hold.imageId().equals(image.imageId())).count()
+            >= MAX_FOR_IMAGE;
   }
 
   private static void requireText(String field, String text, int most) {

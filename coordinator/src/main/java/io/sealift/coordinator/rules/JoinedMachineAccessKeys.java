@@ -138,6 +138,7 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
             expiresAt,
             Optional.of("joined machine of " + region),
             Optional.of(region),
+            Optional.empty(),
             Optional.empty()));
     return CatalogChange.of(login.key().id(), account.withAccessKeys(keys));
   }

@@ -55,7 +55,10 @@ public record PilotVersion(ImageVersions named, ReplicationRule rule, Version ve
    */
   public List<ReleaseObstacle> obstacles() {
     ClusterState state = named.state();
-    List<FollowingHost> all = FollowingHost.of(state, named.id().account(), named.id());
+    List<FollowingHost> all =
+        FollowingHost.of(state, named.id().account(), named.id()).stream()
+            .filter(state.accessKeys()::isValid)
+            .toList();
     List<ReleaseObstacle> found = new ArrayList<>();
     for (RegionId pilot : rule.pilotRegions()) {
       List<FollowingHost> hosts =
@@ -70,10 +73,12 @@ public record PilotVersion(ImageVersions named, ReplicationRule rule, Version ve
     named
         .lacking(version.id(), AwaitedRegions.of(state, rule))
         .forEach(region -> found.add(in(region, "it is not available in " + region)));
-    if (version.importer().filter(key -> !key.trusted()).isPresent()) {
+    if (!version.isTrusted()) {
       found.add(
           new ReleaseObstacle(
-              Optional.empty(), "the access key of its import was disabled", false));
+              Optional.empty(),
+              "the access key of its import was disabled, or has expired",
+              false));
     }
     found.sort(Comparator.comparing(obstacle -> !obstacle.failed()));
     return found;

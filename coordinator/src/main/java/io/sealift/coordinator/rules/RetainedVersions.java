@@ -83,7 +83,7 @@ public record RetainedVersions(
             .newestFirst()
             .filter(
                 version ->
-                    named.isReleased(version) && isUsable(named, version) && isTrusted(version))
+                    named.isReleased(version) && isUsable(named, version) && version.isTrusted())
             .skip(counted - 1L)
             .findFirst()
             .map(Version::number)
@@ -102,10 +102,6 @@ public record RetainedVersions(
 
   private static boolean isUsable(ImageVersions named, Version version) {
     return named.images(version.id()).anyMatch(named::isUsable);
-  }
-
-  private static boolean isTrusted(Version version) {
-    return version.importer().map(Version.Importer::trusted).orElse(true);
   }
 
   private static Map<Optional<Integer>, RetentionSets> choices(
@@ -139,7 +135,7 @@ public record RetainedVersions(
       // version cannot expire a usable one.
       if (roomForTrusted > 0 && isReleased.test(version) && isUsable(named, version)) {
         room = Math.max(0, room - 1);
-        roomForTrusted -= isTrusted(version) ? 1 : 0;
+        roomForTrusted -= version.isTrusted() ? 1 : 0;
       }
       if (!counts && keep.isPresent() && version.number() < latest && !version.pinned()) {
         (isSpared ? spared : expired).add(version.id());

@@ -61,6 +61,8 @@ public record Account(
    *
    * @param joinedRegion present if a machine got the key by joining this region
    * @param kafka true for the key of a Kafka producer; otherwise absent
+   * @param expired true once the engine has applied the key's expiry to its records; otherwise
+   *     absent
    */
   @RecordBuilder
   public record StoredAccessKey(
@@ -71,7 +73,8 @@ public record Account(
       Optional<Instant> expiresAt,
       Optional<String> description,
       Optional<RegionId> joinedRegion,
-      Optional<Boolean> kafka)
+      Optional<Boolean> kafka,
+      Optional<Boolean> expired)
       implements AccountStoredAccessKeyBuilder.With {
     /**
      * Limits a producer's key to copies. Release 0.2.0 stored such keys without a scope, so this
@@ -101,6 +104,7 @@ public record Account(
           scope,
           expiresAt,
           description,
+          Optional.empty(),
           Optional.empty(),
           Optional.empty());
     }

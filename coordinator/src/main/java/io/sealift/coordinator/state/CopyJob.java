@@ -27,8 +27,8 @@ import java.util.Optional;
  *     itself
  * @param imageVersion the image's version when the job started; kept so that it can still be shown
  *     after the images are deleted
- * @param accessKeyId the copy key that submitted the job, or its successor; the job fails when that
- *     key stops working. Empty for the jobs of all other keys
+ * @param accessKeyId the scoped key that submitted the job, or its successor; the job fails when
+ *     that key stops working. Empty for the jobs of all other keys
  */
 @JsonTypeName("job")
 @RecordBuilder

@@ -5,6 +5,7 @@ import io.sealift.model.AccountId;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.message.StrictJson;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,15 +20,19 @@ import java.util.Optional;
  *     does not make reports look overdue
  * @param watched true while the host keeps repeating this report. The engine then has the time of
  *     the last repetition in memory, and {@code heardAt} may be old
+ * @param accessKeyId the access key that sent the report, or its successor; absent in reports from
+ *     before release 0.3.0
  */
 @JsonTypeName("follower")
+@RecordBuilder
 public record FollowingHost(
     ImageNameId nameId,
     AccountId account,
     HostReport report,
     Instant heardAt,
-    Optional<Boolean> watched)
-    implements Entity {
+    Optional<Boolean> watched,
+    Optional<String> accessKeyId)
+    implements Entity, FollowingHostBuilder.With {
   public static final String KIND = "follower/";
 
   /**
@@ -37,12 +42,16 @@ public record FollowingHost(
   public static final Duration SILENCE = Duration.ofHours(3);
 
   public FollowingHost(ImageNameId nameId, AccountId account, HostReport report, Instant heardAt) {
-    this(nameId, account, report, heardAt, Optional.empty());
+    this(nameId, account, report, heardAt, Optional.empty(), Optional.empty());
   }
 
   public FollowingHost heard(Instant at, boolean keepsReporting) {
-    return new FollowingHost(
-        nameId, account, report, at, keepsReporting ? Optional.of(true) : Optional.empty());
+    return withHeardAt(at).withWatched(keepsReporting ? Optional.of(true) : Optional.empty());
+  }
+
+  /** Whether this access key has sent the report, or has inherited it. */
+  public boolean isOf(String key) {
+    return accessKeyId.equals(Optional.of(key));
   }
 
   public boolean keepsReporting() {

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Protects an image from deletion while a VM's linked disk depends on it. Only the image's owner
@@ -49,6 +50,12 @@ public record Hold(
 
   public static List<Hold> on(EntityLookup state, ImageId imageId) {
     return List.copyOf(state.all(Hold.class, key(imageId, "")));
+  }
+
+  /** Returns this hold as it also belongs to the successor of one of its access keys. */
+  public Hold alsoOf(String successor) {
+    return withAccessKeys(
+        Stream.concat(accessKeys.stream(), Stream.of(successor)).distinct().toList());
   }
 
   /** Returns {@code host:path} of the linked disk, quoted for a message. */

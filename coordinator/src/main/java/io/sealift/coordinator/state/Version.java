@@ -103,8 +103,7 @@ public record Version(
   /**
    * The access key that imported a version.
    *
-   * @param trusted false if the key was disabled without a replacement, which suggests that it was
-   *     stolen
+   * @param trusted false if the key has expired, or was disabled or deleted without a successor
    */
   public record Importer(String accessKeyId, boolean trusted) {}
 
@@ -133,11 +132,18 @@ public record Version(
 
   /**
    * Whether only a person or a pilot's test may release this version, whatever its rule says now.
-   * The rule under which it was waiting may have been lost with the journal.
+   * Either the rule under which it was waiting may have been lost with the journal, or the access
+   * key of its import is no longer valid.
    */
   public boolean needsApproval() {
     return status != Status.RELEASED
-        && recovery.filter(found -> found.proof() == Proof.UNAPPROVED).isPresent();
+        && (!isTrusted()
+            || recovery.filter(found -> found.proof() == Proof.UNAPPROVED).isPresent());
+  }
+
+  /** Whether decisions may rest on the import of this version; see {@link Importer#trusted}. */
+  public boolean isTrusted() {
+    return importer.map(Importer::trusted).orElse(true);
   }
 
   public static Version of(EntityLookup state, VersionId id) {

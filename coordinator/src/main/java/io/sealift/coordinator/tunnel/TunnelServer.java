@@ -154,6 +154,7 @@ public final class TunnelServer {
     Consumer<Runnable> admitted =
         next ->
             caller.detach(
+                grant.caller(),
                 limits.framesOf(grant),
                 () -> {
                   caller.watch(request.heartbeats(), () -> recheck(context, caller, grant));

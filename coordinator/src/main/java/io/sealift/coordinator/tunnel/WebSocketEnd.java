@@ -101,10 +101,11 @@ final class WebSocketEnd extends RelayEnd {
    * Moves an admitted tunnel to the server's other event loop, and runs {@code next} there. So
    * strangers at the API cannot delay a site's Kafka, and blocks do not delay the API.
    *
+   * @param user the site or access key that has opened the tunnel
    * @param ofCaller is shared by all tunnels of the caller
    */
-  void detach(FrameRateLimiter ofCaller, Runnable next) {
-    guarded.release();
+  void detach(String user, FrameRateLimiter ofCaller, Runnable next) {
+    guarded.release(user);
     frames = ofCaller;
     EventLoop api = channel.eventLoop();
     var loop =

@@ -107,7 +107,7 @@ final class SecretsTest {
   void theAdministratorsKeyIsMadeOnceAndReadAfterwards() throws Exception {
     Path file = directory.resolve("admin.env");
     AccessKey made = AccessKeyFile.openOrCreate(file, new RandomIdSource());
-    assertThat(made.secret()).hasSize(40);
+    assertThat(made.secret()).matches("[a-z0-9]{40}_administrator");
     assertThat(AccessKeyFile.openOrCreate(file, new RandomIdSource())).isEqualTo(made);
     assertThat(Files.readAllLines(file))
         .containsExactly(

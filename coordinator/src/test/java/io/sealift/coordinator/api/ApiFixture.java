@@ -31,6 +31,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.RandomIdSource;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.server.ConnectionGuard;
+import io.sealift.net.server.KnownClientAddresses;
 import io.sealift.operations.audit.AuditReader;
 import io.sealift.operations.audit.AuditSettings;
 import io.sealift.protocol.api.AccountRole;
@@ -189,7 +190,7 @@ final class ApiFixture implements AutoCloseable {
     policy.knownRegions().forEach(cluster::put);
     sealer = SecretSealer.open(directory.resolve("sealing.key"));
     accounts();
-    vertx = ApiServer.newVertx(settings);
+    vertx = ApiServer.newVertx(settings, KnownClientAddresses.inMemory());
     server =
         new ApiServer(
             vertx,

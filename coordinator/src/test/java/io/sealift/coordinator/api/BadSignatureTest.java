@@ -351,7 +351,7 @@ final class BadSignatureTest {
     try (ApiFixture one = new ApiFixture(directory);
         ApiFixture two = new ApiFixture(directory)) {
       AccessKeyFactory.GeneratedKey minted =
-          new AccessKeyFactory(one.sealer, new RandomIdSource()).create();
+          new AccessKeyFactory(one.sealer, new RandomIdSource()).createFor("alice");
       AccessKey key = minted.key();
       BearerToken token = BearerToken.of(key, one.now.plusSeconds(600));
       StoredAccessKey enabled = new StoredAccessKey(key.id(), minted.sealedSecret(), true);

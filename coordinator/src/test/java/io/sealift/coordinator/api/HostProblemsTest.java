@@ -221,7 +221,10 @@ final class HostProblemsTest extends ProblemsFixture {
     var report =
         new HostReport(
             "web", EAST, "pve1", "e", true, Optional.of(2), Optional.empty(), Optional.empty());
-    api.cluster.put(new FollowingHost(WEB, ALICE, report, NOW, Optional.of(true)));
+    api.cluster.put(
+        new FollowingHost(WEB, ALICE, report, NOW)
+            .heard(NOW, true)
+            .withAccessKeyId(Optional.of(ALICE_KEY.id())));
     engineHasRun(600);
 
     assertThat(

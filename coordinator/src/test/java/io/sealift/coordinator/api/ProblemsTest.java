@@ -223,7 +223,8 @@ final class ProblemsTest extends ProblemsFixture {
     Version gone =
         api.view.read(state -> Version.of(state, state.image("m-gone").orElseThrow().version()));
     api.cluster.put(gone.withStatus(Version.Status.WITHDRAWN));
-    assertThat(listed(ALICE_KEY)).containsExactly("DISKS_DAMAGED alice/east");
+    assertThat(listed(ALICE_KEY))
+        .containsExactly("DISKS_DAMAGED alice/east", "NO_USABLE_VERSION alice/m-gone");
   }
 
   @Test

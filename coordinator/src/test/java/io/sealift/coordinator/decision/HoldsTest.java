@@ -13,10 +13,12 @@ import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.rules.HoldValidator;
 import io.sealift.coordinator.rules.ReadSourceSelector;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.model.FailureCode;
+import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.JobEventMessage;
@@ -168,6 +170,8 @@ class HoldsTest {
   @Test
   void holdsAreLimited() {
     assertThat(web.refusal(add(first, "/a\nb"))).contains("printable");
+    Account owner = TestAccounts.account(ACME, AccountRole.OPERATOR, "ak-acme", "ak-pve2");
+    cluster.state.apply(owner.key(), owner);
     for (int i = 0; i < HoldValidator.MAX_FOR_IMAGE; i++) {
       Hold hold =
           new Hold(
@@ -179,12 +183,17 @@ class HoldsTest {
               "pve2",
               "/vm",
               cluster.now,
-              List.of());
+              List.of("ak-pve2"));
       cluster.state.apply(hold.key(), hold);
     }
 
     assertThat(web.refusal(add(first, "/vm1"))).contains("can have 1000 holds");
     assertThat(web.refusal(delete(first, false))).contains("and 999 more");
+
+    // The holds of a disabled key take no room, but still protect the image.
+    cluster.state.apply(owner.key(), owner.withKeyEnabled("ak-pve2", false));
+    assertThat(web.refusal(delete(first, false))).contains("and 999 more");
+    web.run(add(first, "/vm1"));
   }
 
   @Test

@@ -159,7 +159,7 @@ class PilotTest {
     passes(2);
     Version stolen = web.version(2).withImporter(Optional.of(new Version.Importer("ak-ci", false)));
     web.cluster.state.apply(stolen.key(), stolen);
-    assertHeld("the access key of its import was disabled");
+    assertHeld("the access key of its import was disabled, or has expired");
   }
 
   @Test

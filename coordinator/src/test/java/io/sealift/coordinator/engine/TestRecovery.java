@@ -213,6 +213,7 @@ final class TestRecovery {
                     Optional.of(TestEntities.AT),
                     Optional.of("pve1"),
                     Optional.of(new RegionId("south")),
+                    Optional.empty(),
                     Optional.empty())),
             TestEntities.AT));
   }

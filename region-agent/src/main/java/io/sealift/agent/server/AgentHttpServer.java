@@ -6,6 +6,7 @@ import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.LoopbackSockets;
 import io.sealift.net.server.ConnectionGuard;
 import io.sealift.net.server.ConnectionLimitingTransport;
+import io.sealift.net.server.KnownClientAddresses;
 import io.sealift.net.server.TcpSocketTuning;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -47,10 +48,11 @@ public abstract class AgentHttpServer {
    * Creates the Vert.x instance for an agent's HTTP servers. It prefers Netty's native transport,
    * limits the total number of connections, and times out slow or idle ones.
    */
-  public static Vertx newVertx() {
+  public static Vertx newVertx(KnownClientAddresses known) {
     return ConnectionLimitingTransport.vertx(
         new VertxOptions().setPreferNativeTransport(true),
-        new ConnectionGuard.Limits(MAX_CONNECTIONS, HEAD, IDLE));
+        new ConnectionGuard.Limits(MAX_CONNECTIONS, HEAD, IDLE),
+        known);
   }
 
   /**

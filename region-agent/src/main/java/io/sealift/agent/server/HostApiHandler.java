@@ -217,7 +217,7 @@ public final class HostApiHandler {
                         new RefusedException(
                             RefusalReason.UNAUTHENTICATED, "", "the host's proof is missing")));
         caller = Optional.of(key);
-        ConnectionGuard.connectionOf(request).authenticated();
+        ConnectionGuard.connectionOf(request).authenticated(key.accessKeyId());
         T result = work.apply(key);
         outcome = "accepted";
         return result;

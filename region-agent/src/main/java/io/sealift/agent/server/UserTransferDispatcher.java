@@ -100,7 +100,7 @@ public final class UserTransferDispatcher implements AutoCloseable {
                 .sessions()
                 .admit(read.get(), String.valueOf(request.getHeader(HttpHeaders.AUTHORIZATION)));
     if (found.isPresent()) {
-      ConnectionGuard.connectionOf(request).authenticated();
+      ConnectionGuard.connectionOf(request).authenticated("transfers");
     }
     AgentResponseWriter answers =
         new AgentResponseWriter(

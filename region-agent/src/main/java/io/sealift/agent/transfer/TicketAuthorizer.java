@@ -36,7 +36,7 @@ public record TicketAuthorizer(
       if (!kind.isInstance(ticket) || !ticket.region().equals(region)) {
         throw new HttpRefusalException(401, "ticket is for something else");
       }
-      ConnectionGuard.connectionOf(request).authenticated();
+      ConnectionGuard.connectionOf(request).authenticated(holderOf(ticket));
       return kind.cast(ticket);
     } catch (TicketRefusedException e) {
       int status =
@@ -169,5 +169,16 @@ public record TicketAuthorizer(
       throw new HttpRefusalException(400, "header %s appears twice".formatted(name));
     }
     return values.isEmpty() ? "" : values.get(0);
+  }
+
+  private static String holderOf(TransferTicket ticket) {
+    if (ticket instanceof TransferTicket.OfUser user) {
+      return "account " + user.account();
+    } else if (ticket instanceof TransferTicket.Pull pull) {
+      return "region " + pull.target();
+    }
+    return ticket instanceof TransferTicket.Grant grant
+        ? "region " + grant.target()
+        : "coordinator";
   }
 }

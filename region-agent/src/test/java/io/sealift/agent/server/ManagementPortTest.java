@@ -3,6 +3,7 @@ package io.sealift.agent.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.net.server.KnownClientAddresses;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -23,7 +24,7 @@ class ManagementPortTest {
   private static final String HERE = "127.0.0.1";
   private static final String THERE = "127.0.0.2";
 
-  private final Vertx vertx = AgentHttpServer.newVertx();
+  private final Vertx vertx = AgentHttpServer.newVertx(KnownClientAddresses.inMemory());
   private final RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
   private final HttpClient http = HttpClient.newHttpClient();
   private Optional<String> wanted = Optional.of(HERE);

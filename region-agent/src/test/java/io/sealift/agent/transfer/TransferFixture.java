@@ -19,6 +19,7 @@ import io.sealift.model.release.ProgramRelease;
 import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.ByteRange;
+import io.sealift.net.server.KnownClientAddresses;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.Endpoint;
@@ -59,7 +60,7 @@ final class TransferFixture implements AutoCloseable {
   /** The steady time of the server. */
   volatile Instant now = clock.instant();
 
-  final Vertx vertx = AgentHttpServer.newVertx();
+  final Vertx vertx = AgentHttpServer.newVertx(KnownClientAddresses.inMemory());
   final SimpleMeterRegistry meters = new SimpleMeterRegistry();
   final TicketSigner signer = new TicketSigner("k1", SystemRuntime.INSTANCE.monotonic());
   final TicketVerifier verifier = new TicketVerifier(SystemRuntime.INSTANCE.monotonic());

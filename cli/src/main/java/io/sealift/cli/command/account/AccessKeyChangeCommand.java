@@ -6,13 +6,17 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.QuantityFormat;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.Plurals;
 import io.sealift.model.RegionId;
+import io.sealift.model.ShortList;
 import io.sealift.protocol.api.AccessScopeJson;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountApi.AccessKeyJson;
 import io.sealift.protocol.api.AccountApi.DisableRequest;
 import io.sealift.protocol.api.AccountApi.DisabledAccessKey;
 import io.sealift.protocol.api.AccountApi.ImportedVersion;
+import io.sealift.protocol.api.AccountApi.UndoneRecords;
 import io.sealift.protocol.api.Remedy;
 import java.io.IOException;
 import java.time.Instant;
@@ -53,21 +57,58 @@ public abstract class AccessKeyChangeCommand extends ClientCommand {
     }
   }
 
-  /**
-   * {@code account key-disable}: disables an access key, and lists the versions imported with it.
-   */
+  /** {@code account key-disable}: disables an access key, and lists what it has left behind. */
   @Command(
       description =
-          "Disable an access key, for example a stolen one, and list the versions that it has"
-              + " imported.")
+          "Disable an access key, for example a stolen one, and list what you must still check.")
   public static final class Disable extends AccessKeyChangeCommand {
     @Override
     protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
       var disabling = AccountApi.DISABLE_ACCESS_KEY.of(account(), key());
       List<RegionId> scope = scope(client);
       DisabledAccessKey disabled = client.call(disabling, new DisableRequest(Optional.empty()));
+      disabled.undone().ifPresent(this::describeUndone);
       describe(disabled.imported());
+      describeHolds(disabled.held().orElse(List.of()));
+      describeCopies(disabled.finishedJobs().orElse(List.of()));
       done(disabled, sitesBehind(scope));
+    }
+
+    private void describeUndone(UndoneRecords undone) {
+      if (undone.hostReports() > 0) {
+        note(
+            "removed %s of this key; genuine hosts need a new key to report again"
+                .formatted(Plurals.of(undone.hostReports(), "host report")));
+      }
+      if (undone.mismatchReports() > 0) {
+        note("removed %s of wrong bytes".formatted(Plurals.of(undone.mismatchReports(), "report")));
+      }
+      if (!undone.stoppedJobs().isEmpty()) {
+        note("stopped its running jobs: " + ShortList.of(undone.stoppedJobs()));
+      }
+    }
+
+    private void describeHolds(List<String> versions) throws CommandFailure {
+      if (!versions.isEmpty()) {
+        note(
+            "its holds still keep these versions, because a VM may need them: "
+                + ShortList.of(versions));
+        String purpose = "if no VM of yours uses one of them";
+        note(
+            program()
+                .hint(
+                    Remedy.of(purpose, "image delete", versions.get(0), "--force")
+                        .forAccount(account())));
+      }
+    }
+
+    private void describeCopies(List<CopyJobId> jobs) throws CommandFailure {
+      if (!jobs.isEmpty()) {
+        note("its finished copies stay: " + ShortList.of(jobs));
+        note(
+            program()
+                .hint(Remedy.of("to check one", "job show", jobs.get(0)).forAccount(account())));
+      }
     }
 
     private void describe(List<ImportedVersion> imported) throws CommandFailure {

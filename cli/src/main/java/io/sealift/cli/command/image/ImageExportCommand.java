@@ -106,7 +106,7 @@ public final class ImageExportCommand extends ClientCommand {
                         RegionResolver.forReading(client, image.region(), image.name())));
     noteVersion(named);
     ImageJson found = named.image();
-    check.require(image.name(), found);
+    check.require(image.name(), sites.account(), found);
     DiskDownload.DownloadSettings route =
         route(sites, found, isStream ? 1 : connections.count, transfer, notes());
     List<DiskDownload> downloads = chooseDisks(route, found.imageId().value(), kind);

@@ -121,9 +121,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
     files.check(given);
     files.allowsTruncated |= force;
     if (keyFile != null) {
-      signing =
-          Optional.of(
-              new ImportSigner(client, PublisherSigningKey.open(keyFile, environment()), notes()));
+      signing = Optional.of(signer(client, keyFile));
     }
     if (wait
         && client
@@ -388,5 +386,11 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
       notResumable(); // The failure names its own remedy, and maybe no copy goes on.
       throw e;
     }
+  }
+
+  private ImportSigner signer(ApiClient client, Path file)
+      throws IOException, InterruptedException, CommandFailure {
+    PublisherSigningKey key = PublisherSigningKey.open(file, environment());
+    return new ImportSigner(client, hostSites(client).account(), key, notes());
   }
 }

@@ -118,9 +118,10 @@ public final class ImageSignCommand extends ClientCommand {
                                     digest))
                         .with(Remedy.of("to compare", "image show", version)));
     requireKnownFacts(client, name, build);
+    Optional<String> owner = name.account().or(program()::account);
     var statement =
         new PublisherStatement(
-            name.account().isPresent() ? new AccountId(name.account().get()) : image.owner(),
+            owner.isPresent() ? new AccountId(owner.get()) : hostSites(client).account(),
             name.name(),
             Integer.parseInt(name.version().orElseThrow()),
             build);

@@ -5,6 +5,7 @@ import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.UserMessages;
 import io.sealift.client.trust.PublisherSigningKey;
+import io.sealift.model.AccountId;
 import io.sealift.protocol.api.Build;
 import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.ImportRequest;
@@ -27,6 +28,7 @@ final class ImportSigner {
   private static final int MOST_TRIES = 10;
 
   private final ApiClient client;
+  private final AccountId account;
   private final PublisherSigningKey key;
   private final UserMessages notes;
 
@@ -35,8 +37,9 @@ final class ImportSigner {
     ImportAnswer send(ImportRequest request) throws IOException, InterruptedException;
   }
 
-  ImportSigner(ApiClient client, PublisherSigningKey key, UserMessages notes) {
+  ImportSigner(ApiClient client, AccountId account, PublisherSigningKey key, UserMessages notes) {
     this.client = client;
+    this.account = account;
     this.key = key;
     this.notes = notes;
   }
@@ -111,6 +114,7 @@ final class ImportSigner {
                     CommandFailure.refused(
                         "--sign: this access key may not add signatures; leave the option out"));
     if (!request.build().matches(next.build())
+        || !account.equals(next.owner())
         || request.version().orElse(next.version()) != next.version()) {
       throw CommandFailure.refused(
           "--sign: the head office asks for the signature of another build than yours, which was"

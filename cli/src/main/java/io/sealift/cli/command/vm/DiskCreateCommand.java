@@ -90,7 +90,7 @@ public final class DiskCreateCommand extends ClientCommand {
         sites.ask(source.region(), site -> site.readable(source.name()), () -> find(client));
     noteVersion(found);
     ImageJson image = found.image();
-    check.require(source.name(), image);
+    check.require(source.name(), sites.account(), image);
     boolean isOwn = image.keyName().isPresent();
     if (socket != null && isOwn) {
       requireHeadOffice(client, image);

@@ -16,15 +16,11 @@ import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.RouteHandler;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.ClusterStateReplica;
-import io.sealift.coordinator.rules.AccessKeyImportsAndHolds;
+import io.sealift.coordinator.query.DisabledAccessKeyReader;
 import io.sealift.coordinator.rules.AccountCommandValidator;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.ImageNameId;
-import io.sealift.coordinator.state.Version;
-import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.net.kafka.AccountKafkaAccess;
 import io.sealift.net.kafka.Principals;
@@ -35,11 +31,10 @@ import io.sealift.protocol.api.AccountApi.AccessKeyRequest;
 import io.sealift.protocol.api.AccountApi.AccountJson;
 import io.sealift.protocol.api.AccountApi.AccountsJson;
 import io.sealift.protocol.api.AccountApi.DisableRequest;
-import io.sealift.protocol.api.AccountApi.DisabledAccessKey;
-import io.sealift.protocol.api.AccountApi.ImportedVersion;
 import io.sealift.protocol.api.AccountApi.KafkaCredentials;
 import io.sealift.protocol.api.AccountApi.NewAccessKey;
 import io.sealift.protocol.api.AccountApi.NewAccount;
+import io.sealift.protocol.api.AccountApi.UndoneRecords;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.api.OpenEnum;
@@ -48,7 +43,6 @@ import io.sealift.security.authority.LoginString;
 import io.sealift.security.signature.AccessKey;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -113,7 +107,7 @@ public record AccountsResource(
     call.requireAdministrator();
     AccessKeyRestrictions.requireNoLaterExpiry(call.identity(), Optional.empty());
     NewAccount body = call.body(NewAccount.class);
-    AccessKeyFactory.GeneratedKey minted = mint.create();
+    AccessKeyFactory.GeneratedKey minted = mint.createFor(body.accountId());
     NewAccessKey shown = shown(call, body.accountId(), minted.key(), Optional.empty());
     return commands.send(
         call,
@@ -153,7 +147,7 @@ public record AccountsResource(
         .forEach(region -> call.audit().addIds("region", region.value()));
     expiresAt.ifPresent(at -> call.audit().addValue("expires", at));
     String account = call.id(ACCOUNT, text -> text);
-    AccessKeyFactory.GeneratedKey minted = mint.create();
+    AccessKeyFactory.GeneratedKey minted = mint.createFor(account);
     Optional<Boolean> produces = body.kafka().filter(wanted -> wanted);
     produces.ifPresent(wanted -> call.audit().addValue("kafka", true));
     AddAccessKey command =
@@ -240,31 +234,25 @@ public record AccountsResource(
     call.requireAdministrator();
     String account = call.id(ACCOUNT, text -> text);
     Optional<String> successor = call.body(DisableRequest.class).successor();
+    String key = call.id(KEY, text -> text);
+    // Count first, because the command removes these records.
+    Optional<UndoneRecords> undone =
+        view.read(
+            state ->
+                successor.isPresent()
+                    ? Optional.empty()
+                    : DisabledAccessKeyReader.of(state, account, key)
+                        .map(DisabledAccessKeyReader::undone));
     return change(
         call,
-        new ChangeAccessKey(account, call.id(KEY, text -> text), KeyChange.DISABLE, successor),
-        key ->
+        new ChangeAccessKey(account, key, KeyChange.DISABLE, successor),
+        id ->
             Response.ok(
-                new DisabledAccessKey(key, view.read(state -> imported(state, account, key)))));
-  }
-
-  private static List<ImportedVersion> imported(ClusterState state, String account, String key) {
-    Map<ImageNameId, Map<VersionId, VersionId>> repeats = new HashMap<>();
-    return new AccessKeyImportsAndHolds(state, new AccountId(account), key)
-        .versions()
-        .filter(version -> !version.has(Version.Status.WITHDRAWN))
-        .map(Version::id)
-        .map(
-            id -> {
-              ImageVersions named = new ImageVersions(state, id.nameId());
-              VersionId first =
-                  repeats.computeIfAbsent(id.nameId(), name -> named.duplicates()).get(id);
-              return new ImportedVersion(
-                  id.toString(),
-                  named.createdAt(id),
-                  Optional.ofNullable(first).map(VersionId::toString));
-            })
-        .toList();
+                view.read(
+                    state ->
+                        DisabledAccessKeyReader.of(state, account, key)
+                            .orElseThrow()
+                            .describe(undone))));
   }
 
   private RouteHandler changeAccessKey(KeyChange change) {

@@ -10,6 +10,7 @@ import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.HostReportApi;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -25,7 +26,9 @@ public record HostReportsResource(RepeatedHostReports repeated) {
   private CompletionStage<Response> reportHost(RestCall call) {
     HostReportApi.HostReport body = call.body(HostReportApi.HostReport.class);
     ImageNameId name = requireScope(call, body.image(), body.region());
-    FollowingHost host = new FollowingHost(name, call.account(), body, call.now());
+    FollowingHost host =
+        new FollowingHost(name, call.account(), body, call.now())
+            .withAccessKeyId(Optional.of(call.identity().accessKeyId()));
     if (call.read(state -> repeated.absorb(state, host, call.now()))) {
       call.audit().markAsHeartbeat();
       return CompletableFuture.completedFuture(Response.empty());

@@ -6,6 +6,7 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.batch.JobEventFactory;
 import io.sealift.coordinator.decision.batch.TaskLiveness;
+import io.sealift.coordinator.rules.CatalogChange;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.IdSource;
@@ -84,5 +85,12 @@ public interface Decider {
 
   default VersionLifecycle ledger() {
     return new VersionLifecycle(context());
+  }
+
+  /** Adds a validator's changes to the batch, and returns the id of the changed object. */
+  default String apply(CatalogChange change) {
+    change.put().forEach(changes()::put);
+    change.removed().forEach(changes()::remove);
+    return change.subject();
   }
 }

@@ -100,6 +100,9 @@ public final class ImportDecider implements Decider {
     signature.ifPresent(
         checked -> ledger().sign(nameId().version(answer.version().orElseThrow()), checked));
     ImageVersions named = new ImageVersions(state(), nameId());
+    if (seedKey.isEmpty() && !request.disks().isEmpty()) {
+      answer.version().flatMap(named::find).ifPresent(this::adoptIfUntrusted);
+    }
     Optional<String> unsigned =
         answer
             .version()
@@ -111,6 +114,19 @@ public final class ImportDecider implements Decider {
                     "%s is not copied or released until a key of its rule signs it"
                         .formatted(version.id()));
     return answer.withNotices(Stream.concat(answer.notices().stream(), unsigned.stream()).toList());
+  }
+
+  /**
+   * Makes this access key the importer of an unreleased version whose own key no longer works. The
+   * request has the same build, so a CI job with a new key gets its version released.
+   */
+  private void adoptIfUntrusted(Version version) {
+    if (!version.isTrusted() && !version.has(Version.Status.RELEASED)) {
+      changes()
+          .put(
+              version.withImporter(
+                  submit.accessKeyId().map(key -> new Version.Importer(key, true))));
+    }
   }
 
   private PublisherSignature checked(Optional<PublisherStatement> statement, String given) {
@@ -272,10 +288,7 @@ public final class ImportDecider implements Decider {
   }
 
   private boolean hasScope() {
-    return state().account(account).stream()
-        .flatMap(own -> own.accessKeys().stream())
-        .anyMatch(
-            key -> submit.accessKeyId().equals(Optional.of(key.id())) && key.scope().isPresent());
+    return submit.accessKeyId().filter(state().accessKeys()::isScoped).isPresent();
   }
 
   private boolean isInScope(Image image) {

@@ -37,7 +37,7 @@ record ImportJobFactory(DecisionContext context) implements Decider {
    */
   CopyJobId create(
       AccountId account, Command.SubmitImport submit, ImportPlan plan, Predicate<Image> isInScope) {
-    CopyJob job = job(account, plan);
+    CopyJob job = job(account, plan, submit.accessKeyId().filter(state().accessKeys()::isScoped));
     jobs().accept(job, submit.request(), Optional.of(submit.request().build().digest()));
     plan.seed().flatMap(SeedImport::replacedAtOnce).ifPresent(this::replace);
 
@@ -96,7 +96,7 @@ record ImportJobFactory(DecisionContext context) implements Decider {
     }
   }
 
-  private CopyJob job(AccountId account, ImportPlan plan) {
+  private CopyJob job(AccountId account, ImportPlan plan, Optional<String> scopedKey) {
     return new CopyJob(
         newJobId(),
         account,
@@ -113,7 +113,7 @@ record ImportJobFactory(DecisionContext context) implements Decider {
         Optional.empty(),
         changes().cause(),
         plan.version(),
-        Optional.empty());
+        scopedKey);
   }
 
   /**

@@ -11,7 +11,6 @@ import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.ReverseReferenceIndex;
@@ -150,7 +149,8 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
   }
 
   private Optional<MissingRight> ofAccessKey(String id) {
-    Optional<Account.StoredAccessKey> key = state.accessKeys().find(id).filter(this::mayWork);
+    Optional<Account.StoredAccessKey> key =
+        state.accessKeys().find(id).filter(state.accessKeys()::isInUse);
     if (key.isEmpty()) {
       return lost("the job's access key %s is disabled or deleted".formatted(id));
     }
@@ -163,16 +163,8 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
   private boolean isDisabled(AccountId id) {
     return state
         .account(id)
-        .filter(account -> account.accessKeys().stream().noneMatch(this::mayWork))
+        .filter(account -> account.accessKeys().stream().noneMatch(state.accessKeys()::isInUse))
         .isPresent();
-  }
-
-  /**
-   * Whether this access key keeps its account's jobs running: it is enabled, or only suspended
-   * until a restore is confirmed.
-   */
-  private boolean mayWork(Account.StoredAccessKey key) {
-    return key.enabled() || state.find(SuspendedRight.AccessKey.key(key.id())).isPresent();
   }
 
   /** Returns why the account cannot encrypt new data with this key. */

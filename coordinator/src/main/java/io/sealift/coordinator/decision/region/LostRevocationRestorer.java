@@ -5,7 +5,7 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
 import io.sealift.coordinator.decision.lifecycle.ShareDecider;
-import io.sealift.coordinator.rules.AccessKeyImportsAndHolds;
+import io.sealift.coordinator.rules.AccessKeyRecords;
 import io.sealift.coordinator.rules.AccountCommandValidator;
 import io.sealift.coordinator.rules.VersionNumbering;
 import io.sealift.coordinator.state.Account;
@@ -109,9 +109,7 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
     }
     changes().remove(SuspendedRight.AccessKey.key(id));
     changes().putIfChanged(disabled);
-    new AccessKeyImportsAndHolds(state(), disabled.accountId(), id)
-        .distrustedVersions()
-        .forEach(changes()::put);
+    apply(new AccessKeyRecords(state(), disabled.accountId(), id).revoked());
     rights().failUnauthorized(lifecycle(), List.<Entity>of(owner.get()));
     return Optional.of(id);
   }
@@ -185,9 +183,7 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
               Restore.isUnconfirmed(state())
                   ? new SuspendedRight.AccessKey(account, entry.id())
                   : owner.get().withKeyEnabled(entry.id(), true));
-      new AccessKeyImportsAndHolds(state(), account, entry.id())
-          .versions()
-          .forEach(version -> changes().putIfChanged(version.withTrust(true)));
+      apply(new AccessKeyRecords(state(), account, entry.id()).reinstated());
     }
   }
 }

@@ -7,6 +7,7 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.RevocationLog;
 import io.sealift.coordinator.decision.scrub.ScrubScheduler;
+import io.sealift.coordinator.rules.AccessKeyRecords;
 import io.sealift.coordinator.rules.AccountScopedLookup;
 import io.sealift.coordinator.rules.CatalogChange;
 import io.sealift.coordinator.rules.HubRouting;
@@ -181,7 +182,12 @@ public record RegionDecider(DecisionContext context) implements Decider {
    */
   private void forgetMachines(RegionId region) {
     JoinedMachineAccessKeys keys = new JoinedMachineAccessKeys(state(), region);
-    keys.ids().forEach(id -> new RevocationLog(context).accessKey(id, true));
+    for (String id : keys.ids()) {
+      new RevocationLog(context).accessKey(id, true);
+      apply(
+          new AccessKeyRecords(state(), state().accessKeys().ownerOf(id).orElseThrow(), id)
+              .revoked());
+    }
     apply(keys.disable());
     hostsIn(region).forEach(host -> changes().remove(host.key()));
   }
@@ -221,11 +227,6 @@ public record RegionDecider(DecisionContext context) implements Decider {
       tell("joined", new RegionId(use.subject()));
     }
     return use.subject();
-  }
-
-  private void apply(CatalogChange change) {
-    change.put().forEach(changes()::put);
-    change.removed().forEach(changes()::remove);
   }
 
   private void tell(String what, RegionId region) {

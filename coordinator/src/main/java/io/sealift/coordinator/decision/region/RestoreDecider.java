@@ -6,7 +6,7 @@ import io.sealift.coordinator.decision.key.KeyChangePlanner;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
 import io.sealift.coordinator.decision.lifecycle.RevocationLog;
-import io.sealift.coordinator.rules.AccessKeyImportsAndHolds;
+import io.sealift.coordinator.rules.AccessKeyRecords;
 import io.sealift.coordinator.rules.AccountScopedLookup;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
@@ -135,9 +135,7 @@ public record RestoreDecider(DecisionContext context) implements Decider {
           new RevocationLog(context).share(held.share());
         } else {
           new RevocationLog(context).accessKey(right.name(), true);
-          new AccessKeyImportsAndHolds(state(), right.account(), right.name())
-              .distrustedVersions()
-              .forEach(changes()::put);
+          apply(new AccessKeyRecords(state(), right.account(), right.name()).revoked());
         }
       } else {
         giveBack(right);

@@ -14,25 +14,42 @@ import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.TextSanitizer;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Stores and removes the reports of the hosts that follow an account's images. */
-record HostReportDecider(DecisionContext context, AccountId account) implements Decider {
-  /**
-   * The maximum number of hosts that may follow one image. The limit is per region, so that one
-   * site's access key cannot crowd out other sites.
-   */
-  private static final int MOST_HOSTS = 200;
+/**
+ * Stores and removes the reports of the hosts that follow an account's images. Each report counts
+ * against its access key, whose limits are below those of the region, so that one key cannot crowd
+ * out the others.
+ *
+ * @param accessKeyId the access key that has sent the command
+ */
+public record HostReportDecider(
+    DecisionContext context, AccountId account, Optional<String> accessKeyId) implements Decider {
+  /** The maximum number of hosts in one region that follow one image with one access key. */
+  private static final int MAX_HOSTS_PER_KEY = 200;
+
+  private static final int MAX_HOSTS_PER_REGION = 250;
 
   /**
-   * The maximum total size of an account's host reports in one region: about 2,500 reports without
-   * errors. The reports are part of the backup, and a branch site accepts only backups up to 4 MiB.
+   * The maximum total size of an access key's host reports in one region: about 2,500 reports
+   * without errors. The reports are part of the backup, and a remote site accepts only backups up
+   * to 4 MiB.
    */
-  private static final int MOST_BYTES = 512 << 10;
+  private static final int MAX_BYTES_PER_KEY = 512 << 10;
+
+  private static final int MAX_BYTES_PER_REGION = 640 << 10;
 
   private static final int MOST_IMAGE_CHARACTERS = 256;
 
-  String note(HostReport report) {
+  /**
+   * Stores a host's report, and returns the image's name.
+   *
+   * @throws RefusedException if the report is invalid, exceeds a limit, or would replace the report
+   *     of another access key
+   */
+  public String record(HostReport report) {
     ImageNameId nameId = ImageReference.require(state(), account, report.image()).named().id();
     RegionId region =
         RequestFieldValidator.region("region", report.region().value(), state().regions());
@@ -47,54 +64,96 @@ record HostReportDecider(DecisionContext context, AccountId account) implements 
     if (report.error().filter(text -> !text.equals(TextSanitizer.of(text))).isPresent()) {
       throw RefusedException.invalid("error", "must have at most 1000 printable characters");
     }
-    FollowingHost follower = new FollowingHost(nameId, account, report, engineTime());
-    if (state().find(follower.key()).isEmpty() && in(nameId, region).count() >= MOST_HOSTS) {
-      throw RefusedException.conflict(
-              "host", "%d hosts in %s follow this image already".formatted(MOST_HOSTS, region))
-          .remedy(
-              "to forget one",
-              "image follow",
-              report.image(),
-              "--region",
-              region,
-              "--stop",
-              "--host",
-              "HOST");
+    FollowingHost host =
+        new FollowingHost(nameId, account, report, engineTime()).withAccessKeyId(accessKeyId);
+    Optional<FollowingHost> previous = state().find(FollowingHost.class, host.key());
+    previous.ifPresent(this::requireMayChange);
+    if (previous.filter(this::isOwn).isEmpty()) {
+      requireFreeSlot(host, region);
     }
-    requireRoom(follower);
-    changes().put(follower.heard(engineTime(), report.hasTimer()));
+    requireRoom(
+        host, host.bytes() - previous.filter(this::isOwn).map(FollowingHost::bytes).orElse(0L));
+    changes().put(host.heard(engineTime(), report.hasTimer()));
     return nameId.name();
   }
 
-  private void requireRoom(FollowingHost follower) {
-    RegionId region = follower.report().region();
-    long added =
-        follower.bytes()
-            - state()
-                .find(FollowingHost.class, follower.key())
-                .map(FollowingHost::bytes)
-                .orElse(0L);
-    if (added > 0 && state().counts().reportBytes(account, region) + added > MOST_BYTES) {
-      // Make room by dropping reports about deleted image names, which users cannot remove.
-      FollowingHost.of(state(), account).stream()
-          .filter(host -> state().names().numbers(host.nameId()).findAny().isEmpty())
-          .forEach(host -> changes().remove(host.key()));
-      if (state().counts().reportBytes(account, region) + added > MOST_BYTES) {
-        throw RefusedException.conflict(
-                "host",
-                "the hosts of account %s in %s have used up their %d KiB for reports"
-                    .formatted(account, region, MOST_BYTES >> 10))
-            .remedy(
-                "to forget one",
-                "image follow",
-                "NAME",
-                "--region",
-                region,
-                "--stop",
-                "--host",
-                "HOST");
-      }
+  private boolean isOwn(FollowingHost host) {
+    return host.accessKeyId().equals(accessKeyId);
+  }
+
+  /**
+   * Keeps a scoped key from replacing or removing the report of another key, which could erase a
+   * pilot's failure. A host that got a new key takes over its report when the old key is no longer
+   * valid, or has stopped reporting.
+   */
+  private void requireMayChange(FollowingHost host) {
+    boolean isScoped = accessKeyId.filter(state().accessKeys()::isScoped).isPresent();
+    Optional<String> holder = host.accessKeyId().filter(state().accessKeys()::isValid);
+    if (isScoped && holder.isPresent() && !isOwn(host) && !host.isSilent(state())) {
+      throw withRemedy(
+          RefusedException.notPermitted(
+              "host",
+              "%s reports with another access key, %s"
+                  .formatted(host.report().host(), holder.get())),
+          host.report().image(),
+          host.report().region(),
+          host.report().host());
     }
+  }
+
+  private void requireFreeSlot(FollowingHost host, RegionId region) {
+    List<FollowingHost> others =
+        in(host.nameId(), region)
+            .filter(other -> !other.key().equals(host.key()))
+            .filter(state().accessKeys()::isValid)
+            .toList();
+    if (others.size() >= MAX_HOSTS_PER_REGION
+        || others.stream().filter(this::isOwn).count() >= MAX_HOSTS_PER_KEY) {
+      throw withRemedy(
+          RefusedException.conflict(
+              "host", "%d hosts in %s follow this image already".formatted(others.size(), region)),
+          host.report().image(),
+          region,
+          "HOST");
+    }
+  }
+
+  private void requireRoom(FollowingHost host, long addedBytes) {
+    RegionId region = host.report().region();
+    if (addedBytes <= 0 || hasRoom(region, addedBytes)) {
+      return;
+    }
+    // Drop the reports that no longer count, and those about deleted names, which users cannot
+    // remove.
+    FollowingHost.of(state(), account).stream()
+        .filter(
+            other ->
+                !state().accessKeys().isValid(other)
+                    || state().names().numbers(other.nameId()).findAny().isEmpty())
+        .forEach(other -> changes().remove(other.key()));
+    if (!hasRoom(region, addedBytes)) {
+      throw withRemedy(
+          RefusedException.conflict(
+              "host",
+              "the hosts of account %s in %s have used up their %d KiB for reports"
+                  .formatted(account, region, MAX_BYTES_PER_KEY >> 10)),
+          "NAME",
+          region,
+          "HOST");
+    }
+  }
+
+  private boolean hasRoom(RegionId region, long addedBytes) {
+    Map<Optional<String>, Long> used = state().counts().reportBytes(account, region);
+    return used.getOrDefault(accessKeyId, 0L) + addedBytes <= MAX_BYTES_PER_KEY
+        && used.values().stream().mapToLong(Long::longValue).sum() + addedBytes
+            <= MAX_BYTES_PER_REGION;
+  }
+
+  private static RefusedException withRemedy(
+      RefusedException refusal, String image, RegionId region, String host) {
+    return refusal.remedy(
+        "to forget one", "image follow", image, "--region", region, "--stop", "--host", host);
   }
 
   private static void requireName(String field, String name) {
@@ -109,7 +168,12 @@ record HostReportDecider(DecisionContext context, AccountId account) implements 
         .filter(follower -> follower.report().region().equals(region));
   }
 
-  String remove(HostRemoval host) {
+  /**
+   * Removes a host's reports about an image, and returns the image's name.
+   *
+   * @throws RefusedException if there is no such report, or it belongs to another access key
+   */
+  public String remove(HostRemoval host) {
     ImageNameId nameId = ImageReference.require(state(), account, host.image()).named().id();
     List<FollowingHost> found =
         in(nameId, host.region())
@@ -121,6 +185,7 @@ record HostReportDecider(DecisionContext context, AccountId account) implements 
               "host", "no such host in %s follows %s".formatted(host.region(), host.image()))
           .remedy("to see all", "image list", host.image(), "--json");
     }
+    found.forEach(this::requireMayChange);
     found.forEach(follower -> changes().remove(follower.key()));
     return nameId.name();
   }

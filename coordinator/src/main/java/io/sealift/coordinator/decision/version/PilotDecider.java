@@ -31,6 +31,7 @@ record PilotDecider(DecisionContext context, ImageVersions named, ReplicationRul
         .filter(pilot -> complete.contains(pilot.version()) && hasPassed(pilot))
         .ifPresent(pilot -> ledger().changeStatus(pilot.version(), Status.RELEASED));
     complete.stream()
+        .filter(Version::isTrusted)
         .findFirst()
         .filter(newest -> newest.number() > offered())
         .ifPresent(newest -> ledger().changeStatus(newest, Status.READY));

@@ -60,10 +60,6 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
       return new ShareDecider(context).change(account, shares);
     } else if (command instanceof ImageVersionCommand.DropShare drop) {
       return new ShareDecider(context).drop(account, drop.image());
-    } else if (command instanceof ImageVersionCommand.ReportHost report) {
-      return new HostReportDecider(context, account).note(report.report());
-    } else if (command instanceof ImageVersionCommand.RemoveHost remove) {
-      return new HostReportDecider(context, account).remove(remove.host());
     } else if (command instanceof ImageVersionCommand.HostsHeard) {
       return "hosts"; // EngineDecider keeps these times in memory.
     }

@@ -5,11 +5,14 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.EntityLookup;
+import io.sealift.coordinator.state.FollowingHost;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.JobState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class AccessKeyIndex {
   private final Map<String, AccountId> owners = new HashMap<>();
   private final Set<AccountId> producing = new HashSet<>();
+  private final Set<AccountId> expiring = new TreeSet<>(Comparator.comparing(AccountId::value));
   private final Map<String, Set<String>> runningJobs = new TreeMap<>();
   private final EntityLookup state;
 
@@ -37,11 +41,15 @@ public final class AccessKeyIndex {
     if (before instanceof Account account) {
       account.accessKeys().forEach(key -> owners.remove(key.id(), account.accountId()));
       producing.remove(account.accountId());
+      expiring.remove(account.accountId());
     }
     if (after instanceof Account account) {
       account.accessKeys().forEach(key -> owners.put(key.id(), account.accountId()));
       if (account.accessKeys().stream().anyMatch(Account.StoredAccessKey::produces)) {
         producing.add(account.accountId());
+      }
+      if (account.accessKeys().stream().anyMatch(key -> key.expiresAt().isPresent())) {
+        expiring.add(account.accountId());
       }
     }
     if (before instanceof CopyJob job && job.state() == JobState.RUNNING) {
@@ -79,6 +87,37 @@ public final class AccessKeyIndex {
     return ownerOf(accessKeyId)
         .flatMap(owner -> state.find(Account.class, Account.KIND + owner))
         .flatMap(account -> account.accessKey(accessKeyId));
+  }
+
+  /**
+   * Whether decisions may rest on the records of this access key. That is true until the key is
+   * disabled, is deleted or has expired, and also while a restore has only suspended it.
+   */
+  public boolean isValid(String accessKeyId) {
+    return find(accessKeyId)
+        .filter(this::isInUse)
+        .filter(key -> key.expired().isEmpty())
+        .isPresent();
+  }
+
+  /** Whether this access key exists, and has a scope. */
+  public boolean isScoped(String accessKeyId) {
+    return find(accessKeyId).flatMap(Account.StoredAccessKey::scope).isPresent();
+  }
+
+  /** Whether decisions may rest on a host's report. */
+  public boolean isValid(FollowingHost host) {
+    return host.accessKeyId().map(this::isValid).orElse(true);
+  }
+
+  /** Whether the access key is enabled, or only suspended until a restore is confirmed. */
+  public boolean isInUse(Account.StoredAccessKey key) {
+    return key.enabled() || state.find(SuspendedRight.AccessKey.key(key.id())).isPresent();
+  }
+
+  /** Returns the accounts that have an access key with an expiry date. */
+  public List<AccountId> withExpiringKeys() {
+    return List.copyOf(expiring);
   }
 
   /**

@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,8 @@ public final class StateCounts {
   private final Map<RegionId, Long> holdsInRegions = new HashMap<>();
 
   private final Map<String, Long> holdBytesOfKeys = new HashMap<>();
-  private final Map<Map.Entry<AccountId, RegionId>, Long> reportBytes = new HashMap<>();
+  private final Map<Map.Entry<AccountId, RegionId>, Map<Optional<String>, Long>> reportBytes =
+      new HashMap<>();
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
     count(before, -1);
@@ -53,8 +55,10 @@ public final class StateCounts {
       hold.accessKeys()
           .forEach(key -> holdBytesOfKeys.merge(key, more * hold.bytes(), StateCounts::sum));
     } else if (entity instanceof FollowingHost host) {
-      reportBytes.merge(
-          Map.entry(host.account(), host.report().region()), more * host.bytes(), StateCounts::sum);
+      reportBytes
+          .computeIfAbsent(
+              Map.entry(host.account(), host.report().region()), any -> new HashMap<>())
+          .merge(host.accessKeyId(), more * host.bytes(), StateCounts::sum);
     } else if (entity instanceof TargetCopy target) {
       targets
           .computeIfAbsent(target.region(), region -> new HashMap<>())
@@ -116,9 +120,10 @@ public final class StateCounts {
 
   /**
    * Returns the approximate total size of the stored reports from an account's hosts in a region,
-   * in bytes.
+   * in bytes for each access key. The empty key stands for reports from before release 0.3.0.
    */
-  public long reportBytes(AccountId account, RegionId region) {
-    return reportBytes.getOrDefault(Map.entry(account, region), 0L);
+  public Map<Optional<String>, Long> reportBytes(AccountId account, RegionId region) {
+    return Collections.unmodifiableMap(
+        reportBytes.getOrDefault(Map.entry(account, region), Map.of()));
   }
 }

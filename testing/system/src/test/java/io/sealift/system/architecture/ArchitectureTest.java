@@ -108,7 +108,9 @@ class ArchitectureTest {
                     call ->
                         call.getOriginOwner().getSimpleName() + "." + call.getOrigin().getName()))
         .containsOnly(
-            "AccessKeyImportsAndHolds.versions", // One account's versions, when its key is changed.
+            "AccessKeyRecords.jobs", // Jobs, when an access key is disabled.
+            "AccessKeyRecords.mismatchReports", // These reports, when an access key ends.
+            "AccessKeyRecords.versions", // One account's versions, when its key is changed.
             "AccountCommandValidator.isAdministeredWith", // Accounts, until it finds an
             // administrator.
             "EngineClock.after", // Tasks, once at a takeover.

@@ -22,7 +22,7 @@ class PrivilegeRulesTest {
       after RootPathChecks: ClusterFinder TrialClusterStartupLock SiteLoginStore KafkaAdminOptions KnownSitesCache
       after RootPathChecks: ResumableDownload DownloadDirectory NativeTempDirectoryCheck PartialDownload SavedContexts
       in the checked cache: TemplateDiskCache HookScriptPlatform ImageFollowCommand IncusPlatform OciRegistryPlatform TarFile
-      in a checked site, or as its user: BrokerStorage FreePortFinder JournalRestorer KnownClientAddresses
+      in a checked site, or as its user: BrokerStorage FreePortFinder JournalRestorer
       in a checked site, or as its user: MachineLayout Role BackedUpSiteFiles SettingsFile
       new temporary files: SingleClientNbdServer QemuImg StoreSettingsChange BackupDownloader ImportWorkspace PublisherSigningKey
       in /etc, /proc or /sys: BlockDevice DoctorCommand SystemdFollowTimers HostName OutageTracker LocalRegionFinder

@@ -21,6 +21,7 @@ import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.ByteRange;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
+import io.sealift.net.server.KnownClientAddresses;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
@@ -146,7 +147,9 @@ final class HostileSite implements AutoCloseable {
             SystemRuntime.INSTANCE,
             signer,
             keys,
-            AgentNetwork.system(Optional.empty()).control().apply(certificate))
+            AgentNetwork.system(Optional.empty(), KnownClientAddresses.inMemory())
+                .control()
+                .apply(certificate))
         .request(
             source,
             task.grantTicket(),

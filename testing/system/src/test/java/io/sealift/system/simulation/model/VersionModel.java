@@ -61,7 +61,7 @@ final class VersionModel {
   private final List<RegionId> regions;
   private final Map<VersionId, DiskDigest> contents = new HashMap<>();
   private final Map<ImageNameId, Integer> highest = new HashMap<>();
-  private final Set<SnapshotId> known = new HashSet<>();
+
   private final Set<VersionId> withdrawnBeforeRestore = new HashSet<>();
   private boolean knowsOfRestore;
   private List<NameFacts> earlier;
@@ -315,14 +315,7 @@ final class VersionModel {
     if (cluster.model.isRestored() && !knowsOfRestore) {
       knowsOfRestore = true;
       forgetWhatNoStoreHas();
-      known.clear();
-      view.all(Snapshot.class, Snapshot.KIND).forEach(this::remember);
     }
-    records.values().stream()
-        .flatMap(Optional::stream)
-        .filter(Snapshot.class::isInstance)
-        .map(Snapshot.class::cast)
-        .forEach(this::remember);
     List<Image> images =
         records.values().stream()
             .flatMap(Optional::stream)
@@ -351,20 +344,6 @@ final class VersionModel {
                 highest.merge(version.nameId(), version.number(), Math::max);
               });
     }
-  }
-
-  private void remember(Snapshot snapshot) {
-    if (snapshot.status() == Snapshot.Status.AVAILABLE) {
-      known.add(snapshot.snapshotId());
-    }
-  }
-
-  /**
-   * An agent may write a manifest for the lost journal after its region was compared. Only a
-   * rebuild finds that one.
-   */
-  boolean isUnknown(SnapshotId snapshot) {
-    return knowsOfRestore && !known.contains(snapshot);
   }
 
   /**

@@ -66,12 +66,7 @@ class VersionSimulationTest {
     Map<SnapshotId, VersionId> stored = model.inStores();
 
     wanted.keySet().forEach(cluster.model.audit::requireWhole);
-    stored
-        .keySet()
-        .removeIf(
-            disk ->
-                !wanted.containsKey(disk)
-                    && (view.snapshot(disk).isPresent() || model.isUnknown(disk)));
+    stored.keySet().removeIf(disk -> !wanted.containsKey(disk) && view.snapshot(disk).isPresent());
 
     assertThat(stored).as("the versions in the stores").isEqualTo(wanted);
   }

@@ -11,7 +11,6 @@ import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Share;
-import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -247,21 +246,18 @@ final class VersionUsers {
     if (cluster.faulty()) {
       return;
     }
-    // A task from before a restore may have changed the key ring.
+
     keys()
-        .filter(
-            key ->
-                key.state() != KeyState.ENABLED
-                    || cluster.files(key.region()).keyStates().get(key.keyId()) != KeyState.ENABLED)
+        .filter(key -> key.state() != KeyState.ENABLED)
         .forEach(
             key ->
                 cluster.command(
                     key.owner().orElseThrow(),
                     new Command.ChangeKey(
                         key.keyId().value(), TaskMessage.KeyAction.ENABLE, Optional.empty())));
-    // After a restore, the source of a paused copy or the files of an upload may be gone.
+    // A paused copy waits for its user.
     cluster.model.openTargets().stream()
-        .filter(target -> target.state() instanceof TargetState.Paused || isStuckUpload(target))
+        .filter(target -> target.state() instanceof TargetState.Paused)
         .forEach(
             target ->
                 cluster.command(
@@ -286,13 +282,6 @@ final class VersionUsers {
           .forEach(copy -> control(named, copy, Command.Action.RETRY));
       named.rule().ifPresent(rule -> shortenWaits(named, rule));
     }
-  }
-
-  private boolean isStuckUpload(TargetCopy target) {
-    return cluster.model.isRestored()
-        && target.imported()
-        && target.state() instanceof TargetState.Creating
-        && !cluster.files(target.region()).snapshots().containsAll(target.snapshots());
   }
 
   private boolean is(Version.Copy copy, JobState state) {

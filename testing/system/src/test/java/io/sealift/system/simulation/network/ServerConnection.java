@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.sealift.net.server.ConnectionGuard;
+import io.sealift.net.server.KnownClientAddresses;
 import io.sealift.security.tls.TlsCertificate;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -59,7 +60,11 @@ final class ServerConnection extends ConnectionBase implements HttpConnection {
     // The guard's deadlines use the real clock, so they must never pass.
     Duration never = Duration.ofDays(1);
     boolean unused =
-        new ConnectionGuard(new ConnectionGuard.Limits(1, never, never), () -> 0).admit(channel);
+        new ConnectionGuard(
+                new ConnectionGuard.Limits(1, never, never),
+                KnownClientAddresses.inMemory(),
+                () -> 0)
+            .admit(channel);
     channel.pipeline().removeFirst();
     return channel.pipeline().addLast(new ChannelInboundHandlerAdapter()).lastContext();
   }
