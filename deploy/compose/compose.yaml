@@ -14,6 +14,10 @@ x-common: &common
     driver: json-file
     options: { max-size: 10m, max-file: "3" }
 
+# Docker passes the proxy of its config.json to each container. Only the coordinators and the command line call other
+# machines, so the other HTTP clients must ignore it, and so must each health check.
+x-no-proxy: &no-proxy { NO_PROXY: "*", no_proxy: "*" }
+
 # A first start on two busy cores takes many minutes. A container is healthy as soon as one check passes.
 x-health: &health
   interval: 10s
@@ -165,7 +169,7 @@ x-coordinator: &coordinator
     - tls-admin:/var/lib/sealift/authority/admin
   depends_on: *after-kafka
   healthcheck:
-    test: ["CMD-SHELL", "curl -fsS -o /dev/null --cacert /var/lib/sealift/tls/ca.pem https://$$SEALIFT_COORDINATOR_BIND_HOST:8080/health/ready"]
+    test: ["CMD-SHELL", "curl -fsS -o /dev/null --cacert /var/lib/sealift/tls/ca.pem --noproxy '*' https://$$SEALIFT_COORDINATOR_BIND_HOST:8080/health/ready"]
     <<: *health
 
 x-coordinator-environment: &coordinator-environment
@@ -204,7 +208,7 @@ x-agent: &agent
     <<: *health
 
 x-agent-environment: &agent-environment
-  <<: *kafka-client
+  <<: [*kafka-client, *no-proxy]
   JVM_OPTIONS: -Xms128m -Xmx192m -XX:MaxDirectMemorySize=96m -XX:+UseSerialGC ${SEALIFT_JVM_OPTIONS:-}
   SEALIFT_AGENT_MANAGEMENT_CERTIFICATE: /var/lib/sealift/tls/tls.pem
   SEALIFT_AGENT_MANAGEMENT_KEY: /var/lib/sealift/tls/tls.key
@@ -484,7 +488,7 @@ services:
       init-certificates: { condition: service_completed_successfully }
     ports: ["127.0.0.1:${SEALIFT_PROMETHEUS_PORT:-9090}:9090"]
     healthcheck:
-      test: ["CMD", "wget", "-q", "-O", "/dev/null", "http://prometheus.dashboards:9090/-/ready"]
+      test: ["CMD", "wget", "-Y", "off", "-q", "-O", "/dev/null", "http://prometheus.dashboards:9090/-/ready"]
       <<: *health
 
   grafana:
@@ -495,6 +499,7 @@ services:
     cpus: 0.5
     tmpfs: ["/tmp:size=16m"]
     environment:
+      <<: *no-proxy
       SEALIFT_PROMETHEUS_URL: http://prometheus.dashboards:9090
       SEALIFT_DASHBOARDS: /etc/sealift/dashboards
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/sealift/dashboards/cluster-overview.json
@@ -514,7 +519,7 @@ services:
     networks: [dashboards]
     ports: ["127.0.0.1:${SEALIFT_GRAFANA_PORT:-3000}:3000"]
     healthcheck:
-      test: ["CMD", "wget", "-q", "-O", "/dev/null", "http://localhost:3000/api/health"]
+      test: ["CMD", "wget", "-Y", "off", "-q", "-O", "/dev/null", "http://localhost:3000/api/health"]
       <<: *health
 
   # The command line: docker compose run --rm sealift image list.

@@ -16,6 +16,7 @@ x-server: &server
     driver: json-file
     options: { max-size: 10m, max-file: "3" }
   entrypoint: [sh, /start]
+  environment: { NO_PROXY: "*", no_proxy: "*" }
   tmpfs: ["/tmp:size=64m"]
   networks: [servers-west]
   healthcheck:

@@ -16,13 +16,13 @@ FROM scratch AS busybox
 COPY --from=packages /out/ /
 ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 
-# apache/kafka is Alpine with bash, GNU coreutils and a JRE 25. Its grep, sed, awk and hostname are BusyBox's.
+# apache/kafka is Alpine with bash, GNU coreutils and a JRE 21. Its grep, sed, awk and hostname are BusyBox's.
 FROM packages AS kafka-packages
-RUN apt-get install -y --no-install-recommends openjdk-25-jre-headless
+RUN apt-get install -y --no-install-recommends openjdk-21-jre-headless
 # The compression libraries in Kafka's jars are linked to libdl, libpthread and librt.
 RUN rm -r /out && take /usr/bin/bash $(dpkg -L coreutils | grep ^/usr/bin/) \
   && mkdir -p /out/bin /out/opt/java && mv /out/usr/bin/bash /out/bin \
-  && find /usr/lib/jvm -xtype l -delete && cp -rL /usr/lib/jvm/java-25-openjdk-* /out/opt/java/openjdk \
+  && find /usr/lib/jvm -xtype l -delete && cp -rL /usr/lib/jvm/java-21-openjdk-* /out/opt/java/openjdk \
   && take --libraries /out/opt/java/openjdk/bin/java /out/opt/java/openjdk/lib/server/libjvm.so \
     /out/opt/java/openjdk/lib/libzip.so /usr/lib/*/libdl.so.2 \
   && take /usr/lib/*/libdl.so.2 /usr/lib/*/libpthread.so.0 /usr/lib/*/librt.so.1

@@ -183,14 +183,16 @@ public final class ViewSyncTracker {
         ? Optional.of("its agents have not confirmed the changes yet")
         : lacking.map(
             agent ->
-                "its agent %s has no contact with the head office (a stopped agent counts for a day)"
+                "its agent %s has no contact with the head office (a killed agent counts for a day)"
                     .formatted(agent.agentId()));
   }
 
   /**
    * Returns the agents that hosts may use, running agents first. Agents that have lost contact with
    * the head office are included, because they may still serve hosts. Such an agent is dropped once
-   * it has been silent for {@link #GONE}, or another agent has taken its address.
+   * it has been silent for {@link #GONE}, or another agent has taken its address. An agent that has
+   * unregistered is dropped as soon as another one runs, because the region's agents share the
+   * saved view with which it would start again.
    */
   private List<ViewApplied> serving(RegionId region, Instant now) {
     List<Report> newestFirst = new ArrayList<>(reports.getOrDefault(region, Map.of()).values());
@@ -200,6 +202,7 @@ public final class ViewSyncTracker {
         .filter(report -> agents.admits(region, report.at()))
         .filter(report -> report.at().plus(GONE).isAfter(newestFirst.get(0).at()))
         .map(Report::view)
+        .filter(agent -> isRegistered(agent) || !agents.isAlive(region, now))
         .filter(agent -> taken.add(agent.controlEndpoint()) || runs(agent, now))
         .sorted(Comparator.comparing(agent -> !runs(agent, now)))
         .toList();
@@ -210,6 +213,10 @@ public final class ViewSyncTracker {
         .filter(agent -> agent.agentId().equals(report.agentId()))
         .findAny()
         .flatMap(LiveAgents::tunnelForUsers);
+  }
+
+  private boolean isRegistered(ViewApplied agent) {
+    return agents.find(new QualifiedAgentId(agent.region(), agent.agentId())).isPresent();
   }
 
   private boolean runs(ViewApplied agent, Instant now) {

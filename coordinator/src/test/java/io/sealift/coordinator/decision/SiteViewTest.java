@@ -28,6 +28,7 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.KeyRingId;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.message.AgentMessage.ViewApplied;
@@ -47,6 +48,7 @@ import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -411,9 +413,28 @@ class SiteViewTest {
   }
 
   @Test
+  void aReplacedAgentDoesNotKeepItsSiteBehind() {
+    publish();
+    secondAgentFallsSilent();
+    agents.left(new QualifiedAgentId(SOUTH, new AgentId("b")));
+    web.share(web.image(1, SOUTH), true);
+    publish();
+    agentApplies();
+
+    assertThat(behind()).isEmpty();
+    assertThat(known.site(SOUTH, cluster.now).agents()).hasSize(1);
+  }
+
+  private void secondAgentFallsSilent() {
+    Instant earlier = cluster.now.minus(Duration.ofHours(1));
+    agents.recordRegistration(TestAgents.agent("b", SOUTH, 1, 1, earlier), earlier);
+    reports("b");
+  }
+
+  @Test
   void aSilentAgentKeepsItsSiteBehindForAsLongAsHostsAreSentToIt() {
     publish();
-    reports("b");
+    secondAgentFallsSilent();
     web.share(web.image(1, SOUTH), true);
     publish();
     agentApplies();
