@@ -23,6 +23,7 @@
     <module>app</module>
     <module>testing/testkit</module>
     <module>testing/system</module>
+    <module>testing/benchmarks</module>
   </modules>
 
   <properties>
@@ -1069,9 +1070,6 @@
     <profile>
       <!-- All tests that `mvn verify` leaves out to stay quick. -->
       <id>full</id>
-      <modules>
-        <module>testing/benchmarks</module>
-      </modules>
       <properties>
         <unit.tests>gate | !gate</unit.tests>
         <integration.tests>!(shared | alone | containers)</integration.tests>

@@ -2,7 +2,7 @@
 <!DOCTYPE suppressions PUBLIC "-//Checkstyle//DTD SuppressionFilter Configuration 1.2//EN" "https://checkstyle.org/dtds/suppressions_1_2.dtd">
 <suppressions>
   <!-- A test class is a list of cases, so it stays readable when it is longer. -->
-  <suppress id="productFileLength" files="[\\/]src[\\/]test[\\/]"/>
+  <suppress id="productSize" files="[\\/]src[\\/]test[\\/]"/>
   <!-- A retry with back-off may sleep; a test may not. -->
   <suppress id="sleepInTest" files="[\\/]src[\\/]main[\\/]"/>
   <!-- What users are shown polls as users do. -->

@@ -11,14 +11,6 @@
     <property name="file" value="${config_loc}/checkstyle-suppressions.xml"/>
   </module>
 
-  <module name="FileLength">
-    <property name="id" value="productFileLength"/>
-    <property name="max" value="400"/>
-  </module>
-  <module name="FileLength">
-    <property name="id" value="testFileLength"/>
-    <property name="max" value="500"/>
-  </module>
   <module name="RegexpOnFilename">
     <property name="id" value="bannedName"/>
     <property name="fileNamePattern" value="(Util|Utils|Helper|Manager|Impl)\.java$"/>
@@ -27,9 +19,21 @@
 
   <module name="TreeWalker">
     <module name="SuppressWarningsHolder"/>
-    <module name="MethodLength">
-      <property name="max" value="70"/>
-      <property name="tokens" value="METHOD_DEF,CTOR_DEF,COMPACT_CTOR_DEF"/>
+    <!-- Counts statements and declarations, so that comments, imports and wrapped lines cost nothing. -->
+    <module name="JavaNCSS">
+      <property name="id" value="productSize"/>
+      <property name="methodMaximum" value="40"/>
+      <property name="classMaximum" value="200"/>
+      <property name="recordMaximum" value="200"/>
+      <!-- The limit for a file would count its imports. -->
+      <property name="fileMaximum" value="2147483647"/>
+    </module>
+    <module name="JavaNCSS">
+      <property name="id" value="testSize"/>
+      <property name="methodMaximum" value="60"/>
+      <property name="classMaximum" value="300"/>
+      <property name="recordMaximum" value="300"/>
+      <property name="fileMaximum" value="2147483647"/>
     </module>
     <!-- Records are values: their components are not counted. -->
     <module name="ParameterNumber">

@@ -78,8 +78,10 @@ public final class ApiClient {
   }
 
   /**
-   * Creates an interactive client, which reports outages to {@code notes}. Until a coordinator has
-   * answered once, a call ends within 4 seconds with {@link NoCoordinatorException}.
+   * Creates an interactive client. Until a coordinator has answered once, a call ends within 4
+   * seconds with {@link NoCoordinatorException}.
+   *
+   * @param notes receives a line when the coordinator becomes unreachable, and one when it is back
    */
   public ApiClient(ClientSettings settings, Duration timeout, Consumer<String> notes) {
     this(

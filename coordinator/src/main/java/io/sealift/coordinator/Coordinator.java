@@ -244,7 +244,14 @@ public final class Coordinator implements AutoCloseable {
     return start(settings, telemetry, reason -> {}, Map::of);
   }
 
-  /** Starts a coordinator. While Kafka is unreachable, tells the {@code waits} callback why. */
+  /**
+   * Starts a coordinator that backs up its machine's files, and waits while Kafka is unreachable.
+   *
+   * @param waits receives each reason to wait for Kafka
+   * @param machine supplies the machine's files for backups
+   * @throws IOException if its files or its port cannot be used
+   * @throws TimeoutException if Kafka delivers nothing of the journal for five minutes
+   */
   public static Coordinator start(
       CoordinatorSettings settings,
       RoleMetricsRegistry telemetry,

@@ -236,7 +236,11 @@ final class AgentServices implements AutoCloseable {
             runtime));
   }
 
-  /** Starts the periodic sweep and store check. Calls {@code storeLost} if the store is gone. */
+  /**
+   * Starts the periodic sweep and the store check.
+   *
+   * @param storeLost called when the directory no longer holds the store that was opened
+   */
   void startHousekeeping(Runnable storeLost) {
     housekeeping.repeat("sweep", settings.limits().sweepPeriod(), this::sweep);
     housekeeping.repeat(

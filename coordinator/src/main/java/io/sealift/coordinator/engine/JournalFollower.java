@@ -62,7 +62,10 @@ public final class JournalFollower implements RecordHandler {
   private final AtomicLong regionChanges = new AtomicLong();
   private final AtomicLong catalogChanges = new AtomicLong();
 
-  /** Records that the local engine wrote, by offset, until they are read back from Kafka. */
+  /**
+   * A cache of the records written by the local engine, by offset. Each is kept until it is read
+   * back from Kafka.
+   */
   private final Map<Long, Change> appended = new ConcurrentHashMap<>();
 
   // The reader's thread owns these fields. The engine reads them only while the reader has no
@@ -71,7 +74,10 @@ public final class JournalFollower implements RecordHandler {
   private final Set<String> ignored = new HashSet<>();
   private final Map<String, String> unknown = new HashMap<>();
 
-  /** Error messages for undecodable records of a newer Sealift release, by entity key. */
+  /**
+   * The error messages, by entity key, for records from a newer Sealift release that cannot be
+   * decoded at all.
+   */
   private final Map<String, String> hidden = new HashMap<>();
 
   /** The records of a partly read transaction, held back from the {@link ClusterStateReplica}. */

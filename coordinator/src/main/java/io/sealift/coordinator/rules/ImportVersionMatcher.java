@@ -385,7 +385,10 @@ public final class ImportVersionMatcher {
         .build();
   }
 
-  /** Returns this name's unfinished imports in the region, except that of version {@code own}. */
+  /**
+   * Returns the unfinished imports of this image name in the region, except the import of version
+   * {@code own}.
+   */
   public List<UnfinishedImport> unfinished(Optional<VersionId> own) {
     return named
         .newestFirst()
