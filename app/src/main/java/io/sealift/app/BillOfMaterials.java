@@ -23,12 +23,12 @@ import java.util.zip.ZipFile;
  * exactly the libraries that Sealift ships.
  */
 final class BillOfMaterials {
-  private final ThirdPartyLicenceList list;
+  private final ThirdPartyLicenceList licenceList;
   private final JsonNode bom;
-  private final Set<String> mistakes = new TreeSet<>();
+  private final Set<String> errors = new TreeSet<>();
 
-  private BillOfMaterials(ThirdPartyLicenceList list, JsonNode bom) {
-    this.list = list;
+  private BillOfMaterials(ThirdPartyLicenceList licenceList, JsonNode bom) {
+    this.licenceList = licenceList;
     this.bom = bom;
   }
 
@@ -60,79 +60,84 @@ final class BillOfMaterials {
     } else {
       bill.completeLibraries(Path.of(arguments[3]));
     }
-    if (!bill.mistakes.isEmpty()) {
+    if (!bill.errors.isEmpty()) {
       throw new IllegalStateException(
-          "correct " + arguments[1] + ":\n" + String.join("\n", bill.mistakes));
+          "correct " + arguments[1] + ":\n" + String.join("\n", bill.errors));
     }
     Files.writeString(file, bill.bom.toPrettyString() + "\n");
   }
 
   private void completeLibraries(Path directory) throws IOException {
-    Set<String> shipped = new HashSet<>();
+    Set<String> shippedJars = new HashSet<>();
     for (JsonNode library : bom.path("components")) {
       String group = library.path("group").asText();
       String jar = library.path("name").asText();
-      shipped.add(group + ":" + jar);
-      Optional<Component> named = list.find(group, jar);
-      if (named.isPresent()) {
-        complete((ObjectNode) library, named.get());
+      shippedJars.add(group + ":" + jar);
+      Optional<Component> component = licenceList.find(group, jar);
+      if (component.isPresent()) {
+        addLicences((ObjectNode) library, component.get());
       } else if (!group.equals("io.sealift")) {
-        mistakes.add(group + ":" + jar + " is in the program, but not in the list");
+        errors.add(group + ":" + jar + " is in the program, but not in the list");
       }
     }
-    list.components().forEach(component -> checkComponent(component, shipped));
+    licenceList.components().forEach(component -> checkComponent(component, shippedJars));
     try (DirectoryStream<Path> jars = Files.newDirectoryStream(directory, "*.jar")) {
       for (Path jar : jars) {
-        checkFile(jar);
+        checkJar(jar);
       }
     }
   }
 
-  private void complete(ObjectNode library, Component named) {
+  private void addLicences(ObjectNode library, Component component) {
     String jar = library.path("name").asText();
     // Maven's licence ids for this jar. Empty if it recognized none, which skips the comparison.
-    List<String> offered = library.path("licenses").findValuesAsText("id");
-    if (!offered.isEmpty() && !offered.contains(named.licence())) {
-      mistakes.add(jar + " is under " + String.join(" or ", offered) + ", not " + named.licence());
+    List<String> declaredLicences = library.path("licenses").findValuesAsText("id");
+    if (!declaredLicences.isEmpty() && !declaredLicences.contains(component.licence())) {
+      errors.add(
+          jar
+              + " is under "
+              + String.join(" or ", declaredLicences)
+              + ", not "
+              + component.licence());
     }
-    setLicence(library, named.licence());
-    for (BundledCode part : named.partsOf(jar)) {
-      add(library, "library", part.name(), part.licence());
+    setLicence(library, component.licence());
+    for (BundledCode part : component.partsOf(jar)) {
+      addComponent(library, "library", part.name(), part.licence());
     }
   }
 
-  private void checkComponent(Component component, Set<String> shipped) {
+  private void checkComponent(Component component, Set<String> shippedJars) {
     Stream.concat(component.jars().stream(), component.parts().stream().map(BundledCode::jar))
-        .filter(jar -> !shipped.contains(component.name() + ":" + jar))
-        .forEach(jar -> mistakes.add(jar + " is in the list, but not in the program"));
+        .filter(jar -> !shippedJars.contains(component.name() + ":" + jar))
+        .forEach(jar -> errors.add(jar + " is in the list, but not in the program"));
     component
         .licences()
-        .filter(licence -> !list.licencesWithText().contains(licence))
-        .forEach(licence -> mistakes.add(component.name() + " needs the text of " + licence));
+        .filter(licence -> !licenceList.licencesWithText().contains(licence))
+        .forEach(licence -> errors.add(component.name() + " needs the text of " + licence));
   }
 
-  private void checkFile(Path file) throws IOException {
+  private void checkJar(Path file) throws IOException {
     String name = file.getFileName().toString();
     if (name.startsWith("sealift-")) {
       return;
     }
     String jar = name.replaceFirst("-[0-9].*", "");
-    if (list.components().stream().noneMatch(component -> component.jars().contains(jar))) {
-      mistakes.add(name + " is in the program, but not in the list");
+    if (licenceList.components().stream().noneMatch(component -> component.jars().contains(jar))) {
+      errors.add(name + " is in the program, but not in the list");
     }
-    try (ZipFile content = new ZipFile(file.toFile())) {
-      if (content.stream().anyMatch(entry -> entry.getName().endsWith(".so"))
-          && list.components().stream()
+    try (ZipFile zip = new ZipFile(file.toFile())) {
+      if (zip.stream().anyMatch(entry -> entry.getName().endsWith(".so"))
+          && licenceList.components().stream()
               .flatMap(component -> component.partsOf(jar).stream())
               .noneMatch(BundledCode::isNative)) {
-        mistakes.add(jar + " has native code that is not in the list");
+        errors.add(jar + " has native code that is not in the list");
       }
     }
   }
 
   private void addRuntime() {
     String version = System.getProperty("java.version");
-    add(bom, "platform", ThirdPartyLicenceList.RUNTIME, list.runtime().licence())
+    addComponent(bom, "platform", ThirdPartyLicenceList.RUNTIME, licenceList.runtime().licence())
         .put("version", Runtime.version().toString())
         .put("publisher", System.getProperty("java.vendor"))
         // Vulnerability databases know all builds of OpenJDK by this name.
@@ -140,10 +145,11 @@ final class BillOfMaterials {
         .put("purl", "pkg:generic/openjdk@" + version);
   }
 
-  private static ObjectNode add(JsonNode parent, String type, String name, String licence) {
-    ObjectNode added = parent.withArrayProperty("components").addObject();
-    setLicence(added.put("type", type).put("name", name), licence);
-    return added;
+  private static ObjectNode addComponent(
+      JsonNode parent, String type, String name, String licence) {
+    ObjectNode component = parent.withArrayProperty("components").addObject();
+    setLicence(component.put("type", type).put("name", name), licence);
+    return component;
   }
 
   private static void setLicence(ObjectNode component, String licence) {

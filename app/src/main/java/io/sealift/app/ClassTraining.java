@@ -51,7 +51,7 @@ final class ClassTraining {
    * Matches the class files that the training loads explicitly. Real commands need them in the
    * JVM's class data sharing archive, but the training's commands do not reach them.
    */
-  private static final String FURTHER_CLASSES =
+  private static final String EXTRA_CLASS_PATTERN =
       "io/sealift/(model|protocol/(api|view)|security/cipher|blocks/\\w+|net/http|client/(disk|site|transfer))/[\\w$]+\\.class";
 
   private ClassTraining() {}
@@ -70,11 +70,11 @@ final class ClassTraining {
             ServerSocketFactory.getDefault(),
             "200 OK",
             new FakeCoordinatorResponses("127.0.0.1:1", "")::responseTo)) {
-      COMMANDS.forEach(command -> run(at(coordinator), "", command));
+      COMMANDS.forEach(command -> run(environmentFor(coordinator), "", command));
     }
     Path directory = Files.createTempDirectory("sealift-training");
     try {
-      transfer(directory);
+      runTransferCommands(directory);
     } finally {
       Directories.delete(directory);
     }
@@ -83,34 +83,41 @@ final class ClassTraining {
     AeadEngine.best().create(new byte[AeadCipher.KEY_LENGTH]).close();
     for (String jar : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
       if (jar.matches(".*sealift-[^/]*\\.jar")) {
-        loadFurtherClasses(jar);
+        loadExtraClasses(jar);
       }
     }
   }
 
-  private static void transfer(Path directory) throws IOException, GeneralSecurityException {
+  private static void runTransferCommands(Path directory)
+      throws IOException, GeneralSecurityException {
     run(Map.of(), "", "init certificates --regions a --brokers 1 --dir", directory);
-    Path role = directory.resolve(Principals.COORDINATOR);
-    TlsCertificate own =
-        new CertificateFiles(role.resolve("tls.pem"), role.resolve("tls.key")).load(Instant.now());
+    Path roleDirectory = directory.resolve(Principals.COORDINATOR);
+    TlsCertificate certificate =
+        new CertificateFiles(roleDirectory.resolve("tls.pem"), roleDirectory.resolve("tls.key"))
+            .load(Instant.now());
     SSLContext tls = SSLContext.getInstance("TLSv1.3");
-    tls.init(own.keyManagers().getKeyManagers(), null, null);
-    try (ServerSocket agent = serve(tls.getServerSocketFactory(), "403 Forbidden", any -> REFUSAL);
+    tls.init(certificate.keyManagers().getKeyManagers(), null, null);
+    try (ServerSocket agent =
+            serve(tls.getServerSocketFactory(), "403 Forbidden", requestLine -> REFUSAL);
         ServerSocket coordinator =
             serve(
                 ServerSocketFactory.getDefault(),
                 "200 OK",
                 new FakeCoordinatorResponses(
                         "127.0.0.1:" + agent.getLocalPort(),
-                        LeafCertificateChecker.sha256(own.certificate()))
+                        LeafCertificateChecker.sha256(certificate.certificate()))
                     ::responseTo)) {
       Path disk = Files.writeString(directory.resolve("disk.raw"), "x".repeat(4096));
-      run(at(coordinator), REFUSAL, "image import --region a", disk);
-      run(at(coordinator), REFUSAL, "image export web --output", directory.resolve("exported.raw"));
+      run(environmentFor(coordinator), REFUSAL, "image import --region a", disk);
+      run(
+          environmentFor(coordinator),
+          REFUSAL,
+          "image export web --output",
+          directory.resolve("exported.raw"));
     }
   }
 
-  private static Map<String, String> at(ServerSocket coordinator) {
+  private static Map<String, String> environmentFor(ServerSocket coordinator) {
     return Map.of(
         ClientSettings.ENDPOINT,
         "http://127.0.0.1:" + coordinator.getLocalPort(),
@@ -123,29 +130,29 @@ final class ClassTraining {
   /**
    * Runs a command, and checks its outcome.
    *
-   * @param reason the expected error text, or an empty string if the command must succeed
+   * @param expectedError the expected error text, or an empty string if the command must succeed
    */
   private static void run(
-      Map<String, String> environment, String reason, String command, Path... files) {
-    String[] words =
+      Map<String, String> environment, String expectedError, String command, Path... files) {
+    String[] arguments =
         Stream.concat(Stream.of(command.split(" ", -1)), Stream.of(files).map(Path::toString))
             .toArray(String[]::new);
     StringWriter errors = new StringWriter();
     int exitCode =
-        Sealift.programFor(environment, InputStream.nullInputStream(), words)
+        Sealift.programFor(environment, InputStream.nullInputStream(), arguments)
             .setOut(new PrintWriter(Writer.nullWriter()))
             .setErr(new PrintWriter(errors))
-            .execute(words);
-    if (reason.isEmpty() ? exitCode != 0 : !errors.toString().contains(reason)) {
+            .execute(arguments);
+    if (expectedError.isEmpty() ? exitCode != 0 : !errors.toString().contains(expectedError)) {
       throw new IllegalStateException(
           "%s ended with exit code %d: %s".formatted(command, exitCode, errors));
     }
   }
 
-  private static void loadFurtherClasses(String jar) throws IOException, ClassNotFoundException {
+  private static void loadExtraClasses(String jar) throws IOException, ClassNotFoundException {
     try (JarFile file = new JarFile(jar)) {
       for (String name : file.stream().map(JarEntry::getName).toList()) {
-        if (name.matches(FURTHER_CLASSES)) {
+        if (name.matches(EXTRA_CLASS_PATTERN)) {
           Class.forName(
               name.replace(".class", "").replace('/', '.'),
               false,
@@ -156,35 +163,35 @@ final class ClassTraining {
   }
 
   private interface Responder {
-    String to(String requestLine) throws IOException;
+    String respond(String requestLine) throws IOException;
   }
 
   /** Starts a server that answers every request with this status. */
-  private static ServerSocket serve(ServerSocketFactory sockets, String status, Responder answers)
-      throws IOException {
-    ServerSocket server = sockets.createServerSocket(0, 0, InetAddress.getLoopbackAddress());
-    start(() -> accept(server, status, answers));
+  private static ServerSocket serve(
+      ServerSocketFactory socketFactory, String status, Responder responder) throws IOException {
+    ServerSocket server = socketFactory.createServerSocket(0, 0, InetAddress.getLoopbackAddress());
+    startDaemon(() -> accept(server, status, responder));
     return server;
   }
 
-  private static void accept(ServerSocket server, String status, Responder answers) {
+  private static void accept(ServerSocket server, String status, Responder responder) {
     while (!server.isClosed()) {
       try {
         Socket connection = server.accept();
-        start(() -> answer(connection, status, answers));
+        startDaemon(() -> handleConnection(connection, status, responder));
       } catch (IOException e) {
         // The server was closed.
       }
     }
   }
 
-  private static void start(Runnable work) {
-    Thread thread = new Thread(work, "answers");
+  private static void startDaemon(Runnable task) {
+    Thread thread = new Thread(task, "answers");
     thread.setDaemon(true);
     thread.start();
   }
 
-  private static void answer(Socket connection, String status, Responder answers) {
+  private static void handleConnection(Socket connection, String status, Responder responder) {
     try (connection) {
       BufferedReader requests =
           new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8));
@@ -193,7 +200,7 @@ final class ClassTraining {
         if (line.endsWith(" HTTP/1.1")) {
           request = line;
         } else if (line.isEmpty()) {
-          String body = answers.to(request);
+          String body = responder.respond(request);
           connection
               .getOutputStream()
               .write(

@@ -64,7 +64,7 @@ record FakeCoordinatorResponses(String agent, String certificateSha256) {
    * The enum values that sample responses prefer. With these values, {@code job watch} ends, {@code
    * image import} starts its upload, and {@code status} succeeds.
    */
-  private static final List<Enum<?>> PREFERRED =
+  private static final List<Enum<?>> PREFERRED_ENUM_VALUES =
       List.of(
           JobState.SUCCEEDED,
           TargetStateName.CREATING,
@@ -75,7 +75,7 @@ record FakeCoordinatorResponses(String agent, String certificateSha256) {
   String responseTo(String requestLine) throws IOException {
     for (ApiRoute<?, ?> route : ROUTES) {
       if (requestLine.matches(".*" + route.toString().replaceAll(":\\w+", "[^/]+") + "[ ?].*")) {
-        return new String(ApiJson.encode(sample(route.answer(), "")), StandardCharsets.UTF_8);
+        return new String(ApiJson.encode(sample(route.responseType(), "")), StandardCharsets.UTF_8);
       }
     }
     return "{}";
@@ -83,27 +83,28 @@ record FakeCoordinatorResponses(String agent, String certificateSha256) {
 
   private Object sample(Type type, String field) {
     if (type instanceof ParameterizedType container) {
-      Type content = container.getActualTypeArguments()[0];
+      Type elementType = container.getActualTypeArguments()[0];
       return switch (((Class<?>) container.getRawType()).getSimpleName()) {
-        case "List" -> field.equals("sealedSegments") ? List.of() : List.of(sample(content, field));
+        case "List" ->
+            field.equals("sealedSegments") ? List.of() : List.of(sample(elementType, field));
         case "Map" -> Map.of();
-        case "OpenEnum" -> sample(content, field);
+        case "OpenEnum" -> sample(elementType, field);
         default ->
             field.matches("name|version|imageId|jobId|digest|transfer")
-                ? sample(content, field)
+                ? sample(elementType, field)
                 : Optional.empty();
       };
     }
-    Class<?> plain = (Class<?>) type;
-    if (plain.isEnum()) {
-      Object first = plain.getEnumConstants()[0];
-      return PREFERRED.stream()
-          .filter(plain::isInstance)
+    Class<?> rawClass = (Class<?>) type;
+    if (rawClass.isEnum()) {
+      Object first = rawClass.getEnumConstants()[0];
+      return PREFERRED_ENUM_VALUES.stream()
+          .filter(rawClass::isInstance)
           .map(Object.class::cast)
           .findAny()
           .orElse(first);
     }
-    return switch (plain.getSimpleName()) {
+    return switch (rawClass.getSimpleName()) {
       case "boolean" -> true;
       case "int", "Integer" -> 1;
       case "long" -> 4096L;
@@ -118,11 +119,11 @@ record FakeCoordinatorResponses(String agent, String certificateSha256) {
       case "CopyJobId" -> "j-1";
       case "ImageId" -> "m-1";
       case "SnapshotId" -> "s-1";
-      default -> fields(plain);
+      default -> sampleFields(rawClass);
     };
   }
 
-  private Map<String, Object> fields(Class<?> record) {
+  private Map<String, Object> sampleFields(Class<?> record) {
     Map<String, Object> fields = new HashMap<>();
     for (RecordComponent field : record.getRecordComponents()) {
       fields.put(field.getName(), sample(field.getGenericType(), field.getName()));

@@ -42,10 +42,10 @@ public final class Sealift {
     if (System.getenv("XDG_CACHE_HOME") != null || !home.isAbsolute()) {
       System.getProperties().putIfAbsent("jna.tmpdir", System.getProperty("java.io.tmpdir"));
     }
-    String temporary = System.getProperty("sealift.private.tmpdir");
-    if (temporary != null) {
+    String tempDirectory = System.getProperty("sealift.private.tmpdir");
+    if (tempDirectory != null) {
       // Register the directory first: deleteOnExit runs in reverse, so its files go before it.
-      new File(temporary).deleteOnExit();
+      new File(tempDirectory).deleteOnExit();
     }
     // Unlike System.in, this stream can be interrupted while it waits for a pipe.
     InputStream input = new FileInputStream(FileDescriptor.in);
@@ -54,13 +54,13 @@ public final class Sealift {
 
   /** Takes a missing HOME from the user's entry, because systemd and libvirt often set none. */
   static Map<String, String> withHome(Map<String, String> environment, Path home) {
-    Map<String, String> completed = new HashMap<>(environment);
+    Map<String, String> result = new HashMap<>(environment);
     if (environment.getOrDefault("HOME", "").isBlank()
         && home.isAbsolute()
         && Files.isDirectory(home)) {
-      completed.put("HOME", home.toString());
+      result.put("HOME", home.toString());
     }
-    return completed;
+    return result;
   }
 
   /** Builds the picocli root command, with only the subcommands needed for these arguments. */
@@ -81,10 +81,10 @@ public final class Sealift {
   /** Adds the commands that set up, run and restore sites. */
   private static void addSiteCommands(CommandGroup program, InputStream input) {
     program.add("up", UpCommand::new);
-    program.add("demo", () -> new DemoCommand(given -> program(given, input)));
-    program.add("server", Sealift::server);
+    program.add("demo", () -> new DemoCommand(environment -> program(environment, input)));
+    program.add("server", Sealift::serverCommands);
     program.add("join", JoinCommand::new);
-    program.add("init", Sealift::init);
+    program.add("init", Sealift::initCommands);
     program.add("coordinator", CoordinatorCommand::new);
     program.add("region-agent", RegionAgentCommand::new);
     program.add("kafka", KafkaBrokerCommand::new);
@@ -93,13 +93,13 @@ public final class Sealift {
     program.add("restore", RestoreCommand::new);
   }
 
-  private static CommandGroup server() {
+  private static CommandGroup serverCommands() {
     CommandGroup server = new CommandGroup("server", "Set up the first site of a cluster.");
     server.add("init", ServerInitCommand::new);
     return server;
   }
 
-  private static CommandGroup init() {
+  private static CommandGroup initCommands() {
     CommandGroup init = new CommandGroup("init", "Create certificates and Kafka topics.");
     init.add("certificates", () -> new InitCertificatesCommand(InstantSource.system()));
     init.add("kafka", InitKafkaCommand::new);

@@ -29,14 +29,15 @@ record ThirdPartyLicenceList(List<Component> components, List<String> licencesWi
 
   /** Third-party or native code that a jar bundles, and that Maven's metadata does not list. */
   record BundledCode(String jar, String name, String licence, boolean isNative) {
-    private static final Pattern FORM = Pattern.compile("(.+?) in (\\S+), under ([^;]+)(;.*)?");
+    private static final Pattern LINE_PATTERN =
+        Pattern.compile("(.+?) in (\\S+), under ([^;]+)(;.*)?");
 
     static BundledCode parse(String line, boolean isNative) {
-      Matcher part = FORM.matcher(line);
-      if (!part.matches()) {
+      Matcher matcher = LINE_PATTERN.matcher(line);
+      if (!matcher.matches()) {
         throw new IllegalArgumentException("expected NAME in JAR, under LICENCE: " + line);
       }
-      return new BundledCode(part.group(2), part.group(1), part.group(3), isNative);
+      return new BundledCode(matcher.group(2), matcher.group(1), matcher.group(3), isNative);
     }
   }
 
@@ -44,37 +45,39 @@ record ThirdPartyLicenceList(List<Component> components, List<String> licencesWi
     return new ThirdPartyLicenceList(
         Stream.of(text.split("\n\n"))
             .filter(paragraph -> paragraph.startsWith("Component:"))
-            .map(ThirdPartyLicenceList::entry)
+            .map(ThirdPartyLicenceList::parseComponent)
             .toList(),
-        values(text, "Text of"));
+        fieldValues(text, "Text of"));
   }
 
   Optional<Component> find(String group, String jar) {
     return components.stream()
-        .filter(entry -> entry.name().equals(group) && entry.jars().contains(jar))
+        .filter(component -> component.name().equals(group) && component.jars().contains(jar))
         .findFirst();
   }
 
   Component runtime() {
     return components.stream()
-        .filter(entry -> entry.name().equals(RUNTIME))
+        .filter(component -> component.name().equals(RUNTIME))
         .findFirst()
         .orElseThrow();
   }
 
-  private static Component entry(String paragraph) {
+  private static Component parseComponent(String paragraph) {
     List<BundledCode> parts = new ArrayList<>();
-    values(paragraph, "Contains").forEach(line -> parts.add(BundledCode.parse(line, false)));
-    values(paragraph, "Native").forEach(line -> parts.add(BundledCode.parse(line, true)));
+    fieldValues(paragraph, "Contains").forEach(line -> parts.add(BundledCode.parse(line, false)));
+    fieldValues(paragraph, "Native").forEach(line -> parts.add(BundledCode.parse(line, true)));
     return new Component(
-        values(paragraph, "Component").get(0),
-        values(paragraph, "Jars").stream().flatMap(line -> Stream.of(line.split(" "))).toList(),
-        String.join(" AND ", values(paragraph, "Licence")),
+        fieldValues(paragraph, "Component").get(0),
+        fieldValues(paragraph, "Jars").stream()
+            .flatMap(line -> Stream.of(line.split(" ")))
+            .toList(),
+        String.join(" AND ", fieldValues(paragraph, "Licence")),
         parts);
   }
 
   /** Returns all values of a field. An indented line continues the line before it. */
-  private static List<String> values(String text, String field) {
+  private static List<String> fieldValues(String text, String field) {
     return text.replaceAll("\n +", " ")
         .lines()
         .filter(line -> line.startsWith(field + ":"))

@@ -38,7 +38,7 @@ class ChosenDirectoryTest {
     Path own = Files.createDirectory(directory.resolve("own"));
     Path file = Files.createFile(own.resolve("file"));
     Path link = directory.resolve(".sealift/regions/north/store").resolve(place);
-    Files.createDirectories(Directories.of(link));
+    Files.createDirectories(Directories.parentOf(link));
     Files.createSymbolicLink(link, own);
 
     assertThat(refusal("up")).contains("not made here by your 'sealift up'");

@@ -122,7 +122,8 @@ class OtherFormatTest {
     byte[] signed = Arrays.copyOf(Files.readAllBytes(saved), (int) Files.size(saved) - 64);
     signed[4] = 3;
     String signature =
-        new TextSigner(List.of(HexFormat.of().parseHex(SavedHeadOffice.KEY.headOffice().secret())))
+        new TextSigner(
+                List.of(HexFormat.of().parseHex(SavedHeadOffice.KEY.headOfficeSigner().secret())))
             .sign("sealift/1/backup", Hashes.sha256Hex(signed));
     Files.write(saved, signed);
     Files.write(saved, Base64.getDecoder().decode(signature), StandardOpenOption.APPEND);

@@ -94,7 +94,8 @@ class RestoreCommandTest {
 
   private Path backUp(Path site) throws IOException {
     return backUp(
-        Map.of(BackedUpSiteFiles.SETTINGS, BackedUpSiteFiles.contentsOf(MachineLayout.in(site))));
+        Map.of(
+            BackedUpSiteFiles.SETTINGS_PART, BackedUpSiteFiles.contentsOf(MachineLayout.in(site))));
   }
 
   private Path backUp(Map<String, BackupContents> others) throws IOException {
@@ -173,9 +174,9 @@ class RestoreCommandTest {
     SavedHeadOffice.write(
         home.resolve("backups"),
         Map.of(
-            BackedUpSiteFiles.SETTINGS,
+            BackedUpSiteFiles.SETTINGS_PART,
             BackedUpSiteFiles.contentsOf(MachineLayout.in(site("thief")))),
-        RecoveryKey.generate().headOffice());
+        RecoveryKey.generate().headOfficeSigner());
 
     assertThat(restore("--dir=" + home.resolve("new")).err()).hasLineCount(1).contains("is forged");
     assertThat(home.resolve("new")).doesNotExist();

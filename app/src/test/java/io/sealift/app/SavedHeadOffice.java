@@ -23,7 +23,7 @@ final class SavedHeadOffice {
   private SavedHeadOffice() {}
 
   static Path write(Path directory, Map<String, BackupContents> parts) throws IOException {
-    return write(directory, parts, KEY.headOffice());
+    return write(directory, parts, KEY.headOfficeSigner());
   }
 
   static Path write(Path directory, Map<String, BackupContents> parts, BackupSigner signer)

@@ -16,7 +16,7 @@ public final class CommandGroup {
   private final String description;
   private final Map<String, Entry> commands = new LinkedHashMap<>();
 
-  private record Entry(Supplier<?> create, List<String> description) {}
+  private record Entry(Supplier<?> factory, List<String> description) {}
 
   public CommandGroup(String name, String description) {
     this.name = name;
@@ -29,34 +29,38 @@ public final class CommandGroup {
    * @param description the subcommand's help text; needed only if its class implements several
    *     commands, and so has no help text in its annotation
    */
-  public void add(String command, Supplier<?> create, String... description) {
-    commands.put(command, new Entry(create, List.of(description)));
+  public void add(String command, Supplier<?> factory, String... description) {
+    commands.put(command, new Entry(factory, List.of(description)));
   }
 
   /**
    * Builds the picocli command for this group, with its subcommands.
    *
-   * @param words the arguments after the group's name; if the first names a subcommand, only that
-   *     one is created
+   * @param arguments the arguments after the group's name; if the first names a subcommand, only
+   *     that one is created
    */
-  CommandLine build(List<String> words) {
+  CommandLine build(List<String> arguments) {
     CommandLine group = CommandHelp.group(name, description);
-    boolean isNamed = !words.isEmpty() && commands.containsKey(words.get(0));
-    List<String> further = isNamed ? words.subList(1, words.size()) : List.of();
+    boolean namesSubcommand = !arguments.isEmpty() && commands.containsKey(arguments.get(0));
+    List<String> remainingArguments =
+        namesSubcommand ? arguments.subList(1, arguments.size()) : List.of();
     commands.forEach(
         (command, entry) -> {
-          if (!isNamed || command.equals(words.get(0))) {
-            Object created = entry.create().get();
-            CommandLine line =
+          if (!namesSubcommand || command.equals(arguments.get(0))) {
+            Object created = entry.factory().get();
+            CommandLine subcommand =
                 created instanceof CommandGroup inner
-                    ? inner.build(further)
-                    : created instanceof CommandLine ready ? ready : new CommandLine(created);
+                    ? inner.build(remainingArguments)
+                    : created instanceof CommandLine commandLine
+                        ? commandLine
+                        : new CommandLine(created);
             if (!entry.description().isEmpty()) {
-              line.getCommandSpec()
+              subcommand
+                  .getCommandSpec()
                   .usageMessage()
                   .description(entry.description().toArray(String[]::new));
             }
-            group.addSubcommand(command, line);
+            group.addSubcommand(command, subcommand);
           }
         });
     return group;

@@ -65,18 +65,18 @@ public final class CommandTree {
    * The environment variable with the name or path by which the user has started the program.
    * Suggested command lines begin with it.
    */
-  private static final String CALLED_AS = "SEALIFT_COMMAND";
+  private static final String COMMAND_NAME_VARIABLE = "SEALIFT_COMMAND";
 
   /**
    * The environment variable with help text for the extra commands that the launcher script offers
    * in a source checkout.
    */
-  private static final String SOURCE_COMMANDS = "SEALIFT_SOURCE_COMMANDS";
+  private static final String SOURCE_COMMANDS_VARIABLE = "SEALIFT_SOURCE_COMMANDS";
 
   /** Commands that describe other commands, and so need the whole tree. */
-  private static final Set<String> NEED_ALL = Set.of("help", "completion");
+  private static final Set<String> FULL_TREE_COMMANDS = Set.of("help", "completion");
 
-  private static final List<CommandHelp.Group> GROUPS =
+  private static final List<CommandHelp.Group> HELP_GROUPS =
       List.of(
           new CommandHelp.Group("Images", "image", "disk", "job", "operation", "snapshot", "key"),
           new CommandHelp.Group(
@@ -90,7 +90,7 @@ public final class CommandTree {
 
   private final Map<String, String> environment;
   private final InputStream input;
-  private final ResourceCommandGroups objects;
+  private final ResourceCommandGroups groups;
   private final Consumer<CommandGroup> siteCommands;
 
   /**
@@ -116,7 +116,7 @@ public final class CommandTree {
     this.siteCommands = siteCommands;
     this.environment = Map.copyOf(environment);
     this.input = input;
-    this.objects = new ResourceCommandGroups(geometry);
+    this.groups = new ResourceCommandGroups(geometry);
   }
 
   public CommandLine build() {
@@ -125,39 +125,41 @@ public final class CommandTree {
 
   /** Builds the picocli root command, with only the subcommands needed for these arguments. */
   public CommandLine buildFor(String... arguments) {
-    boolean isOne = arguments.length > 0 && !NEED_ALL.contains(arguments[0]);
-    return build(isOne ? List.of(arguments) : List.of());
+    boolean isPartialTree = arguments.length > 0 && !FULL_TREE_COMMANDS.contains(arguments[0]);
+    return build(isPartialTree ? List.of(arguments) : List.of());
   }
 
-  private CommandLine build(List<String> words) {
-    CommandLine root = program().build(words);
+  private CommandLine build(List<String> arguments) {
+    CommandLine root = program().build(arguments);
     Subcommand.connect(root, environment, input);
     addAccountOptions(root);
-    CommandHelp.complete(root, GROUPS, environment.getOrDefault(SOURCE_COMMANDS, ""));
-    CommandErrorHandler failures = new CommandErrorHandler();
+    CommandHelp.configure(
+        root, HELP_GROUPS, environment.getOrDefault(SOURCE_COMMANDS_VARIABLE, ""));
+    CommandErrorHandler errorHandler = new CommandErrorHandler();
     // Disable picocli's argument files: a shell wildcard that matches a file named @x could inject
     // options.
     root.setExpandAtFiles(false);
-    root.setExecutionExceptionHandler(failures);
-    root.setParameterExceptionHandler(failures);
+    root.setExecutionExceptionHandler(errorHandler);
+    root.setParameterExceptionHandler(errorHandler);
     root.setCaseInsensitiveEnumValuesAllowed(true);
     root.registerConverter(Path.class, new PathConverter());
-    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-    NativeTempDirectoryCheck checked =
-        new NativeTempDirectoryCheck(temporary, new StdoutWriteErrorCheck());
+    Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
+    NativeTempDirectoryCheck strategy =
+        new NativeTempDirectoryCheck(tempDirectory, new StdoutWriteErrorCheck());
     root.setExecutionStrategy(
         parsed ->
             CommandErrorHandler.refusesSecret(root, parsed.originalArgs())
                 ? ExitCode.USAGE.value()
-                : checked.execute(parsed));
+                : strategy.execute(parsed));
     return root;
   }
 
   private static void addAccountOptions(CommandLine tree) {
     CommandSpec command = tree.getCommandSpec();
-    if (CommandHintFormatter.takesAccount(command) && command.findOption(Remedy.ACCOUNT) == null) {
+    if (CommandHintFormatter.takesAccount(command)
+        && command.findOption(Remedy.ACCOUNT_OPTION) == null) {
       command.addOption(
-          OptionSpec.builder(Remedy.ACCOUNT)
+          OptionSpec.builder(Remedy.ACCOUNT_OPTION)
               .type(String.class)
               .paramLabel("ACCOUNT")
               .description("Act for this account. Administrators only.")
@@ -169,14 +171,14 @@ public final class CommandTree {
   private CommandGroup program() {
     CommandGroup program =
         new CommandGroup(
-            environment.getOrDefault(CALLED_AS, PROGRAM),
+            environment.getOrDefault(COMMAND_NAME_VARIABLE, PROGRAM),
             "Puts each new VM image on all your sites (regions). Only changes travel.");
-    program.add("image", objects::image);
-    program.add("disk", objects::disk);
-    program.add("job", objects::job);
-    program.add("operation", objects::operation);
-    program.add("snapshot", objects::snapshot);
-    program.add("key", objects::key);
+    program.add("image", groups::image);
+    program.add("disk", groups::disk);
+    program.add("job", groups::job);
+    program.add("operation", groups::operation);
+    program.add("snapshot", groups::snapshot);
+    program.add("key", groups::key);
     program.add("status", StatusCommand::new);
     program.add("console", ConsoleCommand::new);
     program.add("login", LoginCommand::new);
@@ -294,10 +296,10 @@ public final class CommandTree {
   private CommandGroup listGroup(
       String name,
       String description,
-      ListCommandDefinition<?, ?> listing,
+      ListCommandDefinition<?, ?> definition,
       String listDescription) {
     CommandGroup group = new CommandGroup(name, description);
-    group.add("list", () -> ResourceCommandGroups.list(listing), listDescription);
+    group.add("list", () -> ResourceCommandGroups.list(definition), listDescription);
     return group;
   }
 }

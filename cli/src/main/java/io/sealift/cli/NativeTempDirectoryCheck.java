@@ -17,7 +17,7 @@ import picocli.CommandLine;
  */
 public record NativeTempDirectoryCheck(Path directory, CommandLine.IExecutionStrategy next)
     implements CommandLine.IExecutionStrategy {
-  private static final Set<String> COMMANDS =
+  private static final Set<String> NATIVE_CODE_COMMANDS =
       Set.of(
           "up",
           "demo",
@@ -37,18 +37,22 @@ public record NativeTempDirectoryCheck(Path directory, CommandLine.IExecutionStr
    * The free space that the temporary directory must have. It exceeds the total size of the
    * unpacked native libraries.
    */
-  private static final int ROOM_BYTES = 4 << 20;
+  private static final int MIN_FREE_BYTES = 4 << 20;
 
   @Override
   public int execute(CommandLine.ParseResult parsed) {
-    List<CommandLine> words = parsed.asCommandLineList();
-    CommandLine command = words.get(words.size() - 1);
-    boolean onlyPrints =
-        words.stream()
-            .anyMatch(word -> word.isUsageHelpRequested() || word.isVersionHelpRequested());
-    if (onlyPrints
+    List<CommandLine> commands = parsed.asCommandLineList();
+    CommandLine command = commands.get(commands.size() - 1);
+    boolean isHelpRequested =
+        commands.stream()
+            .anyMatch(
+                commandLine ->
+                    commandLine.isUsageHelpRequested() || commandLine.isVersionHelpRequested());
+    if (isHelpRequested
         || command.getParseResult().hasMatchedOption("--stop")
-        || words.stream().map(CommandLine::getCommandName).noneMatch(COMMANDS::contains)) {
+        || commands.stream()
+            .map(CommandLine::getCommandName)
+            .noneMatch(NATIVE_CODE_COMMANDS::contains)) {
       return next.execute(parsed);
     }
     if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
@@ -58,7 +62,8 @@ public record NativeTempDirectoryCheck(Path directory, CommandLine.IExecutionStr
       RootPathChecks.requireSafeLocation(directory);
       // Skip the space check for 'image follow': it rarely loads native code, and reports a full
       // disk itself.
-      if (!allowsPrograms(directory, command.getCommandName().equals("follow") ? 0 : ROOM_BYTES)) {
+      if (!allowsPrograms(
+          directory, command.getCommandName().equals("follow") ? 0 : MIN_FREE_BYTES)) {
         return refuse(
             command, ExitCode.USAGE, "programs cannot run from %s (noexec)".formatted(directory));
       }
@@ -82,12 +87,12 @@ public record NativeTempDirectoryCheck(Path directory, CommandLine.IExecutionStr
   /**
    * Returns whether files in the directory can be executed, which {@code noexec} prevents.
    *
-   * @throws IOException if a file of {@code roomBytes} cannot be written there
+   * @throws IOException if a file of {@code requiredBytes} cannot be written there
    */
-  public static boolean allowsPrograms(Path directory, int roomBytes) throws IOException {
+  public static boolean allowsPrograms(Path directory, int requiredBytes) throws IOException {
     Path probe = Files.createTempFile(directory, "sealift", "");
     try {
-      Files.write(probe, new byte[roomBytes]);
+      Files.write(probe, new byte[requiredBytes]);
       return !probe.toFile().setExecutable(true) || Files.isExecutable(probe);
     } finally {
       Files.delete(probe);

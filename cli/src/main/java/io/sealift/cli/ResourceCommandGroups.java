@@ -58,10 +58,10 @@ record ResourceCommandGroups(LongFunction<SnapshotGeometry> geometry) {
     image.add("replicate", ImageReplicateCommand::new);
     image.add(
         "rollback",
-        () -> forcible(new VersionStateCommand(VersionApi.ROLLBACK_VERSION, "withdrawn")),
+        () -> withForceFlag(new VersionStateCommand(VersionApi.ROLLBACK_VERSION, "withdrawn")),
         "Withdraw the latest version, so that the one before it is the latest.",
         "web withdraws the latest each time. Scripts name it: web:8 can be" + " repeated.");
-    image.add("withdraw", () -> forcible(new VersionWithdrawCommand()));
+    image.add("withdraw", () -> withForceFlag(new VersionWithdrawCommand()));
     image.add(
         "release",
         () ->
@@ -165,7 +165,7 @@ record ResourceCommandGroups(LongFunction<SnapshotGeometry> geometry) {
     return key;
   }
 
-  private static CommandLine forcible(VersionStateCommand action) {
+  private static CommandLine withForceFlag(VersionStateCommand action) {
     return withFlag(new CommandLine(action), "Also if no earlier version is complete.", "--force");
   }
 
@@ -211,9 +211,9 @@ record ResourceCommandGroups(LongFunction<SnapshotGeometry> geometry) {
     return deletion;
   }
 
-  static CommandLine list(ListCommandDefinition<?, ?> listing) {
-    CommandLine command = new CommandLine(new ResourceListCommand(listing));
-    for (ListCommandDefinition.Filter filter : listing.filters()) {
+  static CommandLine list(ListCommandDefinition<?, ?> definition) {
+    CommandLine command = new CommandLine(new ResourceListCommand(definition));
+    for (ListCommandDefinition.Filter filter : definition.filters()) {
       command
           .getCommandSpec()
           .addOption(

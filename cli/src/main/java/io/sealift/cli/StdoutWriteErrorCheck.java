@@ -17,11 +17,11 @@ final class StdoutWriteErrorCheck implements CommandLine.IExecutionStrategy {
     CommandLine root = parsed.commandSpec().commandLine();
 
     int exitCode = new CommandLine.RunLast().execute(parsed);
-    boolean lost = root.getOut().checkError() || System.out.checkError();
-    if (!lost || exitCode != ExitCode.DONE.value()) {
+    boolean hasWriteError = root.getOut().checkError() || System.out.checkError();
+    if (!hasWriteError || exitCode != ExitCode.DONE.value()) {
       return exitCode;
     }
-    String reason = reason();
+    String reason = probeFailureReason();
     if (!reason.equals("Broken pipe")) { // A broken pipe is normal with "| head".
       CommandErrorHandler.print(
           root.getErr(), "done, but the result is lost: cannot write it: " + reason);
@@ -30,7 +30,7 @@ final class StdoutWriteErrorCheck implements CommandLine.IExecutionStrategy {
   }
 
   /** Finds out why standard output fails, by writing to it again. The first error was swallowed. */
-  private static String reason() {
+  private static String probeFailureReason() {
     try {
       // Leave this stream open, because closing it would close the process's standard output.
       new FileOutputStream(FileDescriptor.out).write('\n');

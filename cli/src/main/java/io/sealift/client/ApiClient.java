@@ -48,19 +48,19 @@ import javax.net.ssl.SSLSocketFactory;
  * calls up to the client's timeout, and makes other calls only once. Thread-safe.
  */
 public final class ApiClient {
-  private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(1);
 
   /** After this many attempts at a request, the user is told why the coordinator refuses it. */
-  private static final int NOTED_ATTEMPT = 6;
+  private static final int NOTIFY_AT_ATTEMPT = 6;
 
   private static final int UNAUTHORIZED = 401;
   private static final int PROXY_UNAUTHORIZED = 407;
   private static final int SERVICE_UNAVAILABLE = 503;
-  private static final int FIRST_ERROR = 300;
-  private static final int MAX_ANSWER_BYTES = 64 << 20;
+  private static final int MIN_ERROR_STATUS = 300;
+  private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
   private final ClientSettings settings;
-  private final Optional<SSLSocketFactory> trust;
+  private final Optional<SSLSocketFactory> socketFactory;
   private final Duration timeout;
   private final OutageTracker outage;
   private final ProxySettings proxies;
@@ -70,9 +70,9 @@ public final class ApiClient {
   public ApiClient(ClientSettings settings, Duration timeout) {
     this(
         settings,
-        trust(settings),
+        socketFactoryFor(settings),
         timeout,
-        new OutageTracker(note -> {}, true),
+        new OutageTracker(message -> {}, true),
         ProxySettings.NONE,
         () -> false);
   }
@@ -81,34 +81,35 @@ public final class ApiClient {
    * Creates an interactive client. Until a coordinator has answered once, a call ends within 4
    * seconds with {@link NoCoordinatorException}.
    *
-   * @param notes receives a line when the coordinator becomes unreachable, and one when it is back
+   * @param messages receives a line when the coordinator becomes unreachable, and one when it is
+   *     back
    */
-  public ApiClient(ClientSettings settings, Duration timeout, Consumer<String> notes) {
+  public ApiClient(ClientSettings settings, Duration timeout, Consumer<String> messages) {
     this(
         settings,
-        trust(settings),
+        socketFactoryFor(settings),
         timeout,
-        new OutageTracker(notes, false),
+        new OutageTracker(messages, false),
         ProxySettings.NONE,
         () -> false);
   }
 
   /** Creates a client without an access key, for API endpoints that need no authentication. */
   public static ApiClient anonymous(
-      URI endpoint, Optional<SSLSocketFactory> trust, Duration timeout) {
+      URI endpoint, Optional<SSLSocketFactory> socketFactory, Duration timeout) {
     return new ApiClient(
         new ClientSettings(endpoint, new AccessKey("none", "none")),
-        trust,
+        socketFactory,
         timeout,
-        new OutageTracker(note -> {}, false),
+        new OutageTracker(message -> {}, false),
         ProxySettings.NONE,
         () -> false);
   }
 
-  private static Optional<SSLSocketFactory> trust(ClientSettings settings) {
+  private static Optional<SSLSocketFactory> socketFactoryFor(ClientSettings settings) {
     try {
       return settings.hasAuthorities()
-          ? Optional.of(new ClusterSocketFactory(settings.trusted()))
+          ? Optional.of(new ClusterSocketFactory(settings.trustedCertificates()))
           : Optional.empty();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -117,7 +118,7 @@ public final class ApiClient {
 
   private ApiClient(
       ClientSettings settings,
-      Optional<SSLSocketFactory> trust,
+      Optional<SSLSocketFactory> socketFactory,
       Duration timeout,
       OutageTracker outage,
       ProxySettings proxies,
@@ -125,25 +126,25 @@ public final class ApiClient {
     this.isStopped = isStopped;
     this.proxies = proxies;
     this.settings = settings;
-    this.trust = trust;
+    this.socketFactory = socketFactory;
     this.timeout = timeout;
     this.outage = outage;
   }
 
   /** Returns a copy with a longer retry timeout, for work that outlasts a coordinator restart. */
-  public ApiClient withTimeout(Duration longer) {
-    return new ApiClient(settings, trust, longer, outage, proxies, isStopped);
+  public ApiClient withTimeout(Duration newTimeout) {
+    return new ApiClient(settings, socketFactory, newTimeout, outage, proxies, isStopped);
   }
 
   /** Returns a copy that fails calls while {@code stopped}: an attacker may hold the port. */
-  public ApiClient unless(BooleanSupplier stopped) {
-    return new ApiClient(settings, trust, timeout, outage, proxies, stopped);
+  public ApiClient failingWhile(BooleanSupplier stopped) {
+    return new ApiClient(settings, socketFactory, timeout, outage, proxies, stopped);
   }
 
   /** The same client, with the proxy that these environment variables name. */
   public ApiClient withProxyOf(Map<String, String> environment) {
     return new ApiClient(
-        settings, trust, timeout, outage, new ProxySettings(environment), isStopped);
+        settings, socketFactory, timeout, outage, new ProxySettings(environment), isStopped);
   }
 
   public ProxySettings proxies() {
@@ -151,17 +152,17 @@ public final class ApiClient {
   }
 
   public ClientTunnels tunnels() {
-    return ClientTunnels.of(settings, trust, proxies);
+    return ClientTunnels.of(settings, socketFactory, proxies);
   }
 
-  public HttpTarget server() throws IOException {
-    Optional<Dialer> tunnel = tunnels().toApi();
+  public HttpTarget httpTarget() throws IOException {
+    Optional<Dialer> tunnel = tunnels().apiDialer();
     if (tunnel.isPresent()) {
-      return new HttpTarget(tunnel.get(), trust.orElseThrow());
+      return new HttpTarget(tunnel.get(), socketFactory.orElseThrow());
     }
-    HttpTarget server = HttpTarget.of(endpoint(), trust, proxies);
+    HttpTarget target = HttpTarget.of(endpoint(), socketFactory, proxies);
     // Allow a fallback to this machine's address only if TLS verifies the server's identity.
-    return settings.hasAuthorities() ? server.orThisMachine() : server;
+    return settings.hasAuthorities() ? target.withLoopbackFallback() : target;
   }
 
   public URI endpoint() {
@@ -187,27 +188,32 @@ public final class ApiClient {
     return send(route, request instanceof ListFilter filter ? filter.parameters() : request);
   }
 
-  /** Calls a route once, without retries, and gives up after {@code limit}. */
-  public <A> A callWithin(Duration limit, ApiRoute<?, A> route)
+  /** Calls a route once, without retries, and gives up after {@code callTimeout}. */
+  public <A> A callWithin(Duration callTimeout, ApiRoute<?, A> route)
       throws IOException, InterruptedException {
-    return decode(route, once(route, Map.of(), limit));
+    return decode(route, sendOnce(route, Map.of(), callTimeout));
   }
 
-  /** Sends the request to the route once, without retries, and gives up after {@code limit}. */
-  public <Q, A> A callWithin(Duration limit, ApiRoute<Q, A> route, Q request)
+  /**
+   * Sends the request to the route once, without retries, and gives up after {@code callTimeout}.
+   */
+  public <Q, A> A callWithin(Duration callTimeout, ApiRoute<Q, A> route, Q request)
       throws IOException, InterruptedException {
-    return decode(route, once(route, request, limit));
+    return decode(route, sendOnce(route, request, callTimeout));
   }
 
   private <A> A send(ApiRoute<?, A> route, Object request)
       throws IOException, InterruptedException {
     return decode(
-        route, route.repeatable() ? repeat(route, request) : once(route, request, ANSWER_TIMEOUT));
+        route,
+        route.repeatable()
+            ? sendWithRetries(route, request)
+            : sendOnce(route, request, RESPONSE_TIMEOUT));
   }
 
-  private <A> A decode(ApiRoute<?, A> route, BufferedResponse answer) throws IOException {
+  private <A> A decode(ApiRoute<?, A> route, BufferedResponse response) throws IOException {
     try {
-      return ApiJson.decode(answer, route.answer());
+      return ApiJson.decode(response, route.responseType());
     } catch (NewerReleaseException e) {
       throw UpgradeNeededException.toRead("the answer of " + endpoint(), e);
     } catch (IOException e) {
@@ -216,27 +222,28 @@ public final class ApiClient {
     }
   }
 
-  private BufferedResponse repeat(ApiRoute<?, ?> route, Object request)
+  private BufferedResponse sendWithRetries(ApiRoute<?, ?> route, Object request)
       throws IOException, InterruptedException {
     RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, timeout);
     for (int attempt = 1; ; attempt++) {
       try {
-        BufferedResponse answer = once(route, request, ANSWER_TIMEOUT);
-        outage.ended(settings.endpoint());
-        return answer;
+        BufferedResponse response = sendOnce(route, request, RESPONSE_TIMEOUT);
+        outage.reportRecovery(settings.endpoint());
+        return response;
       } catch (IOException e) {
         // Decide whether to retry. A coordinator not yet reached gets a short time to start up.
-        boolean away =
+        boolean isTransient =
             e instanceof RestFailure refusal
-                ? passing(refusal, attempt)
-                : outage.isReached() || (e.getCause() instanceof RestFailure && outage.isEarly());
-        if (!away || retries.isOver()) {
+                ? isRetryable(refusal, attempt)
+                : outage.isReached()
+                    || (e.getCause() instanceof RestFailure && outage.canRetryFirstContact());
+        if (!isTransient || retries.isTimedOut()) {
           throw e;
         }
         if (!(e instanceof RestFailure || e.getCause() instanceof RestFailure)) {
-          outage.began(String.valueOf(e.getMessage()));
-        } else if (attempt == NOTED_ATTEMPT && outage.isReached()) {
-          outage.waits(String.valueOf(e.getMessage()));
+          outage.reportOutage(String.valueOf(e.getMessage()));
+        } else if (attempt == NOTIFY_AT_ATTEMPT && outage.isReached()) {
+          outage.reportWaiting(String.valueOf(e.getMessage()));
         }
         retries.pause();
       }
@@ -245,21 +252,21 @@ public final class ApiClient {
 
   // Whether to retry after this error response. A 401 is retried once: the HTTP client may have
   // resent the signed request by itself, which the coordinator rejects as a replay attack.
-  private static boolean passing(RestFailure refusal, int attempt) {
+  private static boolean isRetryable(RestFailure refusal, int attempt) {
     return refusal.status() == SERVICE_UNAVAILABLE
         || (refusal.status() == UNAUTHORIZED && attempt == 1);
   }
 
-  private BufferedResponse once(ApiRoute<?, ?> route, Object request, Duration timeout)
+  private BufferedResponse sendOnce(ApiRoute<?, ?> route, Object request, Duration timeout)
       throws IOException, InterruptedException {
     if (isStopped.getAsBoolean()) {
-      throw unconnected(new ConnectException("the cluster is stopped"));
+      throw connectFailure(new ConnectException("the cluster is stopped"));
     }
     String method = route.method();
     byte[] body = method.equals("POST") ? ApiJson.encode(request) : new byte[0];
     List<Map.Entry<String, String>> parameters =
-        settings.query(route.path(), body.length == 0 ? ApiJson.texts(request) : Map.of());
-    URI uri = URI.create(settings.endpoint().resolve(route.path()) + queryText(parameters));
+        settings.query(route.path(), body.length == 0 ? ApiJson.toStringMap(request) : Map.of());
+    URI uri = URI.create(settings.endpoint().resolve(route.path()) + queryString(parameters));
     Map<String, String> headers = new TreeMap<>();
     if (body.length > 0) {
       headers.put("content-type", "application/json");
@@ -273,55 +280,58 @@ public final class ApiClient {
             settings.accessKey(),
             date,
             UUID.randomUUID().toString()));
-    HttpTarget server = server();
-    HttpCall call = new HttpCall(method, uri, ReleaseHeader.addedTo(headers), server, timeout);
+    HttpTarget target = httpTarget();
+    HttpCall call = new HttpCall(method, uri, ReleaseHeader.addedTo(headers), target, timeout);
     // A tunnel needs more round trips than the short limit allows.
-    if (!outage.isReached() && tunnels().toApi().isEmpty()) {
-      Duration limit = outage.connectLimit();
-      call.reachingWithin(limit).connectingWithin(limit.multipliedBy(OutageTracker.load()));
+    if (!outage.isReached() && tunnels().apiDialer().isEmpty()) {
+      Duration connectTimeout = outage.connectTimeout();
+      call.withTcpConnectTimeout(connectTimeout)
+          .withConnectTimeout(connectTimeout.multipliedBy(OutageTracker.loadFactor()));
     }
-    BufferedResponse answer;
+    BufferedResponse response;
     try {
-      answer = call.send(body, MAX_ANSWER_BYTES);
+      response = call.send(body, MAX_RESPONSE_BYTES);
     } catch (IOException e) {
       if (call.isConnected()) {
-        outage.reached();
-      } else if (switchesToTunnel(server, e)) {
-        return once(route, request, timeout);
+        outage.markReached();
+      } else if (switchesToTunnel(target, e)) {
+        return sendOnce(route, request, timeout);
       }
       if (!call.isConnected() && !(e instanceof SSLException)) {
-        throw unconnected(e);
+        throw connectFailure(e);
       }
       // Skip the slow network diagnosis if the caller set a deadline, or just forgot --ca.
-      boolean checks =
-          timeout.equals(ANSWER_TIMEOUT) && !(TlsErrorClassifier.isUntrusted(e) && trust.isEmpty());
-      throw unreachable(
-          checks ? ApiConnectionDiagnosis.fault(server).orElse(reason(e)) : reason(e), e);
+      boolean shouldDiagnose =
+          timeout.equals(RESPONSE_TIMEOUT)
+              && !(TlsErrorClassifier.isUntrusted(e) && socketFactory.isEmpty());
+      throw unreachableFailure(
+          shouldDiagnose ? ApiConnectionDiagnosis.findFault(target).orElse(reason(e)) : reason(e),
+          e);
     }
-    if (answer.status() < FIRST_ERROR) {
-      outage.reached();
-      return answer;
+    if (response.status() < MIN_ERROR_STATUS) {
+      outage.markReached();
+      return response;
     }
-    RestFailure refusal = refusal(answer.status(), answer.body());
+    RestFailure refusal = parseError(response.status(), response.body());
     if (!refusal.isOutage()) {
-      outage.reached();
+      outage.markReached();
       // Each call has a new nonce. If it is used up, the HTTP client sent the request twice.
       if (refusal.is(RefusalReason.NONCE_USED)) {
-        throw unreachable(
+        throw unreachableFailure(
             "the connection broke; check whether the request was carried out", refusal);
       }
       throw refusal;
     }
     throw outage.isReached()
-        ? unreachable(String.valueOf(refusal.getMessage()), refusal)
-        : neverReached(String.valueOf(refusal.getMessage()), refusal);
+        ? unreachableFailure(String.valueOf(refusal.getMessage()), refusal)
+        : neverReachedFailure(String.valueOf(refusal.getMessage()), refusal);
   }
 
-  private boolean switchesToTunnel(HttpTarget server, IOException failure) throws IOException {
+  private boolean switchesToTunnel(HttpTarget target, IOException failure) throws IOException {
     try {
-      return tunnels().switchesAfter(server, failure);
+      return tunnels().trySwitchToTunnel(target, failure);
     } catch (TunnelException e) {
-      throw unconnected(e);
+      throw connectFailure(e);
     }
   }
 
@@ -329,28 +339,29 @@ public final class ApiClient {
     return settings;
   }
 
-  private IOException unconnected(IOException cause) throws IOException {
+  private IOException connectFailure(IOException cause) throws IOException {
     if (cause instanceof ProxyException || cause instanceof TunnelException) {
       return new NoCoordinatorException(reason(cause), Optional.empty(), cause);
     }
-    if (!proxies.route(settings.endpoint()).isEmpty()) {
-      return unreachable(reason(cause) + "; to connect directly, add the host to NO_PROXY", cause);
+    if (!proxies.describeRoute(settings.endpoint()).isEmpty()) {
+      return unreachableFailure(
+          reason(cause) + "; to connect directly, add the host to NO_PROXY", cause);
     }
     if (outage.isReached()) {
-      return unreachable("no connection", cause);
+      return unreachableFailure("no connection", cause);
     }
     boolean isLocal = endpoint().getHost().matches("localhost|127\\.[0-9.]+|\\[::1]");
-    if (isStopped.getAsBoolean() || (isLocal && trust.isEmpty())) {
+    if (isStopped.getAsBoolean() || (isLocal && socketFactory.isEmpty())) {
       return new NoCoordinatorException(
           "no cluster answers at " + endpoint(),
           Optional.of(Remedy.of("check the address, or start it", "up")),
           cause);
     }
-    return neverReached(
+    return neverReachedFailure(
         cause instanceof UnknownHostException ? "the name lookup failed" : reason(cause), cause);
   }
 
-  private IOException neverReached(String reason, IOException cause) {
+  private IOException neverReachedFailure(String reason, IOException cause) {
     return new NoCoordinatorException(
         ("no cluster answers at %s (%s): this command needs the head office;"
                 + " check the link, the address and the coordinator, or run 'sealift doctor'")
@@ -359,42 +370,42 @@ public final class ApiClient {
         cause);
   }
 
-  private IOException unreachable(String reason, IOException cause) throws IOException {
+  private IOException unreachableFailure(String reason, IOException cause) throws IOException {
     return new NoCoordinatorException(
         "cannot reach %s%s: %s"
-            .formatted(settings.endpoint(), proxies.route(settings.endpoint()), reason),
+            .formatted(settings.endpoint(), proxies.describeRoute(settings.endpoint()), reason),
         Optional.empty(),
         cause);
   }
 
   private String reason(IOException e) {
-    return ApiConnectionDiagnosis.reason(e, settings, trust.isPresent());
+    return ApiConnectionDiagnosis.reason(e, settings, socketFactory.isPresent());
   }
 
-  private static RestFailure refusal(int status, byte[] answer) {
+  private static RestFailure parseError(int status, byte[] body) {
     try {
-      return new RestFailure(status, ApiJson.decode(answer, ErrorJson.class));
+      return new RestFailure(status, ApiJson.decode(body, ErrorJson.class));
     } catch (IOException notFromCoordinator) {
       return new RestFailure(
           status,
           status == PROXY_UNAUTHORIZED
-              ? ProxySettings.REFUSED
+              ? ProxySettings.AUTH_REFUSED_MESSAGE
               : "the server answered with status " + status);
     }
   }
 
-  private static String queryText(List<Map.Entry<String, String>> parameters) {
+  private static String queryString(List<Map.Entry<String, String>> parameters) {
     StringBuilder text = new StringBuilder();
     for (Map.Entry<String, String> parameter : parameters) {
       text.append(text.isEmpty() ? '?' : '&')
-          .append(escape(parameter.getKey()))
+          .append(urlEncode(parameter.getKey()))
           .append('=')
-          .append(escape(parameter.getValue()));
+          .append(urlEncode(parameter.getValue()));
     }
     return text.toString();
   }
 
-  private static String escape(String text) {
+  private static String urlEncode(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 }

@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /** Diagnoses faults in the network path to the coordinator's API. */
 public final class ApiConnectionDiagnosis {
-  private static final String TRUST_PROXY =
+  private static final String TRUST_PROXY_HINT =
       "; if a proxy ends TLS, add its authority to this machine's trust store";
 
   private ApiConnectionDiagnosis() {}
@@ -29,9 +29,10 @@ public final class ApiConnectionDiagnosis {
    */
   public static void requireNoFault(URI api, Map<String, String> environment, IOException failure)
       throws IOException {
-    var anybody =
+    var trustAllFactory =
         Optional.of(ServerCertificateProbe.trustingAll(Optional.empty()).getSocketFactory());
-    Optional<String> fault = fault(HttpTarget.of(api, anybody, new ProxySettings(environment)));
+    Optional<String> fault =
+        findFault(HttpTarget.of(api, trustAllFactory, new ProxySettings(environment)));
     if (fault.isPresent()) {
       throw new NoCoordinatorException(
           "cannot reach %s: %s".formatted(api, fault.get()), Optional.empty(), failure);
@@ -42,27 +43,27 @@ public final class ApiConnectionDiagnosis {
    * Describes a fault in the network path to the API, if one is found. Does not check plain HTTP
    * addresses, which more likely fail because of a wrong URL scheme.
    */
-  static Optional<String> fault(HttpTarget api) {
-    return api.trust()
-        .flatMap(tls -> PathFaultDetector.of(api.dialer(), PortKind.API, api.trust()))
+  static Optional<String> findFault(HttpTarget api) {
+    return api.tlsFactory()
+        .flatMap(tls -> PathFaultDetector.detect(api.dialer(), PortKind.API, api.tlsFactory()))
         .map(NetworkPathFault::toString);
   }
 
   /** Explains a failed call from its exception alone. */
   static String reason(IOException e, ClientSettings settings, boolean hasAuthorities) {
-    Optional<String> refused = TlsErrorClassifier.of(e);
-    if (refused.isPresent()) {
-      return "its certificate " + refused.get();
+    Optional<String> certificateProblem = TlsErrorClassifier.of(e);
+    if (certificateProblem.isPresent()) {
+      return "its certificate " + certificateProblem.get();
     }
     if (TlsErrorClassifier.isUntrusted(e) && !settings.certificates().isEmpty()) {
       return "its certificate is not from the authority in this login; if the cluster has a new"
           + " authority, get a new login with 'sealift account key-rotate'"
-          + TRUST_PROXY;
+          + TRUST_PROXY_HINT;
     }
     if (TlsErrorClassifier.isUntrusted(e)) {
       return "its certificate is not trusted; name the cluster's ca.pem with 'sealift login --ca'"
           + " or SEALIFT_CA"
-          + (hasAuthorities ? TRUST_PROXY : "");
+          + (hasAuthorities ? TRUST_PROXY_HINT : "");
     }
     if (TlsErrorClassifier.hasWrongName(e)) {
       return e.getMessage() + "; use the server's name in its certificate, as given with --host";

@@ -80,18 +80,20 @@ public final class ApiJson {
    *
    * @throws NewerReleaseException if the body is unreadable and the server has a newer release
    */
-  public static <T> T decode(BufferedResponse answer, Class<T> type) throws IOException {
+  public static <T> T decode(BufferedResponse response, Class<T> type) throws IOException {
     try {
-      return decode(answer.body(), type);
+      return decode(response.body(), type);
     } catch (IOException e) {
-      Optional<ReleaseNumber> server = ReleaseHeader.newer(answer.release());
-      if (server.isEmpty()
-          || NewerReleaseException.in(e).flatMap(NewerReleaseException::needed).isPresent()) {
+      Optional<ReleaseNumber> serverRelease = ReleaseHeader.parseIfNewer(response.release());
+      if (serverRelease.isEmpty()
+          || NewerReleaseException.findIn(e)
+              .flatMap(NewerReleaseException::requiredRelease)
+              .isPresent()) {
         throw e;
       }
-      IOException newer = new NewerReleaseException(server);
-      newer.initCause(e);
-      throw newer;
+      IOException newerRelease = new NewerReleaseException(serverRelease);
+      newerRelease.initCause(e);
+      throw newerRelease;
     }
   }
 
@@ -108,9 +110,9 @@ public final class ApiJson {
       }
       List<T> rows = new ArrayList<>();
       for (JsonNode row : array) {
-        ObjectNode lower = NODES.objectNode();
-        row.forEachEntry((name, value) -> lower.set(name.toLowerCase(Locale.ROOT), value));
-        rows.add(type.cast(decode(lower, type, "a row")));
+        ObjectNode lowerCaseRow = NODES.objectNode();
+        row.forEachEntry((name, value) -> lowerCaseRow.set(name.toLowerCase(Locale.ROOT), value));
+        rows.add(type.cast(decode(lowerCaseRow, type, "a row")));
       }
       return rows;
     } catch (IOException e) {
@@ -120,33 +122,38 @@ public final class ApiJson {
   }
 
   private static Object decode(JsonNode json, Type type, String field) throws IOException {
-    Class<?> raw = (Class<?>) (type instanceof ParameterizedType of ? of.getRawType() : type);
+    Class<?> rawType =
+        (Class<?>)
+            (type instanceof ParameterizedType parameterized ? parameterized.getRawType() : type);
     boolean isAbsent = json.isMissingNode() || json.isNull();
-    if (raw == Optional.class) {
-      return isAbsent ? Optional.empty() : Optional.of(decode(json, content(type), field));
+    if (rawType == Optional.class) {
+      return isAbsent ? Optional.empty() : Optional.of(decode(json, elementType(type), field));
     }
-    if (raw == List.class && json.isArray()) {
+    if (rawType == List.class && json.isArray()) {
       List<Object> items = new ArrayList<>();
       for (JsonNode item : json) {
-        items.add(decode(item, content(type), field));
+        items.add(decode(item, elementType(type), field));
       }
       return List.copyOf(items);
     }
-    if (raw == Map.class && json.isObject()) {
+    if (rawType == Map.class && json.isObject()) {
       Map<String, Object> entries = new LinkedHashMap<>();
       for (Map.Entry<String, JsonNode> entry : json.properties()) {
-        entries.put(entry.getKey(), decode(entry.getValue(), content(type), field));
+        entries.put(entry.getKey(), decode(entry.getValue(), elementType(type), field));
       }
       return Collections.unmodifiableMap(entries);
     }
     try {
-      Object value = json.isObject() && raw.isRecord() ? object(json, raw) : scalar(json, raw);
+      Object value =
+          json.isObject() && rawType.isRecord()
+              ? decodeRecord(json, rawType)
+              : decodeScalar(json, rawType);
       if (value == null) {
         throw new IOException(field + (isAbsent ? " is missing" : " has another type"));
       }
       return value;
     } catch (NewerReleaseException e) {
-      if (raw != Refusal.class) {
+      if (rawType != Refusal.class) {
         throw e;
       }
       // The refusal's reason is unknown to this Sealift release. Substitute a generic reason, so
@@ -154,8 +161,8 @@ public final class ApiJson {
       return Refusal.of(
           RefusalReason.CONFLICT, "", "the image is refused for a reason that " + e.getMessage());
     } catch (IllegalArgumentException | DateTimeException e) {
-      if (e.getCause() instanceof NewerReleaseException newer) {
-        throw newer;
+      if (e.getCause() instanceof NewerReleaseException newerRelease) {
+        throw newerRelease;
       }
       // Sanitize the message, because it may quote the untrusted JSON value.
       String reason = TextSanitizer.of(String.valueOf(e.getMessage()));
@@ -164,12 +171,12 @@ public final class ApiJson {
   }
 
   /** Returns the type of an optional value, of a list's items, or of a map's values. */
-  private static Type content(Type container) {
+  private static Type elementType(Type container) {
     Type[] arguments = ((ParameterizedType) container).getActualTypeArguments();
     return arguments[arguments.length - 1];
   }
 
-  private static Object object(JsonNode json, Class<?> type) throws IOException {
+  private static Object decodeRecord(JsonNode json, Class<?> type) throws IOException {
     Shape shape = SHAPES.get(type);
     Object[] values = new Object[shape.components.length];
     for (int i = 0; i < values.length; i++) {
@@ -186,7 +193,7 @@ public final class ApiJson {
    * Converts a JSON boolean, number or string to {@code type}. Returns null if the types do not
    * match.
    */
-  private static @Nullable Object scalar(JsonNode json, Class<?> type)
+  private static @Nullable Object decodeScalar(JsonNode json, Class<?> type)
       throws NewerReleaseException {
     if (type == boolean.class || type == Boolean.class) {
       return json.isBoolean() ? json.booleanValue() : null;
@@ -197,10 +204,11 @@ public final class ApiJson {
     if (type == long.class || type == Long.class) {
       return json.isInt() || json.isLong() ? json.longValue() : null;
     }
-    return json.isTextual() ? text(json.textValue(), type) : null;
+    return json.isTextual() ? decodeText(json.textValue(), type) : null;
   }
 
-  private static @Nullable Object text(String text, Class<?> type) throws NewerReleaseException {
+  private static @Nullable Object decodeText(String text, Class<?> type)
+      throws NewerReleaseException {
     if (type == String.class) {
       return text;
     }
@@ -223,7 +231,7 @@ public final class ApiJson {
       return Endpoint.parse(text);
     }
     if (type == WeeklyHours.class) {
-      return WeeklyHours.onlyText(text);
+      return WeeklyHours.unparsed(text);
     }
     return type.isRecord() && SHAPES.get(type).isText ? SHAPES.get(type).create(text) : null;
   }
@@ -251,9 +259,12 @@ public final class ApiJson {
     if (value instanceof Map<?, ?> fields) {
       ObjectNode object = NODES.objectNode();
       for (Map.Entry<?, ?> field : fields.entrySet()) {
-        Optional<?> given =
-            field.getValue() instanceof Optional<?> some ? some : Optional.of(field.getValue());
-        given.ifPresent(present -> object.set(field.getKey().toString(), tree(present)));
+        Optional<?> fieldValue =
+            field.getValue() instanceof Optional<?> optional
+                ? optional
+                : Optional.of(field.getValue());
+        fieldValue.ifPresent(
+            presentValue -> object.set(field.getKey().toString(), tree(presentValue)));
       }
       return object;
     }
@@ -263,16 +274,18 @@ public final class ApiJson {
     if (value instanceof Integer || value instanceof Long) {
       return NODES.numberNode(((Number) value).longValue());
     }
-    return value instanceof Boolean is ? NODES.booleanNode(is) : NODES.textNode(value.toString());
+    return value instanceof Boolean flag
+        ? NODES.booleanNode(flag)
+        : NODES.textNode(value.toString());
   }
 
   /** Returns the fields of these records and maps as one object. A later field wins. */
   public static JsonNode merged(Object... parts) {
-    ObjectNode all = NODES.objectNode();
+    ObjectNode merged = NODES.objectNode();
     for (Object part : parts) {
-      all.setAll((ObjectNode) tree(part));
+      merged.setAll((ObjectNode) tree(part));
     }
-    return all;
+    return merged;
   }
 
   /** Returns the JSON on one line. */
@@ -293,10 +306,10 @@ public final class ApiJson {
    * Returns the fields of a flat record or map as strings. For a decoded record, this includes JSON
    * fields that the record does not declare.
    */
-  public static Map<String, String> texts(Object value) {
-    Map<String, String> texts = new TreeMap<>();
-    tree(value).forEachEntry((name, field) -> texts.put(name, field.asText()));
-    return texts;
+  public static Map<String, String> toStringMap(Object value) {
+    Map<String, String> strings = new TreeMap<>();
+    tree(value).forEachEntry((name, field) -> strings.put(name, field.asText()));
+    return strings;
   }
 
   /** The components and the constructor of a record. */

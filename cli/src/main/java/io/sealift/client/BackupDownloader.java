@@ -36,15 +36,15 @@ public record BackupDownloader(
    */
   public static BackupDownloader of(ApiClient client, RecoveryKey key)
       throws IOException, InterruptedException, CommandFailure {
-    BackupApi.BackupFilesJson listed = client.call(BackupApi.LIST_BACKUP_FILES);
+    BackupApi.BackupFilesJson listing = client.call(BackupApi.LIST_BACKUP_FILES);
     RecoveryKeys keys =
-        listed
+        listing
             .recoveryKeys()
             .orElseThrow(
                 () ->
                     CommandFailure.refused("the cluster has no recovery key, and so no backups")
                         .with(Remedy.of("to create one", "backup new-key")));
-    return new BackupDownloader(client, key, keys, listed.files());
+    return new BackupDownloader(client, key, keys, listing.files());
   }
 
   /**
@@ -80,31 +80,31 @@ public record BackupDownloader(
     String name = "the backup of " + ReadableTime.withSeconds(file.storedAt());
     // Download to a temporary file, because a backup may not fit into memory. It stays encrypted
     // there.
-    Path copy = Files.createTempFile("sealift", ".backup");
+    Path tempFile = Files.createTempFile("sealift", ".backup");
     try {
-      while (Files.size(copy) < file.bytes()) {
-        var query = new BackupApi.PieceQuery(Optional.of(Files.size(copy)));
-        byte[] piece =
+      while (Files.size(tempFile) < file.bytes()) {
+        var query = new BackupApi.PieceQuery(Optional.of(Files.size(tempFile)));
+        byte[] chunk =
             Base64.getDecoder()
                 .decode(client.call(BackupApi.GET_BACKUP_FILE.of(file.backupId()), query).data());
-        if (piece.length == 0) {
+        if (chunk.length == 0) {
           break;
         }
-        Files.write(copy, piece, StandardOpenOption.APPEND);
+        Files.write(tempFile, chunk, StandardOpenOption.APPEND);
       }
-      SealedBackup backup = SealedBackup.read(name, copy);
+      SealedBackup backup = SealedBackup.read(name, tempFile);
       // Check that the backup belongs to the expected region, so that a restore cannot hand one
       // site's secrets to another site.
       if (!backup.label().region().equals(file.region())) {
         throw new IOException(name + ": belongs to another machine");
       }
-      String maker = file.region().isPresent() ? file.signer() : key.publicHalf().headOffice();
-      try (InputStream plain = backup.open(keys.keyFor(backup, key), maker)) {
-        plain.transferTo(content);
+      String signer = file.region().isPresent() ? file.signer() : key.publicHalf().headOffice();
+      try (InputStream plaintext = backup.open(keys.keyFor(backup, key), signer)) {
+        plaintext.transferTo(content);
       }
       return backup.label();
     } finally {
-      Files.delete(copy);
+      Files.delete(tempFile);
     }
   }
 }

@@ -35,13 +35,13 @@ public record ClientSettings(
   /**
    * Marks a {@code SEALIFT_CA} value that holds Base64-encoded certificates instead of a file path.
    */
-  private static final String INLINE = "base64:";
+  private static final String INLINE_PREFIX = "base64:";
 
   /**
    * Matches the API paths on which an administrator can act for another account, with the query
    * parameter {@code account}. All others are cluster-wide, or concern the caller's access key.
    */
-  private static final Pattern PATHS_OF_ACCOUNTS =
+  private static final Pattern ACCOUNT_SCOPED_PATHS =
       Pattern.compile("/v1/(images|names|versions|lookup|jobs|operations|keys)(/.*)?");
 
   public ClientSettings(URI endpoint, AccessKey accessKey, Optional<Path> authorities) {
@@ -87,12 +87,12 @@ public record ClientSettings(
   static ClientSettings of(Map<String, String> variables) throws CommandFailure {
     URI endpoint = endpoint(ENDPOINT, required(variables, ENDPOINT));
     AccessKey key = accessKey(variables);
-    String trusted = variables.getOrDefault(AUTHORITIES, "");
-    if (!trusted.startsWith(INLINE)) {
-      return new ClientSettings(endpoint, key, authorities(AUTHORITIES, trusted));
+    String caSetting = variables.getOrDefault(AUTHORITIES, "");
+    if (!caSetting.startsWith(INLINE_PREFIX)) {
+      return new ClientSettings(endpoint, key, authorities(AUTHORITIES, caSetting));
     }
     try {
-      byte[] bytes = Base64.getDecoder().decode(trusted.substring(INLINE.length()));
+      byte[] bytes = Base64.getDecoder().decode(caSetting.substring(INLINE_PREFIX.length()));
       return new ClientSettings(
           endpoint, key, Optional.empty(), Pem.fromDer(AUTHORITIES, bytes), Optional.empty());
     } catch (IOException | IllegalArgumentException e) {
@@ -128,7 +128,7 @@ public record ClientSettings(
   /**
    * Returns the trusted CA certificates: from the PEM file if one is set, otherwise from the login.
    */
-  public List<X509Certificate> trusted() throws IOException {
+  public List<X509Certificate> trustedCertificates() throws IOException {
     return authorities.isPresent() ? Pem.certificates(authorities.get()) : certificates;
   }
 
@@ -140,7 +140,7 @@ public record ClientSettings(
     variables.put(ACCESS_KEY_SECRET, accessKey.secret());
     if (!certificates.isEmpty()) {
       variables.put(
-          AUTHORITIES, INLINE + Base64.getEncoder().encodeToString(Pem.toDer(certificates)));
+          AUTHORITIES, INLINE_PREFIX + Base64.getEncoder().encodeToString(Pem.toDer(certificates)));
     }
     authorities.ifPresent(file -> variables.put(AUTHORITIES, file.toAbsolutePath().toString()));
     return variables;
@@ -174,8 +174,8 @@ public record ClientSettings(
   public static URI endpoint(String name, String text) throws CommandFailure {
     try {
       URI uri = URI.create(text.contains("://") ? text : "http://" + text);
-      boolean web = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
-      if (web && uri.getHost() != null && uri.getUserInfo() == null) {
+      boolean isHttp = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
+      if (isHttp && uri.getHost() != null && uri.getUserInfo() == null) {
         if (!String.valueOf(uri.getPath()).matches("/*|/console(/.*)?")) {
           throw CommandFailure.usage(
               name
@@ -215,11 +215,11 @@ public record ClientSettings(
    * Returns the given query parameters, adding {@code account} if an account is being impersonated
    * and the API path supports it.
    */
-  List<Map.Entry<String, String>> query(String path, Map<String, String> own) {
-    Map<String, String> all = new TreeMap<>(own);
-    if (account.isPresent() && PATHS_OF_ACCOUNTS.matcher(path).matches()) {
-      all.put("account", account.get());
+  List<Map.Entry<String, String>> query(String path, Map<String, String> requestParameters) {
+    Map<String, String> parameters = new TreeMap<>(requestParameters);
+    if (account.isPresent() && ACCOUNT_SCOPED_PATHS.matcher(path).matches()) {
+      parameters.put("account", account.get());
     }
-    return List.copyOf(all.entrySet());
+    return List.copyOf(parameters.entrySet());
   }
 }

@@ -36,10 +36,11 @@ public record ClientStateFileCodec<T extends Record>(Class<T> type) implements S
   }
 
   @Override
-  public byte[] merge(byte[] older, T value) throws IOException {
-    ObjectNode unknown = ApiJson.tree(decode(older)).deepCopy();
-    unknown.remove(Stream.of(type.getRecordComponents()).map(RecordComponent::getName).toList());
-    return ApiJson.pretty(ApiJson.merged(value, unknown)).getBytes(StandardCharsets.UTF_8);
+  public byte[] merge(byte[] existingJson, T value) throws IOException {
+    ObjectNode unknownFields = ApiJson.tree(decode(existingJson)).deepCopy();
+    unknownFields.remove(
+        Stream.of(type.getRecordComponents()).map(RecordComponent::getName).toList());
+    return ApiJson.pretty(ApiJson.merged(value, unknownFields)).getBytes(StandardCharsets.UTF_8);
   }
 
   @Override

@@ -32,53 +32,56 @@ import javax.net.ssl.SSLSocketFactory;
  */
 public record ClientTunnels(
     URI api, List<X509Certificate> authorities, ProxySettings proxies, AccessKey key) {
-  /** The APIs that this process reaches through a tunnel, by {@link #identity}. */
-  private static final Map<List<?>, Dialer> BEHIND_PROXY = new ConcurrentHashMap<>();
+  /** The APIs that this process reaches through a tunnel, by {@link #cacheKey}. */
+  private static final Map<List<?>, Dialer> TUNNELED_APIS = new ConcurrentHashMap<>();
 
   /** Each login keeps its client, so that dialers remember that its tunnel has worked. */
   private static final Map<ClientTunnels, TunnelClient> CLIENTS = new ConcurrentHashMap<>();
 
   static ClientTunnels of(
-      ClientSettings login, Optional<SSLSocketFactory> trust, ProxySettings proxies) {
+      ClientSettings login, Optional<SSLSocketFactory> socketFactory, ProxySettings proxies) {
     List<X509Certificate> authorities =
-        trust.orElse(null) instanceof ClusterSocketFactory own ? own.authorities() : List.of();
+        socketFactory.orElse(null) instanceof ClusterSocketFactory clusterFactory
+            ? clusterFactory.authorities()
+            : List.of();
     return new ClientTunnels(login.endpoint(), authorities, proxies, login.accessKey());
   }
 
   /** Returns the routes to an agent. They end with the tunnel if the coordinator offers one. */
-  public AgentDialers agent(
-      Endpoint first,
-      Optional<OtherAddresses> others,
-      Optional<Boolean> tunnel,
+  public AgentDialers agentDialers(
+      Endpoint primaryAddress,
+      Optional<OtherAddresses> otherAddresses,
+      Optional<Boolean> offersTunnel,
       Optional<QualifiedAgentId> tunnelAgent) {
-    AgentDialers direct = new AgentDialers(first, others);
-    return tunnel.orElse(false) && api.getScheme().equals("https")
-        ? direct.orThrough(client().toHeadOfficeAgent(tunnelAgent))
+    AgentDialers direct = new AgentDialers(primaryAddress, otherAddresses);
+    return offersTunnel.orElse(false) && api.getScheme().equals("https")
+        ? direct.withTunnelFallback(client().toHeadOfficeAgent(tunnelAgent))
         : direct;
   }
 
   /** Returns a client that opens tunnels with the login's access key. */
   public TunnelClient client() {
     return CLIENTS.computeIfAbsent(
-        this, any -> TunnelClient.of(api, authorities, proxies, TunnelCredentials.of(key)));
+        this, unused -> TunnelClient.of(api, authorities, proxies, TunnelCredentials.of(key)));
   }
 
-  /** Returns the route to the API, if {@link #switchesAfter} has chosen the tunnel. */
-  Optional<Dialer> toApi() throws IOException {
-    return BEHIND_PROXY.isEmpty()
+  /** Returns the route to the API, if {@link #trySwitchToTunnel} has chosen the tunnel. */
+  Optional<Dialer> apiDialer() throws IOException {
+    return TUNNELED_APIS.isEmpty()
         ? Optional.empty()
-        : Optional.ofNullable(BEHIND_PROXY.get(identity()));
+        : Optional.ofNullable(TUNNELED_APIS.get(cacheKey()));
   }
 
   /**
    * Makes all later calls use the API's tunnel, if a handshake has failed because a proxy ends TLS.
    * Inside the tunnel, only the cluster's authority is trusted, so the proxy sees no secret.
    *
-   * @param failed the server whose handshake has failed
+   * @param failedTarget the server whose handshake has failed
    * @return whether the caller should connect again
    * @throws TunnelException if the machine trusts the proxy, but no tunnel opens
    */
-  public boolean switchesAfter(HttpTarget failed, IOException failure) throws IOException {
+  public boolean trySwitchToTunnel(HttpTarget failedTarget, IOException failure)
+      throws IOException {
     // Another authority than a cluster's might give the name localhost to anybody.
     boolean pinsCluster =
         !authorities.isEmpty()
@@ -87,7 +90,7 @@ public record ClientTunnels(
                 .allMatch(Optional::isPresent);
     if (!TlsErrorClassifier.isUntrusted(failure)
         || !pinsCluster
-        || toApi().equals(Optional.of(failed.dialer()))) {
+        || apiDialer().equals(Optional.of(failedTarget.dialer()))) {
       return false;
     }
     TunnelClient anonymous = TunnelClient.of(api, authorities, proxies, TunnelCredentials.NONE);
@@ -101,13 +104,14 @@ public record ClientTunnels(
     }
     // The coordinator's certificate may lack the proxy's name. But it has the name localhost, which
     // no site and no producer gets.
-    BEHIND_PROXY.putIfAbsent(
-        identity(),
-        Dialer.through(new Endpoint("localhost", Urls.port(api)), anonymous.to(TunnelTarget.API)));
+    TUNNELED_APIS.putIfAbsent(
+        cacheKey(),
+        Dialer.through(
+            new Endpoint("localhost", Urls.port(api)), anonymous.tunnelTo(TunnelTarget.API)));
     return true;
   }
 
-  private List<?> identity() throws IOException {
+  private List<?> cacheKey() throws IOException {
     return List.of(api, authorities, proxies.proxyFor(api));
   }
 }

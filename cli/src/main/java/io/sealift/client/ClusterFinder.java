@@ -38,7 +38,7 @@ public final class ClusterFinder {
 
   private static final int MAX_FILE_BYTES = 64 << 10;
   private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
-  private static final List<String> OVERRIDES =
+  private static final List<String> OVERRIDE_VARIABLES =
       List.of(
           ClientSettings.ENDPOINT,
           ClientSettings.ACCESS_KEY_ID,
@@ -48,22 +48,22 @@ public final class ClusterFinder {
 
   private final Map<String, String> environment;
 
-  private final Consumer<String> notes;
+  private final Consumer<String> messages;
 
   /** Creates a finder that prints no messages, even while it waits for a local cluster to start. */
   public ClusterFinder(Map<String, String> environment) {
-    this(environment, note -> {});
+    this(environment, message -> {});
   }
 
   /**
    * Creates a finder.
    *
-   * @param notes receives a message when the finder waits for a local cluster to start, or when it
-   *     ignores {@code SEALIFT_LOGIN}
+   * @param messages receives a message when the finder waits for a local cluster to start, or when
+   *     it ignores {@code SEALIFT_LOGIN}
    */
-  public ClusterFinder(Map<String, String> environment, Consumer<String> notes) {
+  public ClusterFinder(Map<String, String> environment, Consumer<String> messages) {
     this.environment = Map.copyOf(environment);
-    this.notes = notes;
+    this.messages = messages;
   }
 
   /**
@@ -104,29 +104,31 @@ public final class ClusterFinder {
    */
   public Cluster find(Optional<Path> directory, Optional<String> context)
       throws CommandFailure, InterruptedException {
-    Variables found = variables(directory, context);
-    if (found.source().isEmpty()) {
+    Variables variables = resolveVariables(directory, context);
+    if (variables.source().isEmpty()) {
       throw CommandFailure.usage(
               "no cluster found: no saved cluster is in use\n"
                   + "name its directory with --dir or SEALIFT_DIR, or use 'login' or SEALIFT_LOGIN")
           .with(Remedy.of("to start one", "up"));
     }
-    ClientSettings settings = ClientSettings.of(found.values());
+    ClientSettings settings = ClientSettings.of(variables.values());
     URI console =
         ClientSettings.endpoint(
             ClientSettings.CONSOLE,
-            found.values().getOrDefault(ClientSettings.CONSOLE, settings.endpoint().toString()));
-    Optional<TrialClusterStartupLock> listening =
-        found
+            variables
+                .values()
+                .getOrDefault(ClientSettings.CONSOLE, settings.endpoint().toString()));
+    Optional<TrialClusterStartupLock> portLock =
+        variables
             .directory()
             .map(root -> TrialClusterStartupLock.listening(root, console.getPort()))
-            .filter(TrialClusterStartupLock::isInUse);
+            .filter(TrialClusterStartupLock::fileExists);
     return new Cluster(
         settings,
-        found.source().get(),
+        variables.source().get(),
         console,
-        found.directory(),
-        () -> listening.isPresent() && !listening.get().isSet());
+        variables.directory(),
+        () -> portLock.isPresent() && !portLock.get().isHeld());
   }
 
   /**
@@ -137,26 +139,26 @@ public final class ClusterFinder {
    */
   public AccessKey findAccessKey(Optional<Path> directory, Optional<String> context)
       throws CommandFailure, InterruptedException {
-    return ClientSettings.accessKey(variables(directory, context).values());
+    return ClientSettings.accessKey(resolveVariables(directory, context).values());
   }
 
-  private Variables variables(Optional<Path> directory, Optional<String> context)
+  private Variables resolveVariables(Optional<Path> directory, Optional<String> context)
       throws CommandFailure, InterruptedException {
     if (directory.isPresent() && context.isPresent()) {
       throw CommandFailure.usage("--dir and --context: use only one of them");
     }
     if (directory.isPresent() || context.isPresent()) {
-      Variables named =
+      Variables explicit =
           directory.isPresent()
               ? ofDirectory(directory.get())
               : ofContext(context.get(), SavedContexts.of(environment));
       String authorities = environment.getOrDefault(ClientSettings.AUTHORITIES, "");
-      named.values().putIfAbsent(ClientSettings.AUTHORITIES, authorities);
+      explicit.values().putIfAbsent(ClientSettings.AUTHORITIES, authorities);
       if (environment.containsKey(ClientSettings.LOGIN)) {
-        notes.accept(
-            "using %s, not %s".formatted(named.source().orElseThrow(), ClientSettings.LOGIN));
+        messages.accept(
+            "using %s, not %s".formatted(explicit.source().orElseThrow(), ClientSettings.LOGIN));
       }
-      return named;
+      return explicit;
     }
     // Treat an empty SEALIFT_LOGIN as set, and so as an error: a script that failed to obtain its
     // login must not fall back to the saved administrator login.
@@ -164,18 +166,18 @@ public final class ClusterFinder {
     if (login != null) {
       return ofLogin(login);
     }
-    Variables found = implied();
+    Variables variables = defaultVariables();
     String address = environment.getOrDefault(ClientSettings.ENDPOINT, "");
-    if (!address.isBlank() && !address.equals(found.values().get(ClientSettings.ENDPOINT))) {
-      found = new Variables(found.values(), found.source());
+    if (!address.isBlank() && !address.equals(variables.values().get(ClientSettings.ENDPOINT))) {
+      variables = new Variables(variables.values(), variables.source());
     }
-    for (String name : OVERRIDES) {
+    for (String name : OVERRIDE_VARIABLES) {
       String value = environment.getOrDefault(name, "");
       if (!value.isBlank()) {
-        found.values().put(name, value);
+        variables.values().put(name, value);
       }
     }
-    return found;
+    return variables;
   }
 
   private Variables ofLogin(String text) throws CommandFailure {
@@ -213,10 +215,10 @@ public final class ClusterFinder {
                     .formatted(source, context));
   }
 
-  private Variables implied() throws CommandFailure, InterruptedException {
-    Optional<Path> named = namedDirectory(environment);
-    if (named.isPresent()) {
-      return ofDirectory(named.get());
+  private Variables defaultVariables() throws CommandFailure, InterruptedException {
+    Optional<Path> directory = namedDirectory(environment);
+    if (directory.isPresent()) {
+      return ofDirectory(directory.get());
     }
     if (!environment.getOrDefault(ClientSettings.ENDPOINT, "").isBlank()) {
       return new Variables(
@@ -236,7 +238,7 @@ public final class ClusterFinder {
    */
   private Variables ofContext(String name, SavedContexts contexts)
       throws CommandFailure, InterruptedException {
-    Optional<Path> trial = contexts.trialOf(name);
+    Optional<Path> trial = contexts.trialDirectory(name);
     Map<String, String> variables = contexts.variables(name);
     if (trial.isPresent()) {
       awaitStart(trial.get());
@@ -254,12 +256,12 @@ public final class ClusterFinder {
   }
 
   private void awaitStart(Path directory) throws InterruptedException, CommandFailure {
-    TrialClusterStartupLock starting = TrialClusterStartupLock.starting(directory);
-    if (starting.isSet()) {
-      notes.accept("waiting for the cluster in %s to start".formatted(directory));
+    TrialClusterStartupLock startLock = TrialClusterStartupLock.starting(directory);
+    if (startLock.isHeld()) {
+      messages.accept("waiting for the cluster in %s to start".formatted(directory));
       RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, START_TIMEOUT);
-      while (starting.isSet()) {
-        if (retries.isOver()) {
+      while (startLock.isHeld()) {
+        if (retries.isTimedOut()) {
           throw CommandFailure.failed(
               "the cluster in %s is still starting after %d minutes; see the output of sealift up"
                   .formatted(directory, START_TIMEOUT.toMinutes()));
@@ -283,7 +285,7 @@ public final class ClusterFinder {
             "cannot read %s: too large, or not a regular file".formatted(file));
       }
       return new Variables(
-          read(Files.readString(file)),
+          parseVariables(Files.readString(file)),
           Optional.of(new ClusterSettingsSource.Directory(directory)),
           Optional.of(directory));
     } catch (IOException e) {
@@ -299,12 +301,13 @@ public final class ClusterFinder {
   }
 
   /** Reads lines {@code NAME=value}. */
-  public static Map<String, String> read(String text) {
+  public static Map<String, String> parseVariables(String text) {
     Map<String, String> values = new HashMap<>();
     for (String line : text.lines().toList()) {
-      int equals = line.indexOf('=');
-      if (equals > 0 && !line.startsWith("#")) {
-        values.put(line.substring(0, equals).strip(), line.substring(equals + 1).strip());
+      int separatorIndex = line.indexOf('=');
+      if (separatorIndex > 0 && !line.startsWith("#")) {
+        values.put(
+            line.substring(0, separatorIndex).strip(), line.substring(separatorIndex + 1).strip());
       }
     }
     return values;

@@ -15,13 +15,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class OriginalJsonByRecord {
   private final Map<Key, JsonNode> trees = new ConcurrentHashMap<>();
-  private final ReferenceQueue<Object> collected = new ReferenceQueue<>();
+  private final ReferenceQueue<Object> referenceQueue = new ReferenceQueue<>();
 
   void put(Object record, JsonNode json) {
-    for (Reference<?> gone = collected.poll(); gone != null; gone = collected.poll()) {
-      trees.remove((Key) gone);
+    for (Reference<?> staleKey = referenceQueue.poll();
+        staleKey != null;
+        staleKey = referenceQueue.poll()) {
+      trees.remove((Key) staleKey);
     }
-    trees.put(new Key(record, collected), json);
+    trees.put(new Key(record, referenceQueue), json);
   }
 
   @Nullable JsonNode get(Object record) {

@@ -18,16 +18,16 @@ final class OutageTracker {
    * The timeout for first reaching a coordinator. Chosen so that a command fails within 5 seconds,
    * including JVM startup.
    */
-  private static final Duration FIRST_CONTACT = Duration.ofSeconds(4);
+  private static final Duration FIRST_CONTACT_TIMEOUT = Duration.ofSeconds(4);
 
   /** The minimum connect timeout: three round trips of 600 ms and one retransmission. */
-  private static final Duration SHORTEST_ATTEMPT = Duration.ofSeconds(3);
+  private static final Duration MIN_CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
   private static final int MAX_LOAD = 8;
 
   private final long createdNanos = System.nanoTime();
-  private final Consumer<String> notes;
-  private final AtomicBoolean away = new AtomicBoolean();
+  private final Consumer<String> messages;
+  private final AtomicBoolean inOutage = new AtomicBoolean();
   private volatile boolean reached;
 
   /**
@@ -35,8 +35,8 @@ final class OutageTracker {
    *
    * @param reached whether the coordinator is known to run, so that waiting for it makes sense
    */
-  OutageTracker(Consumer<String> notes, boolean reached) {
-    this.notes = notes;
+  OutageTracker(Consumer<String> messages, boolean reached) {
+    this.messages = messages;
     this.reached = reached;
   }
 
@@ -52,52 +52,52 @@ final class OutageTracker {
    * Returns the load average per CPU, clamped to the range 1 to 8. It scales timeouts, so that a
    * slow TLS handshake on a busy machine is not mistaken for a dead link.
    */
-  static long load() {
+  static long loadFactor() {
     try {
-      double running =
+      double loadAverage =
           Double.parseDouble(Files.readString(Path.of("/proc/loadavg")).split(" ", 2)[0]);
-      long each = Math.round(running / Runtime.getRuntime().availableProcessors());
-      return Math.max(1, Math.min(MAX_LOAD, each));
+      long loadPerCpu = Math.round(loadAverage / Runtime.getRuntime().availableProcessors());
+      return Math.max(1, Math.min(MAX_LOAD, loadPerCpu));
     } catch (IOException | NumberFormatException e) {
       return 1;
     }
   }
 
   /** Returns the connect timeout that applies until the coordinator has responded once. */
-  Duration connectLimit() {
-    return Collections.max(List.of(SHORTEST_ATTEMPT, FIRST_CONTACT.minus(age())));
+  Duration connectTimeout() {
+    return Collections.max(List.of(MIN_CONNECT_TIMEOUT, FIRST_CONTACT_TIMEOUT.minus(age())));
   }
 
   /**
    * Whether there is still time to retry the first connection: less than half of {@link
-   * #FIRST_CONTACT} has elapsed.
+   * #FIRST_CONTACT_TIMEOUT} has elapsed.
    */
-  boolean isEarly() {
-    return age().multipliedBy(2).compareTo(FIRST_CONTACT) < 0;
+  boolean canRetryFirstContact() {
+    return age().multipliedBy(2).compareTo(FIRST_CONTACT_TIMEOUT) < 0;
   }
 
   private Duration age() {
     return Duration.ofNanos(System.nanoTime() - createdNanos);
   }
 
-  void reached() {
+  void markReached() {
     reached = true;
   }
 
-  void began(String problem) {
-    if (away.compareAndSet(false, true)) {
-      notes.accept(problem + "; trying again");
+  void reportOutage(String problem) {
+    if (inOutage.compareAndSet(false, true)) {
+      messages.accept(problem + "; trying again");
     }
   }
 
   /** Shows the user why a reachable coordinator cannot serve the request yet. */
-  void waits(String reason) {
-    notes.accept(reason + "; trying again");
+  void reportWaiting(String reason) {
+    messages.accept(reason + "; trying again");
   }
 
-  void ended(Object endpoint) {
-    if (away.compareAndSet(true, false)) {
-      notes.accept(endpoint + " is back");
+  void reportRecovery(Object endpoint) {
+    if (inOutage.compareAndSet(true, false)) {
+      messages.accept(endpoint + " is back");
     }
   }
 }

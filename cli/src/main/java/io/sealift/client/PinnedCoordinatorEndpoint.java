@@ -20,10 +20,10 @@ import javax.net.ssl.SSLSocketFactory;
  * A coordinator that was authenticated by certificate pinning: the client knew only its CA's
  * fingerprint. The system's trust store is not used.
  *
- * @param server an anonymous client for the coordinator
+ * @param client an anonymous client for the coordinator
  * @param authorities all CA certificates that the cluster trusts, as in its {@code ca.pem}
  */
-public record PinnedCoordinatorEndpoint(ApiClient server, List<X509Certificate> authorities) {
+public record PinnedCoordinatorEndpoint(ApiClient client, List<X509Certificate> authorities) {
   /**
    * Fetches the server's CA certificate, checks it against the pinned fingerprint, and uses it to
    * authenticate the server. Sends no secret.
@@ -36,18 +36,20 @@ public record PinnedCoordinatorEndpoint(ApiClient server, List<X509Certificate> 
   public static Optional<PinnedCoordinatorEndpoint> at(
       URI url, Predicate<X509Certificate> isPinned, Map<String, String> environment)
       throws IOException, InterruptedException, CommandFailure {
-    SSLSocketFactory unchecked =
+    SSLSocketFactory trustAllFactory =
         ServerCertificateProbe.trustingAll(Optional.empty()).getSocketFactory();
     List<X509Certificate> pinned =
-        authoritiesOf(client(url, unchecked, environment)).stream().filter(isPinned).toList();
+        fetchAuthorities(client(url, trustAllFactory, environment)).stream()
+            .filter(isPinned)
+            .toList();
     if (pinned.isEmpty()) {
       return Optional.empty();
     }
-    ApiClient server = client(url, new ClusterSocketFactory(pinned), environment);
+    ApiClient client = client(url, new ClusterSocketFactory(pinned), environment);
     try {
       // Anyone can present the public CA certificate. Repeat the request over TLS verified against
       // that CA, which proves that the server belongs to the cluster.
-      return Optional.of(new PinnedCoordinatorEndpoint(server, authoritiesOf(server)));
+      return Optional.of(new PinnedCoordinatorEndpoint(client, fetchAuthorities(client)));
     } catch (IOException e) {
       if (TlsErrorClassifier.isUntrusted(e.getCause())) {
         throw CommandFailure.refused(
@@ -60,13 +62,14 @@ public record PinnedCoordinatorEndpoint(ApiClient server, List<X509Certificate> 
   }
 
   private static ApiClient client(
-      URI url, SSLSocketFactory trust, Map<String, String> environment) {
-    return ApiClient.anonymous(url, Optional.of(trust), Duration.ZERO).withProxyOf(environment);
+      URI url, SSLSocketFactory socketFactory, Map<String, String> environment) {
+    return ApiClient.anonymous(url, Optional.of(socketFactory), Duration.ZERO)
+        .withProxyOf(environment);
   }
 
-  private static List<X509Certificate> authoritiesOf(ApiClient server)
+  private static List<X509Certificate> fetchAuthorities(ApiClient client)
       throws IOException, InterruptedException {
     return Pem.certificates(
-        server.endpoint().toString(), server.call(SiteApi.GET_AUTHORITY).certificates());
+        client.endpoint().toString(), client.call(SiteApi.GET_AUTHORITY).certificates());
   }
 }

@@ -18,9 +18,10 @@ import java.util.Set;
  */
 public final class RestFailure extends IOException implements FailureWithRemedy {
   private static final int FIRST_SERVER_ERROR = 500;
-  private static final int TOO_MANY = 429;
+  private static final int TOO_MANY_REQUESTS = 429;
   private static final Set<Integer> GATEWAY_ERRORS = Set.of(502, 503, 504);
-  private static final Set<Integer> RIGHTS_OR_RATE = Set.of(401, 403, TOO_MANY);
+  private static final Set<Integer> AUTH_OR_RATE_LIMIT_STATUSES =
+      Set.of(401, 403, TOO_MANY_REQUESTS);
 
   private final int status;
   private final transient Optional<ErrorJson> error;
@@ -56,23 +57,23 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
    * because users paste such commands into a shell.
    */
   public static RestFailure ofAgent(int status, ErrorJson error) {
-    UntrustedText words = new UntrustedText(error.text().orElse(error.message()));
-    return reworded(status, error, words.by("the agent"), Optional.empty());
+    UntrustedText agentText = new UntrustedText(error.text().orElse(error.message()));
+    return withMessage(status, error, agentText.attributedTo("the agent"), Optional.empty());
   }
 
   /**
-   * Returns a copy of this error with {@code words} appended to its message. Used when a site has
+   * Returns a copy of this error with {@code suffix} appended to its message. Used when a site has
    * refused a request, and the fallback to a coordinator has failed with {@code cause}.
    */
-  public RestFailure withAppendedReason(String words, IOException cause) {
-    RestFailure failure = reworded(status, error.orElseThrow(), reason() + words, remedy());
+  public RestFailure withAppendedReason(String suffix, IOException cause) {
+    RestFailure failure = withMessage(status, error.orElseThrow(), reason() + suffix, remedy());
     failure.initCause(cause);
     return failure;
   }
 
-  private static RestFailure reworded(
-      int status, ErrorJson error, String words, Optional<Remedy> remedy) {
-    String text = TextSanitizer.of(words);
+  private static RestFailure withMessage(
+      int status, ErrorJson error, String message, Optional<Remedy> remedy) {
+    String text = TextSanitizer.of(message);
     return new RestFailure(
         status,
         new ErrorJson(
@@ -143,7 +144,7 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
    * rate limiting.
    */
   public boolean isAboutContent() {
-    return isClientError() && !RIGHTS_OR_RATE.contains(status);
+    return isClientError() && !AUTH_OR_RATE_LIMIT_STATUSES.contains(status);
   }
 
   /** The field or header that caused the refusal. Empty if it names none. */
@@ -156,7 +157,7 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
    * has none.
    */
   public String code() {
-    return error.map(known -> known.code().text()).orElse("Http" + status);
+    return error.map(body -> body.code().text()).orElse("Http" + status);
   }
 
   /**
@@ -166,8 +167,8 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
    */
   public boolean isFinalRefusal() {
     return isClientError()
-        && status != TOO_MANY
-        && error.filter(known -> !known.code().is(Refusal.Code.SUSPENDED)).isPresent()
+        && status != TOO_MANY_REQUESTS
+        && error.filter(body -> !body.code().is(Refusal.Code.SUSPENDED)).isPresent()
         && !field().startsWith("x-acs-");
   }
 
@@ -175,8 +176,8 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
    * Whether the exception is a definitive rejection by the coordinator, so that retrying cannot
    * help.
    */
-  public static boolean isFinalRefusal(IOException problem) {
-    return problem instanceof RestFailure refusal && refusal.isFinalRefusal();
+  public static boolean isFinalRefusal(IOException exception) {
+    return exception instanceof RestFailure refusal && refusal.isFinalRefusal();
   }
 
   /**

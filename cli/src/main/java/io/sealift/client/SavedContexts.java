@@ -33,7 +33,7 @@ import java.util.TreeMap;
  */
 public final class SavedContexts {
 
-  private static final String TRIAL = "trial";
+  private static final String TRIAL_NAME = "trial";
 
   private final Optional<Path> file;
   private final Optional<String> current;
@@ -58,7 +58,8 @@ public final class SavedContexts {
    *     changed the file
    */
   public static SavedContexts of(Map<String, String> environment) throws CommandFailure {
-    return load(directory(environment).map(own -> own.resolve("contexts.json")));
+    return load(
+        directory(environment).map(configDirectory -> configDirectory.resolve("contexts.json")));
   }
 
   private static SavedContexts load(Optional<Path> file) throws CommandFailure {
@@ -92,12 +93,12 @@ public final class SavedContexts {
    * it exists. Empty if neither variable is set.
    */
   public static Optional<Path> directory(Map<String, String> environment) {
-    String configuration = environment.getOrDefault("XDG_CONFIG_HOME", "");
+    String configHome = environment.getOrDefault("XDG_CONFIG_HOME", "");
     String home = environment.getOrDefault("HOME", "");
-    if (configuration.isBlank() && home.isBlank()) {
+    if (configHome.isBlank() && home.isBlank()) {
       return Optional.empty();
     }
-    Path directory = configuration.isBlank() ? Path.of(home, ".config") : Path.of(configuration);
+    Path directory = configHome.isBlank() ? Path.of(home, ".config") : Path.of(configHome);
     return Optional.of(directory.resolve("sealift"));
   }
 
@@ -172,8 +173,8 @@ public final class SavedContexts {
    * @throws CommandFailure with {@code USAGE} if there is no home directory
    */
   public void save(String name, ClientSettings settings) throws IOException, CommandFailure {
-    change(
-        chosen -> {
+    update(
+        currentName -> {
           contexts.put(name, settings.variables());
           return Optional.of(name);
         });
@@ -186,10 +187,10 @@ public final class SavedContexts {
    */
   public void saveWithoutSwitching(String name, ClientSettings settings)
       throws IOException, CommandFailure {
-    change(
-        chosen -> {
+    update(
+        currentName -> {
           contexts.put(name, settings.variables());
-          return chosen.or(() -> Optional.of(name));
+          return currentName.or(() -> Optional.of(name));
         });
   }
 
@@ -202,28 +203,30 @@ public final class SavedContexts {
    */
   public String saveTrial(Path directory, Map<String, String> variables)
       throws IOException, CommandFailure {
-    Path whole = directory.toAbsolutePath().normalize();
-    change(
-        chosen -> {
-          String name = trialIn(whole).orElseGet(() -> newTrial(whole));
+    Path absoluteDirectory = directory.toAbsolutePath().normalize();
+    update(
+        currentName -> {
+          String name =
+              findTrialContext(absoluteDirectory)
+                  .orElseGet(() -> addTrialContext(absoluteDirectory));
           variables(name).putAll(variables);
           return Optional.of(name);
         });
-    return trialIn(whole).orElseThrow();
+    return findTrialContext(absoluteDirectory).orElseThrow();
   }
 
-  private Optional<String> trialIn(Path directory) {
+  private Optional<String> findTrialContext(Path directory) {
     return contexts.keySet().stream()
-        .filter(saved -> trialOf(saved).equals(Optional.of(directory)))
+        .filter(name -> trialDirectory(name).equals(Optional.of(directory)))
         .findFirst();
   }
 
-  private String newTrial(Path directory) {
-    String name = TRIAL;
+  private String addTrialContext(Path directory) {
+    String name = TRIAL_NAME;
     for (int number = 2;
-        contexts.containsKey(name) && trialOf(name).filter(Files::notExists).isEmpty();
+        contexts.containsKey(name) && trialDirectory(name).filter(Files::notExists).isEmpty();
         number++) {
-      name = TRIAL + "-" + number;
+      name = TRIAL_NAME + "-" + number;
     }
     contexts.put(name, new TreeMap<>(Map.of(ClientSettings.DIRECTORY, directory.toString())));
     return name;
@@ -232,7 +235,7 @@ public final class SavedContexts {
   /**
    * Returns the trial cluster's directory, if the named context was created by {@code sealift up}.
    */
-  Optional<Path> trialOf(String name) {
+  Optional<Path> trialDirectory(String name) {
     return ClusterFinder.namedDirectory(contexts.getOrDefault(name, Map.of()));
   }
 
@@ -243,7 +246,7 @@ public final class SavedContexts {
    */
   public void use(String name) throws IOException, CommandFailure {
     Map<String, String> unused = variables(name);
-    change(chosen -> Optional.of(name));
+    update(currentName -> Optional.of(name));
   }
 
   /**
@@ -253,10 +256,10 @@ public final class SavedContexts {
    */
   public void delete(String name) throws IOException, CommandFailure {
     Map<String, String> unused = variables(name);
-    change(
-        chosen -> {
+    update(
+        currentName -> {
           contexts.remove(name);
-          return chosen.filter(kept -> !kept.equals(name));
+          return currentName.filter(selected -> !selected.equals(name));
         });
   }
 
@@ -266,7 +269,7 @@ public final class SavedContexts {
   }
 
   /** Reads the file again and changes it under a lock, so that parallel commands lose no login. */
-  private void change(Edit edit) throws IOException, CommandFailure {
+  private void update(Edit edit) throws IOException, CommandFailure {
     Path target =
         file.orElseThrow(
             () -> CommandFailure.usage("HOME is not set: there is no place to save contexts"));
@@ -278,15 +281,15 @@ public final class SavedContexts {
         SavedContexts saved = load(file);
         contexts.clear();
         contexts.putAll(saved.contexts);
-        Optional<String> chosen = edit.apply(saved.current);
-        ClientStateFileCodec.file(target, Content.class).update(new Content(chosen, contexts));
+        Optional<String> currentName = edit.apply(saved.current);
+        ClientStateFileCodec.file(target, Content.class).update(new Content(currentName, contexts));
       }
     }
   }
 
   private static FileChannel openLock(Path target) throws IOException, CommandFailure {
     try {
-      Directories.createPrivate(Directories.of(target));
+      Directories.createPrivate(Directories.parentOf(target));
       Path lock = target.resolveSibling(".contexts.lock");
       RootPathChecks.requireSafeLocation(lock);
       return FileChannel.open(
@@ -306,7 +309,7 @@ public final class SavedContexts {
         new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, Duration.ofSeconds(30));
     try {
       while (lock.tryLock() == null) {
-        if (retries.isOver()) {
+        if (retries.isTimedOut()) {
           throw CommandFailure.failed("another command keeps %s locked; end it".formatted(target));
         }
         retries.pause();

@@ -21,12 +21,12 @@ public final class TrialClusterStartupLock implements Closeable {
    * Maps each file locked by this process to the offset of the locked byte. These files must not be
    * reopened, because closing any channel to a file releases its POSIX locks.
    */
-  private static final Map<Path, Long> OWN = new HashMap<>();
+  private static final Map<Path, Long> HELD_LOCKS = new HashMap<>();
 
   private final Path file;
   private final long position;
   private @Nullable FileChannel channel;
-  private @Nullable Path locked;
+  private @Nullable Path lockedPath;
 
   private TrialClusterStartupLock(Path file, long position) {
     this.file = file;
@@ -49,13 +49,13 @@ public final class TrialClusterStartupLock implements Closeable {
   /**
    * Takes the file lock until {@link #close}. A failure is only logged, so the cluster still runs.
    */
-  public TrialClusterStartupLock set() {
-    synchronized (OWN) {
+  public TrialClusterStartupLock acquire() {
+    synchronized (HELD_LOCKS) {
       try {
         channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock unused = channel.lock(position, 1, false);
-        locked = file.toRealPath();
-        OWN.put(locked, position);
+        lockedPath = file.toRealPath();
+        HELD_LOCKS.put(lockedPath, position);
       } catch (IOException e) {
         // No static logger: commands that only test the lock must not wait for logging to
         // initialize.
@@ -70,21 +70,21 @@ public final class TrialClusterStartupLock implements Closeable {
 
   /**
    * Whether the lock file exists, that is, a cluster has taken this lock at least once. To learn
-   * whether the lock is held now, use {@link #isSet}.
+   * whether the lock is held now, use {@link #isHeld}.
    */
-  public boolean isInUse() {
+  public boolean fileExists() {
     return Files.isRegularFile(file);
   }
 
   /** Whether any process holds the file lock now. False if the file cannot be read. */
-  public boolean isSet() {
-    if (!isInUse()) {
+  public boolean isHeld() {
+    if (!fileExists()) {
       return false;
     }
-    synchronized (OWN) {
+    synchronized (HELD_LOCKS) {
       try {
-        @Nullable Long own = OWN.get(file.toRealPath());
-        return own != null ? own == position : isLockedByAnotherProcess();
+        @Nullable Long heldPosition = HELD_LOCKS.get(file.toRealPath());
+        return heldPosition != null ? heldPosition == position : isLockedByAnotherProcess();
       } catch (IOException e) {
         return false;
       }
@@ -99,10 +99,10 @@ public final class TrialClusterStartupLock implements Closeable {
 
   @Override
   public void close() throws IOException {
-    synchronized (OWN) {
-      if (locked != null) {
-        OWN.remove(locked, position);
-        locked = null;
+    synchronized (HELD_LOCKS) {
+      if (lockedPath != null) {
+        HELD_LOCKS.remove(lockedPath, position);
+        lockedPath = null;
       }
       if (channel != null) {
         channel.close();

@@ -72,11 +72,11 @@ class BackupCommandsTest extends WithCoordinator {
     CliRun run = runWith(recoveryKey, "region add south --json");
 
     assertEnded(run, 0, "");
-    RecoveryKey once = RecoveryKey.inToken(run.json().path("token").asText()).orElseThrow();
+    RecoveryKey once = RecoveryKey.findInToken(run.json().path("token").asText()).orElseThrow();
     List<JsonNode> bodies = proxy.bodies("POST .*");
     SealedBackup ring =
         SealedBackup.decode("ring", bodies.get(bodies.size() - 1).path("keyRing").asText());
-    assertThat(ring.content(once, once.headOffice().publicKey())).containsExactly(7);
+    assertThat(ring.content(once, once.headOfficeSigner().publicKey())).containsExactly(7);
     assertThat(once.text()).isNotEqualTo(recoveryKey);
     assertThat(bodies.toString()).doesNotContain(once.text().substring(5, 69));
   }

@@ -32,7 +32,7 @@ class ChosenClusterTest extends WithTransfers {
         environment().entrySet().stream().map(Object::toString).toList());
     int port = URI.create(environment().get("SEALIFT_ENDPOINT")).getPort();
     try (TrialClusterStartupLock listening = TrialClusterStartupLock.listening(trial, port)) {
-      listening.set();
+      listening.acquire();
       assertThat(CliRun.of(Map.of(), "region", "list", "--dir=" + trial).exitCode()).isZero();
       piped("", 0, "region", "list", "--dir=trial");
     }
@@ -49,7 +49,7 @@ class ChosenClusterTest extends WithTransfers {
     SavedContexts.of(user).saveTrial(trial, environment());
     TrialClusterStartupLock.listening(
             trial, URI.create(environment().get("SEALIFT_ENDPOINT")).getPort())
-        .set()
+        .acquire()
         .close();
 
     assertThat(CliRun.of(user, "region", "list").err().strip())

@@ -24,7 +24,7 @@ record ExchangeWire(HttpExchange exchange) implements SealedChannel.ByteTranspor
   }
 
   @Override
-  public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
+  public void read(byte[] into, int length, StopSignal stop) throws FailureException {
     try {
       new DataInputStream(exchange.getRequestBody()).readFully(into, 0, length);
     } catch (IOException e) {

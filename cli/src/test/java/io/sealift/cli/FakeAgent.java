@@ -213,7 +213,7 @@ final class FakeAgent implements AutoCloseable {
             .orElseThrow();
     Expected session =
         Objects.requireNonNull(expected.get("Sealift-Transfer " + request.sessionId()));
-    TransferCipher cipher = TransferCipher.ofAgent(request.answerKey(session.key()));
+    TransferCipher cipher = TransferCipher.ofAgent(request.responseKey(session.key()));
     try (exchange;
         SealedChannel channel =
             new SealedChannel(
@@ -225,7 +225,7 @@ final class FakeAgent implements AutoCloseable {
         return;
       }
       try {
-        request.answer(served(snapshotId), channel, session.transfer(), bytes -> {});
+        request.respond(served(snapshotId), channel, session.transfer(), bytes -> {});
       } catch (FailureException e) {
         // The forged disk lacks a block.
         channel.refuse(422, coded(FailureCode.DIGEST_MISMATCH, "no such block"));
@@ -342,7 +342,7 @@ final class FakeAgent implements AutoCloseable {
                 plain,
                 block.number() * geometry.blockSizeBytes(),
                 block.length());
-    try (DeltaBase version =
+    try (DeltaBase base =
             older.isEmpty() || transfer == TransferMode.FULL
                 ? DeltaBase.none()
                 : DeltaBase.open(SystemRuntime.INSTANCE, () -> open(older, disk(older)), geometry);
@@ -350,12 +350,12 @@ final class FakeAgent implements AutoCloseable {
       SegmentReceiver receiver =
           new SegmentReceiver(
               SystemRuntime.INSTANCE, source.hashes(), writer, buffer, StopSignal.NONE);
-      receiver.take(version);
+      receiver.reuseLocalBlocks(base);
       // It measures nothing, because a busy machine must not look like a slow link.
       if ((transfer == TransferMode.COMPACT || alwaysWantsUnits) && !receiver.missing().isEmpty()) {
-        source.patch(
+        source.receivePatch(
             receiver,
-            version,
+            base,
             PageHasher.of(ticket.snapshotId()),
             new PatchBuffers()::lend,
             StopSignal.NONE);
@@ -374,7 +374,7 @@ final class FakeAgent implements AutoCloseable {
               new ReportMessage.SegmentSealed(
                   ticket.head(), attempt, new AgentId("agent"), ticket.snapshotId(), receipt));
     }
-    source.done(attempt.value().getBytes(StandardCharsets.US_ASCII));
+    source.sendDone(attempt.value().getBytes(StandardCharsets.US_ASCII));
   }
 
   private static void json(HttpExchange exchange, String text) throws IOException {

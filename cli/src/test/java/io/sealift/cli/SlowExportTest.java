@@ -112,7 +112,7 @@ class SlowExportTest extends WithTransfers {
     interruptAt(agent.requests.get() + 2);
     exporting("golden:1", output(), "--connections", "1");
     agent.fault = n -> 0;
-    AgentTransferPermit offer =
+    AgentTransferPermit permit =
         AgentTransferPermit.of(
             ApiJson.decode(
                 ApiJson.encode(Objects.requireNonNull(answer.get())), DownloadJson.class),
@@ -121,7 +121,7 @@ class SlowExportTest extends WithTransfers {
     DiskDownload download =
         new DiskDownload(
             new DiskDownload.DownloadSettings(
-                offer, () -> offer, 1, Duration.ZERO, TransferMode.PLAIN),
+                permit, () -> permit, 1, Duration.ZERO, TransferMode.PLAIN),
             0);
     try (PartialExportFile part =
         PartialExportFile.open(

@@ -88,7 +88,7 @@ class UploadTest extends WithTransfers {
           if (!claims.hasNext()) {
             return true;
           }
-          channel.stored(claims.next());
+          channel.sendStoredBytes(claims.next());
           reports.drainPermits();
           reports.acquireUninterruptibly(3);
           return !claims.hasNext();

@@ -223,7 +223,7 @@ class ApiClientTest {
     ApiClient client =
         clientOf(
             exchange -> {
-              if (ReleaseHeader.OWN.equals(
+              if (ReleaseHeader.CURRENT_VALUE.equals(
                   exchange.getRequestHeaders().getFirst(ReleaseHeader.NAME))) {
                 exchange.getResponseHeaders().set(ReleaseHeader.NAME, "99.0.0");
               }

@@ -140,7 +140,7 @@ class ApiJsonTest {
     collect(ErrorJson.class, types);
     for (Class<?> api : APIS) {
       for (Field route : api.getFields()) {
-        collect(((ApiRoute<?, ?>) route.get(null)).answer(), types);
+        collect(((ApiRoute<?, ?>) route.get(null)).responseType(), types);
       }
     }
 

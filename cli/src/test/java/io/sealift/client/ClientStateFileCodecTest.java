@@ -46,7 +46,7 @@ final class ClientStateFileCodecTest {
 
     file.update(EMPTY);
 
-    assertThat(ApiJson.texts(file.read().orElseThrow())).isEqualTo(Map.of("later", "1"));
+    assertThat(ApiJson.toStringMap(file.read().orElseThrow())).isEqualTo(Map.of("later", "1"));
   }
 
   @Test

@@ -40,17 +40,18 @@ class ClientTunnelsTest {
 
   private static Dialer control(String url, Optional<Boolean> offered) {
     return login(url)
-        .agent(new Endpoint("north.example", 9102), Optional.empty(), offered, Optional.empty())
+        .agentDialers(
+            new Endpoint("north.example", 9102), Optional.empty(), offered, Optional.empty())
         .control();
   }
 
   @Test
   void onlyAnOfferedTunnelIsTriedAndItComesLast() {
-    assertThat(control(API, Optional.of(true)).ways())
+    assertThat(control(API, Optional.of(true)).routes())
         .map(DialRoute::isDirect)
         .containsExactly(true, false);
-    assertThat(control(API, Optional.empty()).ways()).hasSize(1);
-    assertThat(control("http://127.0.0.1:1", Optional.of(true)).ways()).hasSize(1);
+    assertThat(control(API, Optional.empty()).routes()).hasSize(1);
+    assertThat(control("http://127.0.0.1:1", Optional.of(true)).routes()).hasSize(1);
   }
 
   @Test
@@ -65,11 +66,12 @@ class ClientTunnelsTest {
     HttpTarget direct = HttpTarget.of(URI.create(API), Optional.empty(), ProxySettings.NONE);
     ClientTunnels pinned = login(API, "sealift-ca-1");
 
-    assertThat(login(API).switchesAfter(direct, untrusted)).isFalse();
-    assertThat(login(API, "sealift-ca-1", "company").switchesAfter(direct, untrusted)).isFalse();
-    assertThat(pinned.switchesAfter(direct, new IOException("refused"))).isFalse();
-    assertThatThrownBy(() -> pinned.switchesAfter(direct, untrusted))
+    assertThat(login(API).trySwitchToTunnel(direct, untrusted)).isFalse();
+    assertThat(login(API, "sealift-ca-1", "company").trySwitchToTunnel(direct, untrusted))
+        .isFalse();
+    assertThat(pinned.trySwitchToTunnel(direct, new IOException("refused"))).isFalse();
+    assertThatThrownBy(() -> pinned.trySwitchToTunnel(direct, untrusted))
         .isInstanceOf(TunnelException.class);
-    assertThat(pinned.toApi()).isEmpty();
+    assertThat(pinned.apiDialer()).isEmpty();
   }
 }

@@ -64,7 +64,7 @@ class ClusterFinderTest {
                     .find(Optional.of(directory).filter(any -> isNamed), Optional.empty()));
 
     try (TrialClusterStartupLock starting = TrialClusterStartupLock.starting(directory)) {
-      starting.set();
+      starting.acquire();
       new Thread(search).start();
       assertThat(notes.poll(1, TimeUnit.MINUTES))
           .isEqualTo("waiting for the cluster in %s to start", directory);

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
  * the share, all tickets that list it become invalid.
  */
 public record AccessRight(@JsonValue String name) {
-  private static final String ACCESS_KEY = "access-key/";
+  private static final String ACCESS_KEY_PREFIX = "access-key/";
   private static final int MAX_LENGTH = 200;
 
   @JsonCreator
@@ -20,11 +20,11 @@ public record AccessRight(@JsonValue String name) {
   }
 
   public static AccessRight accessKey(String accessKeyId) {
-    return new AccessRight(ACCESS_KEY + accessKeyId);
+    return new AccessRight(ACCESS_KEY_PREFIX + accessKeyId);
   }
 
   public boolean namesAccessKey() {
-    return name.startsWith(ACCESS_KEY);
+    return name.startsWith(ACCESS_KEY_PREFIX);
   }
 
   public static AccessRight key(KeyId keyId) {

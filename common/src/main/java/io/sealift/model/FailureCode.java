@@ -93,15 +93,15 @@ public enum FailureCode {
     USER
   }
 
-  private final RecoveryKind cure;
+  private final RecoveryKind recovery;
 
-  FailureCode(RecoveryKind cure) {
-    this.cure = cure;
+  FailureCode(RecoveryKind recovery) {
+    this.recovery = recovery;
   }
 
   /** Whether another attempt may succeed without a change by the user. */
   public boolean retryable() {
-    return cure != RecoveryKind.USER;
+    return recovery != RecoveryKind.USER;
   }
 
   /**
@@ -109,7 +109,7 @@ public enum FailureCode {
    * and the failure does not count against the task.
    */
   public boolean isOutage() {
-    return cure == RecoveryKind.TIME;
+    return recovery == RecoveryKind.TIME;
   }
 
   /** Whether a region's S3 server or key service is unavailable. All kinds of work wait for it. */

@@ -5,8 +5,8 @@ public final class IdFormat {
   /** A regular expression without groups for the id of an account, an agent or a region. */
   public static final String NAME = "[a-z0-9](?:[a-z0-9-]{0,38}[a-z0-9])?";
 
-  private static final int MAX_RANDOM_PART = 32;
-  private static final int MAX_NAME = 40;
+  private static final int MAX_RANDOM_PART_LENGTH = 32;
+  private static final int MAX_NAME_LENGTH = 40;
 
   private IdFormat() {}
 
@@ -22,7 +22,7 @@ public final class IdFormat {
   // many millions of ids.
   private static boolean isRandomPart(String value, int start) {
     int length = value.length() - start;
-    if (length < 1 || length > MAX_RANDOM_PART) {
+    if (length < 1 || length > MAX_RANDOM_PART_LENGTH) {
       return false;
     }
     for (int i = start; i < value.length(); i++) {
@@ -45,7 +45,7 @@ public final class IdFormat {
         return false;
       }
     }
-    return last >= 0 && last < MAX_NAME;
+    return last >= 0 && last < MAX_NAME_LENGTH;
   }
 
   static void requireName(String kind, String value) {

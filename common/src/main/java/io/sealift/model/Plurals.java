@@ -5,12 +5,12 @@ public final class Plurals {
   private Plurals() {}
 
   /** Formats a count with a regular noun, for example {@code 1 image} or {@code 2 images}. */
-  public static String of(long number, String one) {
-    return of(number, one, one + "s");
+  public static String of(long count, String singular) {
+    return of(count, singular, singular + "s");
   }
 
   /** Formats a count of a noun with an irregular plural. */
-  public static String of(long number, String one, String many) {
-    return number + " " + (number == 1 ? one : many);
+  public static String of(long count, String singular, String plural) {
+    return count + " " + (count == 1 ? singular : plural);
   }
 }

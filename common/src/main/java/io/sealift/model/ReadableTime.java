@@ -50,9 +50,9 @@ public final class ReadableTime {
     }
     ZonedDateTime local = time.atZone(zone);
     long days = ChronoUnit.DAYS.between(now.atZone(zone).toLocalDate(), local.toLocalDate());
-    String day =
+    String dayPattern =
         Map.of(-1L, "'yesterday' ", 0L, "", 1L, "'tomorrow' ").getOrDefault(days, "yyyy-MM-dd ");
-    return format(day + "HH:mm", time, zone);
+    return format(dayPattern + "HH:mm", time, zone);
   }
 
   private static String format(String pattern, Instant time, ZoneId zone) {

@@ -15,24 +15,24 @@ import java.util.stream.Stream;
  * Never use it for the arguments of a command.
  */
 public final class ShortList {
-  public static final int MOST_NAMED = 5;
+  public static final int MAX_LISTED = 5;
 
   private ShortList() {}
 
   /** Whether there are too many items to name each. */
   public static boolean isLong(Collection<?> items) {
-    return items.size() > MOST_NAMED;
+    return items.size() > MAX_LISTED;
   }
 
   /** Returns a text such as {@code a, b, c, d, e and 25 more}. */
   public static String of(Collection<?> items) {
-    return of(items, ", ", MOST_NAMED);
+    return of(items, ", ", MAX_LISTED);
   }
 
-  /** Joins the first {@code most} items, and counts the rest. */
-  public static String of(Collection<?> items, String separator, int most) {
-    return items.stream().limit(most).map(Object::toString).collect(Collectors.joining(separator))
-        + (items.size() > most ? " and %d more".formatted(items.size() - most) : "");
+  /** Joins the first {@code max} items, and counts the rest. */
+  public static String of(Collection<?> items, String separator, int max) {
+    return items.stream().limit(max).map(Object::toString).collect(Collectors.joining(separator))
+        + (items.size() > max ? " and %d more".formatted(items.size() - max) : "");
   }
 
   /** Returns a text such as {@code a: paused; b: offline; and 25 more}. */
@@ -44,8 +44,8 @@ public final class ShortList {
   public static List<String> lines(List<String> lines) {
     return isLong(lines)
         ? Stream.concat(
-                lines.stream().limit(MOST_NAMED),
-                Stream.of("and %d more".formatted(lines.size() - MOST_NAMED)))
+                lines.stream().limit(MAX_LISTED),
+                Stream.of("and %d more".formatted(lines.size() - MAX_LISTED)))
             .toList()
         : lines;
   }
@@ -65,12 +65,12 @@ public final class ShortList {
             groups
                 .computeIfAbsent(text.apply(item), any -> new ArrayList<>())
                 .add(name.apply(item)));
-    int more = groups.values().stream().skip(MOST_NAMED).mapToInt(List::size).sum();
+    int omittedCount = groups.values().stream().skip(MAX_LISTED).mapToInt(List::size).sum();
     return Stream.concat(
             groups.entrySet().stream()
-                .limit(MOST_NAMED)
+                .limit(MAX_LISTED)
                 .map(group -> of(group.getValue()) + ": " + group.getKey()),
-            more == 0 ? Stream.empty() : Stream.of("and %d more".formatted(more)))
+            omittedCount == 0 ? Stream.empty() : Stream.of("and %d more".formatted(omittedCount)))
         .toList();
   }
 }

@@ -13,14 +13,14 @@ public final class SortedLists {
    * Returns the index of the first element that matches the predicate, or the size if there is
    * none.
    *
-   * @param isReached if it holds for an element, it must hold for all later ones
+   * @param predicate if it holds for an element, it must hold for all later ones
    */
-  public static <E> int firstIn(List<E> list, Predicate<E> isReached) {
+  public static <E> int firstIndexMatching(List<E> list, Predicate<E> predicate) {
     int low = 0;
     int high = list.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (isReached.test(list.get(middle))) {
+      if (predicate.test(list.get(middle))) {
         high = middle;
       } else {
         low = middle + 1;
@@ -31,9 +31,10 @@ public final class SortedLists {
 
   /** Returns the element with this key. The list must be sorted by the keys. */
   public static <E, K extends Comparable<? super K>> Optional<E> find(
-      List<E> list, Function<E, K> key, K wanted) {
-    int index = firstIn(list, element -> key.apply(element).compareTo(wanted) >= 0);
-    return index < list.size() && key.apply(list.get(index)).equals(wanted)
+      List<E> list, Function<E, K> keyExtractor, K searchKey) {
+    int index =
+        firstIndexMatching(list, element -> keyExtractor.apply(element).compareTo(searchKey) >= 0);
+    return index < list.size() && keyExtractor.apply(list.get(index)).equals(searchKey)
         ? Optional.of(list.get(index))
         : Optional.empty();
   }

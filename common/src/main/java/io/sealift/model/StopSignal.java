@@ -11,9 +11,9 @@ public interface StopSignal {
   StopSignal NONE = () -> {};
 
   /** The longest wait between two checks, in milliseconds. */
-  long CHECK_MILLIS = 100;
+  long CHECK_INTERVAL_MILLIS = 100;
 
-  Duration CHECK = Duration.ofMillis(CHECK_MILLIS);
+  Duration CHECK_INTERVAL = Duration.ofMillis(CHECK_INTERVAL_MILLIS);
 
   /**
    * Returns normally if the work should continue, and throws otherwise.
@@ -27,7 +27,7 @@ public interface StopSignal {
    * Whether the agent has already reported this work as failed because it hangs. Other work can
    * then take its slots, although its thread has not ended.
    */
-  default boolean isGivenUp() {
+  default boolean isAbandoned() {
     return false;
   }
 
@@ -35,5 +35,5 @@ public interface StopSignal {
    * Marks the start or end of an upload to S3. If the work hangs in between, it fails with {@code
    * STORE_UNAVAILABLE} instead of {@code STALLED}.
    */
-  default void uploading(boolean isUploading) {}
+  default void setUploading(boolean isUploading) {}
 }

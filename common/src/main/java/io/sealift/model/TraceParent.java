@@ -25,22 +25,22 @@ public record TraceParent(String traceId, String spanId, boolean sampled) {
   public static final String HEADER = "traceparent";
 
   /** The number of fields in version 00. Later versions may have more fields after the flags. */
-  private static final int FIELDS = 4;
+  private static final int FIELD_COUNT = 4;
 
   private static final int MAX_CHARACTERS = 512;
   private static final String VERSION = "00";
-  private static final String NO_VERSION = "ff";
-  private static final String NO_TRACE = "0".repeat(32);
-  private static final String NO_SPAN = "0".repeat(16);
-  private static final int SAMPLED = 1;
-  private static final int HEXADECIMAL = 16;
+  private static final String INVALID_VERSION = "ff";
+  private static final String INVALID_TRACE_ID = "0".repeat(32);
+  private static final String INVALID_SPAN_ID = "0".repeat(16);
+  private static final int SAMPLED_FLAG = 1;
+  private static final int HEX_RADIX = 16;
 
   public TraceParent {
-    if (!isHexOtherThan(traceId, NO_TRACE)) {
+    if (!isHexOtherThan(traceId, INVALID_TRACE_ID)) {
       throw new IllegalArgumentException(
           "trace id must be 32 lower-case hexadecimal digits, not all zero");
     }
-    if (!isHexOtherThan(spanId, NO_SPAN)) {
+    if (!isHexOtherThan(spanId, INVALID_SPAN_ID)) {
       throw new IllegalArgumentException(
           "span id must be 16 lower-case hexadecimal digits, not all zero");
     }
@@ -54,20 +54,21 @@ public record TraceParent(String traceId, String spanId, boolean sampled) {
     if (header.length() > MAX_CHARACTERS) {
       return Optional.empty();
     }
-    String[] fields = header.split("-", FIELDS + 1);
-    if (fields.length < FIELDS
-        || !isHexOtherThan(fields[0], NO_VERSION)
-        || (fields.length > FIELDS && (fields[0].equals(VERSION) || hasControl(fields[FIELDS])))
-        || !isHexOtherThan(fields[1], NO_TRACE)
-        || !isHexOtherThan(fields[2], NO_SPAN)
+    String[] fields = header.split("-", FIELD_COUNT + 1);
+    if (fields.length < FIELD_COUNT
+        || !isHexOtherThan(fields[0], INVALID_VERSION)
+        || (fields.length > FIELD_COUNT
+            && (fields[0].equals(VERSION) || hasControlCharacter(fields[FIELD_COUNT])))
+        || !isHexOtherThan(fields[1], INVALID_TRACE_ID)
+        || !isHexOtherThan(fields[2], INVALID_SPAN_ID)
         || !Hex.hasDigits(fields[3], 2)) {
       return Optional.empty();
     }
-    boolean sampled = (Integer.parseInt(fields[3], HEXADECIMAL) & SAMPLED) == SAMPLED;
+    boolean sampled = (Integer.parseInt(fields[3], HEX_RADIX) & SAMPLED_FLAG) == SAMPLED_FLAG;
     return Optional.of(new TraceParent(fields[1], fields[2], sampled));
   }
 
-  private static boolean hasControl(String text) {
+  private static boolean hasControlCharacter(String text) {
     return text.chars().anyMatch(Character::isISOControl);
   }
 

@@ -34,14 +34,14 @@ final class AdministratorAccountBootstrap implements OutboxMessageFactory.Admini
   private final SecretSealer sealer;
   private final InstantSource clock;
   private volatile AccessKey key;
-  private volatile boolean isNew;
+  private volatile boolean isKeyNew;
 
   /** Reads the administrator's access key from {@code file}, or creates the file with a new key. */
   AdministratorAccountBootstrap(Path file, IdSource ids, SecretSealer sealer, InstantSource clock)
       throws IOException {
     this.file = file;
     this.ids = ids;
-    this.isNew = !Files.exists(file);
+    this.isKeyNew = !Files.exists(file);
     this.key = AccessKeyFile.openOrCreate(file, ids);
     this.sealer = sealer;
     this.clock = clock;
@@ -55,9 +55,9 @@ final class AdministratorAccountBootstrap implements OutboxMessageFactory.Admini
    * Called for each account record read from the journal. Once a record contains the access key
    * from this coordinator's key file, this class stops adding that key to the account.
    */
-  synchronized void seen(Account account) {
-    if (account.accessKeys().stream().anyMatch(this::isOwn)) {
-      isNew = false;
+  synchronized void onAccountRead(Account account) {
+    if (account.accessKeys().stream().anyMatch(this::isBootstrapKey)) {
+      isKeyNew = false;
     }
   }
 
@@ -70,25 +70,26 @@ final class AdministratorAccountBootstrap implements OutboxMessageFactory.Admini
   public Account account(Optional<Account> existing) {
     if (existing.isEmpty()) {
       return new Account(
-          accountId(), AccountRole.ADMINISTRATOR, List.of(sealed()), clock.instant());
+          accountId(), AccountRole.ADMINISTRATOR, List.of(sealedKey()), clock.instant());
     }
     Account account = existing.get();
     List<StoredAccessKey> keys = new ArrayList<>(account.accessKeys());
     keys.replaceAll(
-        stored -> needsSealing(stored) ? stored.withSealedSecret(sealed().sealedSecret()) : stored);
-    if (isNew && keys.stream().noneMatch(this::isOwn)) {
-      keys.add(sealed());
+        stored ->
+            needsSealing(stored) ? stored.withSealedSecret(sealedKey().sealedSecret()) : stored);
+    if (isKeyNew && keys.stream().noneMatch(this::isBootstrapKey)) {
+      keys.add(sealedKey());
     }
     return keys.equals(account.accessKeys()) ? account : account.withAccessKeys(keys);
   }
 
   @Override
   public synchronized void renewKey() {
-    AccessKey fresh = AccessKey.random(ids, Account.FIRST_ADMINISTRATOR.value());
+    AccessKey newKey = AccessKey.random(ids, Account.FIRST_ADMINISTRATOR.value());
     try {
-      AtomicFile.writePrivate(file, AccessKeyFile.lines(fresh));
-      key = fresh;
-      isNew = true;
+      AtomicFile.writePrivate(file, AccessKeyFile.format(newKey));
+      key = newKey;
+      isKeyNew = true;
     } catch (IOException e) {
       // Only log the failure: a restore must suspend the old access keys even if the new key cannot
       // be saved.
@@ -100,15 +101,15 @@ final class AdministratorAccountBootstrap implements OutboxMessageFactory.Admini
     }
   }
 
-  private boolean isOwn(StoredAccessKey stored) {
+  private boolean isBootstrapKey(StoredAccessKey stored) {
     return stored.id().equals(key.id());
   }
 
   private boolean needsSealing(StoredAccessKey stored) {
-    return isOwn(stored) && !sealer.isUnderNewestKey(key.id(), stored.sealedSecret());
+    return isBootstrapKey(stored) && !sealer.isUnderNewestKey(key.id(), stored.sealedSecret());
   }
 
-  private StoredAccessKey sealed() {
+  private StoredAccessKey sealedKey() {
     return new StoredAccessKey(key.id(), sealer.seal(key.id(), key.secret()), true);
   }
 }

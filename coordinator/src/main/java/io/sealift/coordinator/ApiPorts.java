@@ -27,68 +27,77 @@ public record ApiPorts(int api, int metrics) {
   /**
    * Starts the API and metrics servers, and returns their ports.
    *
-   * @param opened receives each resource that the caller must close, even if this method fails
+   * @param registerResource receives each resource that the caller must close, even if this method
+   *     fails
    */
   static ApiPorts open(
       CoordinatorSettings settings,
       ApiServices services,
-      RoleMetricsRegistry telemetry,
-      Consumer<AutoCloseable> opened)
+      RoleMetricsRegistry metricsRegistry,
+      Consumer<AutoCloseable> registerResource)
       throws IOException, InterruptedException {
 
     Vertx vertx =
         ApiServer.newVertx(
             settings.api(),
-            KnownClientAddresses.in(settings.dataDirectory(), ConnectionGuard.ADDRESSES_PER_USER));
-    opened.accept(() -> vertx.close().toCompletionStage().toCompletableFuture().join());
-    Optional<ApiCertificateSelector> shown =
+            KnownClientAddresses.load(
+                settings.dataDirectory(), ConnectionGuard.ADDRESSES_PER_USER));
+    registerResource.accept(() -> vertx.close().toCompletionStage().toCompletableFuture().join());
+    Optional<ApiCertificateSelector> certificateSelector =
         settings.certificate().isEmpty()
             ? Optional.empty()
-            : Optional.of(certificates(settings, services, telemetry, opened));
+            : Optional.of(
+                createCertificateSelector(settings, services, metricsRegistry, registerResource));
     ApiServer server =
-        new ApiServer(vertx, settings.api().withCertificate(shown), services, telemetry);
-    opened.accept(server);
+        new ApiServer(
+            vertx, settings.api().withCertificate(certificateSelector), services, metricsRegistry);
+    registerResource.accept(server);
     int api = server.start();
     server.startOnLoopback(settings.loopbackPort());
     int metrics = server.startMetrics(settings.metrics().bindHost(), settings.metrics().port());
     return new ApiPorts(api, metrics);
   }
 
-  private static ApiCertificateSelector certificates(
+  private static ApiCertificateSelector createCertificateSelector(
       CoordinatorSettings settings,
       ApiServices services,
-      RoleMetricsRegistry telemetry,
-      Consumer<AutoCloseable> opened)
+      RoleMetricsRegistry metrics,
+      Consumer<AutoCloseable> registerResource)
       throws IOException {
     InstantSource clock = services.runtime();
     CertificateFiles files = settings.certificate().orElseThrow();
-    CertificateFiles ownFiles = ofCluster(settings).orElse(files);
-    CertificateMonitor own =
-        CertificateMonitor.start(ownFiles, ownFiles.load(clock.instant()), clock, replaced -> {});
-    opened.accept(own);
-    CertificateMonitor configured = CertificateMonitor.startWith(own.current(), files, clock);
-    opened.accept(configured);
-    TlsCertificate substitute = own.current();
+    CertificateFiles clusterFiles = clusterCertificateFiles(settings).orElse(files);
+    CertificateMonitor clusterMonitor =
+        CertificateMonitor.start(
+            clusterFiles, clusterFiles.load(clock.instant()), clock, replaced -> {});
+    registerResource.accept(clusterMonitor);
+    CertificateMonitor configuredMonitor =
+        CertificateMonitor.startWithFallback(clusterMonitor.current(), files, clock);
+    registerResource.accept(configuredMonitor);
+    TlsCertificate fallback = clusterMonitor.current();
     // Until the configured certificate has loaded for the first time, serve the one from the
     // cluster's authority. Ask "own" each time, because that certificate may be renewed.
-    Supplier<TlsCertificate> shown =
+    Supplier<TlsCertificate> servedCertificate =
         () ->
-            configured.problem().isPresent() && configured.current().equals(substitute)
-                ? own.current()
-                : configured.current();
-    CertificateGauges.register(telemetry.registry(), "api", clock, () -> shown.get().expiresAt());
-    services.certificates().watch(Holder.API, () -> shown.get().certificate());
-    services.certificates().watchApiFiles(configured::problem);
-    return new ApiCertificateSelector(shown, own::current);
+            configuredMonitor.problem().isPresent() && configuredMonitor.current().equals(fallback)
+                ? clusterMonitor.current()
+                : configuredMonitor.current();
+    CertificateGauges.register(
+        metrics.registry(), "api", clock, () -> servedCertificate.get().expiresAt());
+    services.certificates().watch(Holder.API, () -> servedCertificate.get().certificate());
+    services.certificates().watchApiFiles(configuredMonitor::problem);
+    return new ApiCertificateSelector(servedCertificate, clusterMonitor::current);
   }
 
   /** The coordinator's certificate from the cluster's authority, if it has one. */
-  private static Optional<CertificateFiles> ofCluster(CoordinatorSettings settings)
+  private static Optional<CertificateFiles> clusterCertificateFiles(CoordinatorSettings settings)
       throws IOException {
     Optional<Path> file =
         settings
             .authority()
-            .flatMap(own -> CertificateAuthoritySettings.coordinatorIn(own.directory()))
+            .flatMap(
+                authority ->
+                    CertificateAuthoritySettings.coordinatorCertificateIn(authority.directory()))
             .or(settings.kafka()::clientCertificate);
     return file.isPresent()
             && ClusterSocketFactory.authorityName(Pem.certificates(file.get()).get(0)).isPresent()

@@ -90,72 +90,77 @@ public final class Coordinator implements AutoCloseable {
   private final Deque<AutoCloseable> closers = new ArrayDeque<>();
   private final RoleRuntime runtime;
   private final IdSource ids;
-  private final ClusterStateReplica view = new ClusterStateReplica();
-  private final CompletionWaiter operations;
+  private final ClusterStateReplica replica = new ClusterStateReplica();
+  private final CompletionWaiter waiter;
   private final LiveAgents agents = new LiveAgents();
-  private final NonceCache nonces = new NonceCache(view);
-  private final AccessKeyUseTracker lastUses = new AccessKeyUseTracker();
+  private final NonceCache nonces = new NonceCache(replica);
+  private final AccessKeyUseTracker keyUses = new AccessKeyUseTracker();
   private final ProgressAggregator progress = new ProgressAggregator();
   private final CoordinatorSettings settings;
   private final String coordinatorId;
   private final AdministratorAccountBootstrap administrator;
   private final SecretSealer sealer;
-  private final JournalHighWaterMark mark;
+  private final JournalHighWaterMark highWaterMark;
   private final CoordinatorEnvironment environment;
-  private final CoordinatorAuditLogger audits;
+  private final CoordinatorAuditLogger auditLogger;
   private final EnginePolicy policy;
   private final KafkaAccessReconciler kafkaAccess;
   private final ClusterCertificates certificates;
   private final ClusterBackupService backups;
-  private final CountDownLatch accounts = new CountDownLatch(1);
+  private final CountDownLatch accountsLoaded = new CountDownLatch(1);
   private volatile boolean isCaughtUp;
   private ApiPorts ports = new ApiPorts(0, 0);
 
   private Coordinator(
-      CoordinatorSettings settings, CoordinatorEnvironment environment, MachineFiles machine)
+      CoordinatorSettings settings, CoordinatorEnvironment environment, MachineFiles machineFiles)
       throws IOException {
     this.settings = settings;
     this.environment = environment;
     this.runtime = environment.runtime();
     this.ids = runtime.ids();
-    this.operations = new CompletionWaiter(view, runtime);
+    this.waiter = new CompletionWaiter(replica, runtime);
     Directories.create(settings.dataDirectory());
-    CoordinatorDataDirectory files = new CoordinatorDataDirectory(settings.dataDirectory());
+    CoordinatorDataDirectory dataDirectory = new CoordinatorDataDirectory(settings.dataDirectory());
     // Do this before writing any file: it fails if the cluster has an unsupported data format.
-    this.mark = JournalHighWaterMark.open(files.journalMark());
+    this.highWaterMark = JournalHighWaterMark.open(dataDirectory.journalMark());
     this.coordinatorId =
-        settings.coordinatorId().isPresent() ? settings.coordinatorId().get() : files.ownId(ids);
-    this.sealer = SecretSealer.open(files.secrets());
+        settings.coordinatorId().isPresent()
+            ? settings.coordinatorId().get()
+            : dataDirectory.readOrCreateId(ids);
+    this.sealer = SecretSealer.open(dataDirectory.secretsFile());
     this.administrator =
-        new AdministratorAccountBootstrap(files.administrator(), ids, sealer, runtime);
+        new AdministratorAccountBootstrap(dataDirectory.administratorFile(), ids, sealer, runtime);
     var trail = AuditTrail.open(settings.audit(), coordinatorId, environment.meters(), runtime);
-    this.audits = opened(new CoordinatorAuditLogger(trail, KeyRegionLookup.of(view)));
-    RegionRemovalMarkers removals = new RegionRemovalMarkers(files.removedRegions());
+    this.auditLogger =
+        registerCloseable(new CoordinatorAuditLogger(trail, KeyRegionLookup.of(replica)));
+    RegionRemovalMarkers removalMarkers = new RegionRemovalMarkers(dataDirectory.removedRegions());
     this.policy =
         new EnginePolicy(
             settings.maxTargets(),
             settings.runningPerRegion(),
             settings.archiveAfter(),
             settings.catalog(),
-            removals.withConfigured(settings.regions()));
+            removalMarkers.withConfigured(settings.regions()));
     String servers = settings.kafka().bootstrapServers();
     this.kafkaAccess =
-        opened(
+        registerCloseable(
             new KafkaAccessReconciler(
                 environment.kafka(),
                 settings.authority().flatMap(environment::kafkaAdmin),
                 (short) settings.replicationFactor(),
-                view,
-                removals,
+                replica,
+                removalMarkers,
                 runtime));
-    String forSites =
+    String siteBootstrapServers =
         settings.authority().flatMap(CertificateAuthoritySettings::joinKafka).orElse(servers);
     this.certificates =
-        opened(new ClusterCertificates(settings.authority(), forSites, view, runtime));
+        registerCloseable(
+            new ClusterCertificates(settings.authority(), siteBootstrapServers, replica, runtime));
     var journal = new JournalTopicClient(environment.kafka(), runtime);
-    var source = new HeadOfficeBackupSource(files, journal, machine);
+    var backupSource = new HeadOfficeBackupSource(dataDirectory, journal, machineFiles);
     this.backups =
-        new ClusterBackupService(files, settings.backupDirectory(), source, view, runtime);
+        new ClusterBackupService(
+            dataDirectory, settings.backupDirectory(), backupSource, replica, runtime);
   }
 
   private void open() throws IOException, InterruptedException, TimeoutException {
@@ -164,62 +169,71 @@ public final class Coordinator implements AutoCloseable {
     certificates.watchKafka(settings.kafka(), environment.meters());
     TopicClients kafka = environment.connect(health);
     kafkaAccess.prepare(List.of());
-    KafkaCommandSender sender = opened(new KafkaCommandSender(kafka, runtime));
-    TicketSigner tickets = new TicketSigner(coordinatorId, runtime.monotonic());
-    JournalFollower followed = new JournalFollower(view, entity -> seen(entity, sender));
-    TopicSubscription journal = opened(environment.readJournal(health, followed));
+    KafkaCommandSender sender = registerCloseable(new KafkaCommandSender(kafka, runtime));
+    TicketSigner ticketSigner = new TicketSigner(coordinatorId, runtime.monotonic());
+    JournalFollower follower =
+        new JournalFollower(replica, entity -> onJournalEntity(entity, sender));
+    TopicSubscription journal = registerCloseable(environment.readJournal(health, follower));
     journal.awaitCaughtUp(JOURNAL_TIMEOUT);
-    StartupChecks checks = new StartupChecks(settings, view, mark, sealer, runtime);
+    StartupChecks checks = new StartupChecks(settings, replica, highWaterMark, sealer, runtime);
     checks.run();
     isCaughtUp = true;
-    Supplier<Set<RegionId>> regions = () -> followed.regionsWith(policy.knownRegions());
+    Supplier<Set<RegionId>> regions = () -> follower.regionsWith(policy.knownRegions());
     kafkaAccess.prepare(regions.get());
     // Announce the ticket key to agents before the engine and the API start signing tickets.
     Duration interval = TicketKeyAnnouncer.INTERVAL;
-    var announcer = opened(TicketKeyAnnouncer.start(kafka, tickets, view, runtime, interval));
-    DecisionEngine engine = opened(startEngine(tickets, health, followed));
+    var announcer =
+        registerCloseable(
+            TicketKeyAnnouncer.start(kafka, ticketSigner, replica, runtime, interval));
+    DecisionEngine engine = registerCloseable(startEngine(ticketSigner, health, follower));
     announcer.stopWhen(() -> engine.failure().isPresent());
-    KafkaSiteMessenger views = opened(new KafkaSiteMessenger(kafka, followed, engine, runtime));
+    KafkaSiteMessenger messenger =
+        registerCloseable(new KafkaSiteMessenger(kafka, follower, engine, runtime));
     announcer.publishAddresses(
-        agents, view, () -> engine.isOwner() && !health.isUnreachable(), views::send);
-    var files = new CoordinatorDataDirectory(settings.dataDirectory());
-    opened(agents.diagnoses().persistIn(files.diagnoses(), runtime));
+        agents, replica, () -> engine.isOwner() && !health.isUnreachable(), messenger::send);
+    var dataDirectory = new CoordinatorDataDirectory(settings.dataDirectory());
+    registerCloseable(agents.diagnoses().persistIn(dataDirectory.diagnoses(), runtime));
     var listener = new AgentRegistrationListener(agents, runtime, runtime);
-    listener.correctedBy(policy::believed).observedBy(this::heard);
-    listener.observedBy((message, at) -> views.answer(message, at, agents, runtime.instant()));
+    listener.withCorrection(policy::withoutUntrustedClaim).withObserver(this::onAgentMessage);
+    listener.withObserver(
+        (message, receivedAt) ->
+            messenger.respondToIdClaim(message, receivedAt, agents, runtime.instant()));
     Supplier<List<String>> topics = () -> regions.get().stream().map(Topics::agents).toList();
-    opened(kafka.read(topics, Optional.empty(), listener));
-    opened(new ProgressReportConsumer(progress, view::visit, runtime).start(kafka, regions));
-    KafkaJobArchive archive = opened(new KafkaJobArchive(environment.kafka(), kafka, runtime));
-    KafkaNonceLog nonceLog = opened(new KafkaNonceLog(kafka, nonces, runtime));
+    registerCloseable(kafka.read(topics, Optional.empty(), listener));
+    registerCloseable(
+        new ProgressReportConsumer(progress, replica::visit, runtime).start(kafka, regions));
+    KafkaJobArchive archive =
+        registerCloseable(new KafkaJobArchive(environment.kafka(), kafka, runtime));
+    KafkaNonceLog nonceLog = registerCloseable(new KafkaNonceLog(kafka, nonces, runtime));
     nonceLog.awaitCaughtUp(JOURNAL_TIMEOUT);
-    Consumer<String> recreated =
+    Consumer<String> onTopicRecreated =
         topic -> {
-          journal.recreated(topic);
-          engine.recreated(topic);
-          announcer.recreated(topic);
-          nonceLog.recreated(topic);
-          archive.recreated(topic);
+          journal.onTopicRecreated(topic);
+          engine.onTopicRecreated(topic);
+          announcer.onTopicRecreated(topic);
+          nonceLog.onTopicRecreated(topic);
+          archive.onTopicRecreated(topic);
         };
-    var shortage = environment.watchKafka(health, regions, recreated, closers::push);
+    var diskShortage = environment.watchKafka(health, regions, onTopicRecreated, closers::push);
     Supplier<Optional<String>> failure =
         () ->
             journal
                 .failure()
                 .map(problem -> "the journal cannot be read: " + problem.getMessage())
-                .or(view::outdated)
+                .or(replica::outdated)
                 .or(nonceLog::failure)
                 .or(engine::failure)
                 .or(engine::stallReason);
-    checks.awaitAccounts(accounts, engine, regions.get());
+    checks.awaitAccounts(accountsLoaded, engine, regions.get());
     kafkaAccess.start();
     certificates.start(announcer::publish);
-    views.start(policy.catalog(), sealer, agents);
-    opened(backups).start(views.forBackups(agents));
-    opened(PeriodicCommands.start(view, sender, lastUses, agents.hosts(), runtime));
-    var state = new CoordinatorHealth(health, failure, shortage);
-    var commands = new SpaceCheckingCommandSender(state.watching(sender), shortage, runtime);
-    startApi(commands, archive, nonceLog, tickets, state, views);
+    messenger.start(policy.catalog(), sealer, agents);
+    registerCloseable(backups).start(messenger.forBackups(agents));
+    registerCloseable(PeriodicCommands.start(replica, sender, keyUses, agents.hosts(), runtime));
+    var coordinatorHealth = new CoordinatorHealth(health, failure, diskShortage);
+    var commands =
+        new SpaceCheckingCommandSender(coordinatorHealth.watching(sender), diskShortage, runtime);
+    startApi(commands, archive, nonceLog, ticketSigner, coordinatorHealth, messenger);
     logStart(engine);
   }
 
@@ -239,123 +253,125 @@ public final class Coordinator implements AutoCloseable {
    * @throws IOException if its files or its port cannot be used
    * @throws TimeoutException if Kafka delivers nothing of the journal for five minutes
    */
-  public static Coordinator start(CoordinatorSettings settings, RoleMetricsRegistry telemetry)
+  public static Coordinator start(CoordinatorSettings settings, RoleMetricsRegistry metrics)
       throws IOException, InterruptedException, TimeoutException {
-    return start(settings, telemetry, reason -> {}, Map::of);
+    return start(settings, metrics, reason -> {}, Map::of);
   }
 
   /**
    * Starts a coordinator that backs up its machine's files, and waits while Kafka is unreachable.
    *
-   * @param waits receives each reason to wait for Kafka
-   * @param machine supplies the machine's files for backups
+   * @param waitReasonListener receives each reason to wait for Kafka
+   * @param machineFiles supplies the machine's files for backups
    * @throws IOException if its files or its port cannot be used
    * @throws TimeoutException if Kafka delivers nothing of the journal for five minutes
    */
   public static Coordinator start(
       CoordinatorSettings settings,
-      RoleMetricsRegistry telemetry,
-      Consumer<String> waits,
-      MachineFiles machine)
+      RoleMetricsRegistry metrics,
+      Consumer<String> waitReasonListener,
+      MachineFiles machineFiles)
       throws IOException, InterruptedException, TimeoutException {
-    return start(settings, new SystemEnvironment(settings, telemetry, waits), machine);
+    return start(
+        settings, new SystemEnvironment(settings, metrics, waitReasonListener), machineFiles);
   }
 
   /** Starts a coordinator in this environment. */
   public static Coordinator start(
-      CoordinatorSettings settings, CoordinatorEnvironment environment, MachineFiles machine)
+      CoordinatorSettings settings, CoordinatorEnvironment environment, MachineFiles machineFiles)
       throws IOException, InterruptedException, TimeoutException {
-    Coordinator coordinator = new Coordinator(settings, environment, machine);
-    boolean serves = false;
+    Coordinator coordinator = new Coordinator(settings, environment, machineFiles);
+    boolean started = false;
     try {
       coordinator.open();
-      serves = true;
+      started = true;
       return coordinator;
     } finally {
-      if (!serves) {
+      if (!started) {
         coordinator.close();
       }
     }
   }
 
-  private void heard(AgentMessage message, Instant at) {
+  private void onAgentMessage(AgentMessage message, Instant receivedAt) {
     certificates.onAgentMessage(message);
-    if (agents.admits(message.region(), at)) {
+    if (agents.admits(message.region(), receivedAt)) {
       backups.onAgentMessage(message);
     }
     agents.links().onAgentMessage(message);
-    agents.diagnoses().onAgentMessage(message, at);
-    agents.views().onAgentMessage(message, at);
-    lastUses.onAgentMessage(view, message, at);
+    agents.diagnoses().onAgentMessage(message, receivedAt);
+    agents.views().onAgentMessage(message, receivedAt);
+    keyUses.onAgentMessage(replica, message, receivedAt);
   }
 
-  private void seen(Entity entity, KafkaCommandSender sender) {
+  private void onJournalEntity(Entity entity, KafkaCommandSender sender) {
     if (entity instanceof Account account) {
-      administrator.seen(account);
-      accounts.countDown();
+      administrator.onAccountRead(account);
+      accountsLoaded.countDown();
     }
     if (entity instanceof EngineClaim claim) {
-      mark.recordGeneration(claim.generation());
+      highWaterMark.recordGeneration(claim.generation());
       agents.engineClaimed(runtime.instant());
     }
     // Save the journal position only once caught up, to avoid a file write per replayed record.
     if (entity instanceof JournalRevision && isCaughtUp) {
-      mark.recordPosition(view.read(JournalRevision::history));
+      highWaterMark.recordPosition(replica.read(JournalRevision::history));
     }
     if (entity instanceof Region region) {
-      agents.follow(region, runtime.instant());
+      agents.applyRegionRecord(region, runtime.instant());
     }
-    sender.seen(entity);
-    operations.seen(entity);
+    sender.onEntity(entity);
+    waiter.onEntity(entity);
   }
 
-  private <T extends AutoCloseable> T opened(T part) {
-    closers.push(part);
-    return part;
+  private <T extends AutoCloseable> T registerCloseable(T resource) {
+    closers.push(resource);
+    return resource;
   }
 
   private DecisionEngine startEngine(
-      TicketSigner tickets, KafkaHealth health, JournalFollower followed) {
+      TicketSigner ticketSigner, KafkaHealth health, JournalFollower follower) {
     UserEventRouter events = new UserEventRouter(progress::of, ids, kafkaAccess.servesProducers());
     return DecisionEngine.start(
         environment.kafka(),
         new DecisionEngine.Member(coordinatorId, CoordinatorSettings.SESSION_TIMEOUT),
         () -> new EngineDecider(policy, ids, sealer.signer().verifier()),
-        new KafkaRecordAuthenticator(sealer, Topics.COPY_REQUESTS, lastUses),
-        new OutboxMessageFactory(events, tickets, sealer.signer(), administrator),
-        new EngineEnvironment(runtime, environment.meters(), followed, mark, health, audits));
+        new KafkaRecordAuthenticator(sealer, Topics.COPY_REQUESTS, keyUses),
+        new OutboxMessageFactory(events, ticketSigner, sealer.signer(), administrator),
+        new EngineEnvironment(
+            runtime, environment.meters(), follower, highWaterMark, health, auditLogger));
   }
 
   private void startApi(
       CommandSender sender,
       JobArchive archive,
       NonceLog nonceLog,
-      TicketSigner tickets,
+      TicketSigner ticketSigner,
       CoordinatorHealth health,
-      KafkaSiteMessenger sites)
+      KafkaSiteMessenger messenger)
       throws IOException, InterruptedException {
     ApiServices services =
         new ApiServices(
             coordinatorId,
             sender,
-            view,
+            replica,
             archive,
             agents,
             progress,
             new Authenticator(
-                view,
+                replica,
                 sealer,
                 nonces,
                 nonceLog,
                 AuthFailureLimiter.withDefaultLimit(environment.meters()),
-                lastUses),
+                keyUses),
             new AccessKeyFactory(sealer, ids),
-            tickets,
+            ticketSigner,
             new CopyDryRunPlanner(policy, agents, runtime),
             policy.catalog(),
             settings.maxTargets(),
-            operations,
-            audits,
+            waiter,
+            auditLogger,
             AuditReader.of(settings.audit()),
             health,
             kafkaAccess,
@@ -363,10 +379,11 @@ public final class Coordinator implements AutoCloseable {
             backups,
             ids,
             runtime,
-            new ClusterTunnels(settings.localTargets(), sites::send));
+            new ClusterTunnels(settings.localTargets(), messenger::send));
     // Start this before the API, so that no response blames a site for this coordinator's downtime.
     Instant now = runtime.instant();
-    view.visit(state -> agents.contacts().start(state, backups::isLocal, health::isKafkaDown, now));
+    replica.visit(
+        state -> agents.contacts().start(state, backups::isLocal, health::isKafkaDown, now));
     ports = environment.serve(services, closers::push);
   }
 
@@ -380,7 +397,7 @@ public final class Coordinator implements AutoCloseable {
 
   /** Returns the region's record in the journal, or a default record if there is none yet. */
   public Region region(RegionId id) {
-    return view.read(state -> Region.of(state, id)).orElse(Region.configured(id));
+    return replica.read(state -> Region.of(state, id)).orElse(Region.configured(id));
   }
 
   public AccessKey administratorKey() {

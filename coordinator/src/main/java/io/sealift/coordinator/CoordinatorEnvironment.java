@@ -44,11 +44,11 @@ public interface CoordinatorEnvironment {
   Supplier<Optional<String>> watchKafka(
       KafkaHealth health,
       Supplier<Set<RegionId>> regions,
-      Consumer<String> recreated,
-      Consumer<AutoCloseable> opened)
+      Consumer<String> onTopicRecreated,
+      Consumer<AutoCloseable> registerResource)
       throws InterruptedException;
 
-  ApiPorts serve(ApiServices services, Consumer<AutoCloseable> opened)
+  ApiPorts serve(ApiServices services, Consumer<AutoCloseable> registerResource)
       throws IOException, InterruptedException;
 
   /** Returns the rights of Kafka's super user, if the authority's directory has its certificate. */

@@ -93,12 +93,12 @@ public record CoordinatorSettings(
           "regions",
           ConfigType.listOf(ConfigType.REGION),
           "The first regions. `sealift region add` and `region remove` change the regions later.");
-  private static final ConfigKey<String> BOOTSTRAP =
+  private static final ConfigKey<String> BOOTSTRAP_SERVERS =
       ConfigKey.required(
           "kafka.bootstrap-servers",
           ConfigType.TEXT,
           "Addresses of Kafka brokers, as host:port, separated by commas.");
-  private static final ConfigKey<Integer> REPLICATION =
+  private static final ConfigKey<Integer> REPLICATION_FACTOR =
       ConfigKey.withDefault(
           "kafka.replication-factor",
           ConfigType.integer(1, 9),
@@ -111,7 +111,7 @@ public record CoordinatorSettings(
           ConfigType.size(ByteSize.parse("0B"), ByteSize.parse("1TiB")),
           "256MiB",
           "New copies and imports are refused while a broker's disk has less free space.");
-  private static final ConfigKey<Path> DATA =
+  private static final ConfigKey<Path> DATA_DIRECTORY =
       ConfigKey.required(
           "coordinator.data-directory",
           ConfigType.PATH,
@@ -123,7 +123,7 @@ public record CoordinatorSettings(
           ConfigType.PATH,
           "Existing directory, such as a network drive, that gets a copy of each backup of the head"
               + " office.");
-  private static final ConfigKey<String> BIND =
+  private static final ConfigKey<String> BIND_HOST =
       ConfigKey.withDefault(
           "coordinator.bind-host",
           ConfigType.TEXT,
@@ -173,7 +173,7 @@ public record CoordinatorSettings(
           ConfigType.integer(1, 64),
           "5",
           "Largest number of target regions in one request.");
-  private static final ConfigKey<Integer> RUNNING =
+  private static final ConfigKey<Integer> RUNNING_PER_REGION =
       ConfigKey.withDefault(
           "copy.running-per-region",
           ConfigType.integer(1, 1000),
@@ -222,16 +222,16 @@ public record CoordinatorSettings(
       List.of(
           ID,
           REGIONS,
-          BOOTSTRAP,
+          BOOTSTRAP_SERVERS,
           KafkaSettings.CLEAR_TEXT,
-          REPLICATION,
+          REPLICATION_FACTOR,
           DISK_RESERVE,
-          DATA,
+          DATA_DIRECTORY,
           BACKUP_DIRECTORY,
-          BIND,
+          BIND_HOST,
           PORT,
           LOOPBACK_PORT,
-          MetricsAddress.BIND,
+          MetricsAddress.BIND_HOST,
           MetricsAddress.PORT,
           CERTIFICATE,
           KEY,
@@ -239,7 +239,7 @@ public record CoordinatorSettings(
           PROXY_PROTOCOL,
           LocalTargets.BROKERS,
           MAX_TARGETS,
-          RUNNING,
+          RUNNING_PER_REGION,
           INHERIT_TAGS,
           ENCRYPTED_REGIONS,
           TRANSFER,
@@ -259,12 +259,12 @@ public record CoordinatorSettings(
           CoordinatorSettings::certificateProblems,
           LocalTargets::problems,
           CoordinatorSettings::proxyProblems,
-          new ExposedPortCheck(BIND, CERTIFICATE, CLEAR_TEXT),
-          new ExposedPortCheck(MetricsAddress.BIND, CERTIFICATE, CLEAR_TEXT),
-          MetricsAddress.differ(MetricsAddress.PORT, PORT),
-          MetricsAddress.differ(LOOPBACK_PORT, PORT),
-          MetricsAddress.differ(LOOPBACK_PORT, MetricsAddress.PORT),
-          KafkaSettings.exposure(BOOTSTRAP));
+          new ExposedPortCheck(BIND_HOST, CERTIFICATE, CLEAR_TEXT),
+          new ExposedPortCheck(MetricsAddress.BIND_HOST, CERTIFICATE, CLEAR_TEXT),
+          MetricsAddress.distinctPortsCheck(MetricsAddress.PORT, PORT),
+          MetricsAddress.distinctPortsCheck(LOOPBACK_PORT, PORT),
+          MetricsAddress.distinctPortsCheck(LOOPBACK_PORT, MetricsAddress.PORT),
+          KafkaSettings.tlsRequiredCheck(BOOTSTRAP_SERVERS));
 
   public CoordinatorSettings {
     regions = Set.copyOf(regions);
@@ -276,16 +276,16 @@ public record CoordinatorSettings(
    * certificate does not block startup or a restore.
    */
   private static List<String> certificateProblems(ConfigValues values) {
-    Optional<Path> own =
+    Optional<Path> clusterCertificate =
         values
             .find(CertificateAuthoritySettings.DIRECTORY)
-            .flatMap(CertificateAuthoritySettings::coordinatorIn);
+            .flatMap(CertificateAuthoritySettings::coordinatorCertificateIn);
     Optional<CertificateFiles> files = TLS.read(values);
-    boolean hasSubstitute =
-        own.isPresent()
+    boolean hasFallback =
+        clusterCertificate.isPresent()
             && files.isPresent()
-            && !files.get().certificate().startsWith(own.get().resolveSibling(""));
-    return hasSubstitute ? List.of() : TLS.problems(values);
+            && !files.get().certificate().startsWith(clusterCertificate.get().resolveSibling(""));
+    return hasFallback ? List.of() : TLS.problems(values);
   }
 
   private static List<String> proxyProblems(ConfigValues values) {
@@ -305,8 +305,8 @@ public record CoordinatorSettings(
    * Finds a setting that names an unknown region. Without this check, a typo in a region's name
    * could silently disable its encryption requirement.
    */
-  Optional<String> unknownRegion(Predicate<RegionId> isInJournal) {
-    Map<ConfigKey<?>, Stream<RegionId>> named =
+  Optional<String> findUnknownRegion(Predicate<RegionId> isInJournal) {
+    Map<ConfigKey<?>, Stream<RegionId>> regionsBySetting =
         Map.of(
             ENCRYPTED_REGIONS,
             catalog.encryptedRegions().stream(),
@@ -314,7 +314,7 @@ public record CoordinatorSettings(
             catalog.transfers().stream().flatMap(TransferModeSetting::regions),
             KMS_REGION,
             kmsRegion.stream());
-    return named.entrySet().stream()
+    return regionsBySetting.entrySet().stream()
         .flatMap(
             setting ->
                 setting
@@ -358,16 +358,16 @@ public record CoordinatorSettings(
     return new CoordinatorSettings(
         values.find(ID),
         Set.copyOf(values.get(REGIONS)),
-        new KafkaSettings(values.get(BOOTSTRAP), values.passThrough()),
-        values.get(DATA),
+        new KafkaSettings(values.get(BOOTSTRAP_SERVERS), values.passThrough()),
+        values.get(DATA_DIRECTORY),
         values.find(BACKUP_DIRECTORY),
-        values.get(BIND),
+        values.get(BIND_HOST),
         values.get(PORT),
         values.find(LOOPBACK_PORT),
         MetricsAddress.of(values),
         values.get(MAX_TARGETS),
-        values.get(RUNNING),
-        values.get(REPLICATION),
+        values.get(RUNNING_PER_REGION),
+        values.get(REPLICATION_FACTOR),
         values.get(DISK_RESERVE),
         ARCHIVE_AFTER,
         catalog(values),

@@ -48,34 +48,40 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
     implements CopyDryRunChecker {
   @Override
   public List<PlannedTarget> check(ClusterState state, AccountId account, CopyRequest request) {
-    DryRunResult survey =
+    DryRunResult dryRun =
         new CopyRequestValidator(state, policy.catalog(), policy.maxTargets(), account)
             .dryRun(request);
     return IntStream.range(0, request.targets().size())
-        .mapToObj(i -> planned(state, account, request, i, survey))
+        .mapToObj(i -> planTarget(state, account, request, i, dryRun))
         .toList();
   }
 
-  private PlannedTarget planned(
-      ClusterState state, AccountId account, CopyRequest request, int number, DryRunResult survey) {
-    RegionId region = new RegionId(request.targets().get(number).region());
-    CopyPlan plan = survey.plan();
+  private PlannedTarget planTarget(
+      ClusterState state,
+      AccountId account,
+      CopyRequest request,
+      int targetIndex,
+      DryRunResult dryRun) {
+    RegionId region = new RegionId(request.targets().get(targetIndex).region());
+    CopyPlan plan = dryRun.plan();
     Optional<CopyPlan.Target> target =
-        plan.targets().stream().filter(each -> each.region().equals(region)).findFirst();
+        plan.targets().stream().filter(candidate -> candidate.region().equals(region)).findFirst();
     if (target.filter(CopyPlan.Target::isPresent).isPresent()) {
       return PlannedTarget.present(
           region,
           KeyDisplayNames.nameOf(state, target.get().existing().orElseThrow().keyReference()));
     }
-    Optional<Long> free =
+    Optional<Long> freeBytes =
         agents
             .latestIn(region, clock.instant())
             .filter(agent -> agent.storeTotalBytes() > 0) // 0 means an unknown size.
             .map(AgentRegistered::storeFreeBytes);
     DeltaBaseSelector selector = new DeltaBaseSelector(state);
     List<SnapshotId> bases =
-        target.map(planned -> selector.planned(account, plan, planned)).orElse(List.of());
-    CopyEstimator past =
+        target
+            .map(plannedTarget -> selector.plannedBases(account, plan, plannedTarget))
+            .orElse(List.of());
+    CopyEstimator estimator =
         new CopyEstimator(
             state,
             account,
@@ -84,71 +90,75 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
             target.flatMap(CopyPlan.Target::version).map(VersionId::nameId),
             !bases.isEmpty());
     List<RegionId> route = HubRouting.route(state, plan.sourceSnapshots(), region);
-    Optional<Long> limit = rate(state, plan, lastSource(route), region);
-    Optional<Long> measured =
+    Optional<Long> rateLimit = rateLimit(state, plan, lastSource(route), region);
+    Optional<Long> measuredRate =
         agents
             .links()
             .between(lastSource(route), region, clock.instant())
             .flatMap(LinkProbeResult::bytesPerSecond);
-    long growth = growth(state, plan, bases);
-    Optional<Long> transferred =
-        areEqual(state, plan, bases)
+    long growthBytes = growthBytes(state, plan, bases);
+    Optional<Long> transferBytes =
+        basesEqualSource(state, plan, bases)
             ? Optional.of(0L)
-            : past.transferredFor(plan.bytes() - growth).map(bytes -> bytes + growth);
+            : estimator
+                .transferredFor(plan.bytes() - growthBytes)
+                .map(bytes -> bytes + growthBytes);
 
     // The fallback if earlier copies give no estimate ("transferred" is empty): a region without an
     // older version to reuse must receive all bytes.
-    Optional<Long> all = bases.isEmpty() ? Optional.of(plan.bytes()) : Optional.empty();
-    Optional<Long> seconds =
-        longer(
-            past.secondsFor(plan.bytes()),
-            transferred
-                .or(() -> all)
-                .flatMap(bytes -> secondsToTransfer(past, limit, measured, bytes)));
+    Optional<Long> fullBytes = bases.isEmpty() ? Optional.of(plan.bytes()) : Optional.empty();
+    Optional<Long> estimatedSeconds =
+        max(
+            estimator.secondsFor(plan.bytes()),
+            transferBytes
+                .or(() -> fullBytes)
+                .flatMap(bytes -> secondsToTransfer(estimator, rateLimit, measuredRate, bytes)));
     return new PlannedTarget(
         region,
         false,
         plan.bytes(),
-        place(state, account, region, plan.priority()),
+        queuePosition(state, account, region, plan.priority()),
         target
             .map(CopyPlan.Target::keyReference)
             .filter(key -> !key.equals(KeyReference.DEFAULT))
             .map(OpenEnum::of),
-        target.map(planned -> KeyDisplayNames.nameOf(state, planned.keyReference())),
-        bases.stream().findFirst().flatMap(disk -> selector.describe(account, disk)),
-        transferred,
-        seconds,
-        secondsToTransfer(past, limit, measured, plan.bytes())
-            .map(full -> Math.max(full, seconds.orElse(0L))),
-        free,
+        target.map(plannedTarget -> KeyDisplayNames.nameOf(state, plannedTarget.keyReference())),
+        bases.stream().findFirst().flatMap(baseId -> selector.describe(account, baseId)),
+        transferBytes,
+        estimatedSeconds,
+        secondsToTransfer(estimator, rateLimit, measuredRate, plan.bytes())
+            .map(fullSeconds -> Math.max(fullSeconds, estimatedSeconds.orElse(0L))),
+        freeBytes,
         Optional.empty(),
-        problem(state, survey, number, route, free),
+        findProblem(state, dryRun, targetIndex, route, freeBytes),
         route,
         waitingReason(state, route));
   }
 
-  private Optional<TargetProblem> problem(
+  private Optional<TargetProblem> findProblem(
       ClusterState state,
-      DryRunResult survey,
-      int number,
+      DryRunResult dryRun,
+      int targetIndex,
       List<RegionId> route,
-      Optional<Long> free) {
+      Optional<Long> freeBytes) {
     RegionId region = route.get(route.size() - 1);
-    String field = "targets[" + number + "].region";
-    return Optional.ofNullable(survey.refused().get(region))
+    String field = "targets[" + targetIndex + "].region";
+    return Optional.ofNullable(dryRun.refused().get(region))
         .map(TargetProblem::of)
         .or(
             () ->
-                free.filter(bytes -> bytes < neededBytes(state, survey.plan()))
-                    .map(bytes -> tooSmall(field, region, bytes)))
+                freeBytes
+                    .filter(bytes -> bytes < neededBytes(state, dryRun.plan()))
+                    .map(bytes -> noSpaceProblem(field, region, bytes)))
         .or(
             () ->
                 agents
                     .links()
                     .whyClosed(lastSource(route), region, clock.instant())
                     .map(
-                        why ->
-                            new TargetProblem(field, FailureCode.SOURCE_UNREACHABLE.name(), why)));
+                        reason ->
+                            new TargetProblem(
+                                field, FailureCode.SOURCE_UNREACHABLE.name(), reason)));
   }
 
   private static RegionId lastSource(List<RegionId> route) {
@@ -159,7 +169,7 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
     RegionId region = route.get(route.size() - 1);
     return RegionSettings.of(state, region)
         .calendar()
-        .whyOff(region, clock.instant())
+        .receiveOffReason(region, clock.instant())
         .or(
             () ->
                 Uplink.between(state, lastSource(route), region)
@@ -169,21 +179,21 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
                 route.size() > 2
                     ? Optional.of("waits for hub " + lastSource(route))
                     : Optional.empty())
-        .or(() -> agents.outage(region, clock.instant()).map(why -> "waits: " + why))
+        .or(() -> agents.outage(region, clock.instant()).map(reason -> "waits: " + reason))
         .or(
             () ->
                 RegionJsonMapper.writeProblem(agents.aliveIn(region, clock.instant()))
-                    .map(problem -> "may wait: " + problem.words()))
+                    .map(problem -> "may wait: " + problem.describe()))
         // Say "may wait", because a source region that cannot write may still be able to read.
         .or(
             () ->
                 agents
                     .outage(route.get(0), clock.instant())
-                    .map(why -> "may wait for the source: " + why))
-        .or(() -> unprobedLink(lastSource(route), region));
+                    .map(reason -> "may wait for the source: " + reason))
+        .or(() -> unprobedLinkReason(lastSource(route), region));
   }
 
-  private Optional<String> unprobedLink(RegionId source, RegionId target) {
+  private Optional<String> unprobedLinkReason(RegionId source, RegionId target) {
     Instant now = clock.instant();
     return agents.links().between(source, target, now).isEmpty()
             && agents.links().expected(source, target, now) == Reachability.CLOSED
@@ -191,7 +201,8 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
         : Optional.empty();
   }
 
-  private Optional<Long> rate(ClusterState state, CopyPlan plan, RegionId source, RegionId region) {
+  private Optional<Long> rateLimit(
+      ClusterState state, CopyPlan plan, RegionId source, RegionId region) {
     return Stream.of(
             plan.maxBytesPerSecond(),
             nextRate(RegionSettings.of(state, region).calendar())
@@ -212,11 +223,12 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
    * Returns how much more data the source has than its older version. At least this much must be
    * transferred.
    */
-  private static long growth(ClusterState state, CopyPlan plan, List<SnapshotId> bases) {
+  private static long growthBytes(ClusterState state, CopyPlan plan, List<SnapshotId> bases) {
     return bases.isEmpty() ? 0 : Math.max(0, plan.bytes() - state.segments().plainBytes(bases));
   }
 
-  private static boolean areEqual(ClusterState state, CopyPlan plan, List<SnapshotId> bases) {
+  private static boolean basesEqualSource(
+      ClusterState state, CopyPlan plan, List<SnapshotId> bases) {
     return bases.stream()
         .map(id -> state.snapshot(id).orElseThrow().digest())
         .toList()
@@ -228,14 +240,16 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
    * else the measured link speed. The current rate limit caps that speed.
    */
   private static Optional<Long> secondsToTransfer(
-      CopyEstimator past, Optional<Long> limit, Optional<Long> measured, long bytes) {
-    Function<Long, Long> seconds = rate -> (long) Math.ceil((double) bytes / Math.max(1, rate));
-    return longer(
-        past.secondsToTransfer(bytes).or(() -> measured.map(seconds)), limit.map(seconds));
+      CopyEstimator estimator, Optional<Long> rateLimit, Optional<Long> measuredRate, long bytes) {
+    Function<Long, Long> secondsAtRate =
+        rate -> (long) Math.ceil((double) bytes / Math.max(1, rate));
+    return max(
+        estimator.secondsToTransfer(bytes).or(() -> measuredRate.map(secondsAtRate)),
+        rateLimit.map(secondsAtRate));
   }
 
-  private static Optional<Long> longer(Optional<Long> one, Optional<Long> other) {
-    return Stream.concat(one.stream(), other.stream()).max(Comparator.naturalOrder());
+  private static Optional<Long> max(Optional<Long> first, Optional<Long> second) {
+    return Stream.concat(first.stream(), second.stream()).max(Comparator.naturalOrder());
   }
 
   /** Returns the free space that an agent requires before it starts the copy. */
@@ -243,24 +257,24 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
     return state.segments().totalStoredBytes(plan.sourceSnapshots());
   }
 
-  private static TargetProblem tooSmall(String field, RegionId region, long freeBytes) {
+  private static TargetProblem noSpaceProblem(String field, RegionId region, long freeBytes) {
     return new TargetProblem(
         field,
         FailureCode.NO_SPACE.name(),
         "the copy does not fit: region %s has %d bytes free".formatted(region, freeBytes));
   }
 
-  private int place(ClusterState state, AccountId account, RegionId region, int priority) {
+  private int queuePosition(ClusterState state, AccountId account, RegionId region, int priority) {
     int running = 0;
-    int before = 0;
-    for (TargetCopy target : state.work().openTargets()) {
+    int queuedAhead = 0;
+    for (TargetCopy target : state.openWork().openTargets()) {
       if (target.region().equals(region)) {
         running += target.account().equals(account) && target.countsAsRunning() ? 1 : 0;
-        before +=
+        queuedAhead +=
             state.queue().contains(target.id()) && priority(state, target) >= priority ? 1 : 0;
       }
     }
-    return running < policy.runningPerAccountAndRegion() ? 0 : 1 + before;
+    return running < policy.runningPerAccountAndRegion() ? 0 : 1 + queuedAhead;
   }
 
   private static int priority(ClusterState state, TargetCopy target) {

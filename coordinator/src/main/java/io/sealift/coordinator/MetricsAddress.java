@@ -14,7 +14,7 @@ import java.util.List;
 public record MetricsAddress(String bindHost, int port) {
   public static final MetricsAddress LOCAL = new MetricsAddress("127.0.0.1", 0);
 
-  static final ConfigKey<String> BIND =
+  static final ConfigKey<String> BIND_HOST =
       ConfigKey.withDefault(
           "coordinator.metrics-bind-host",
           ConfigType.TEXT,
@@ -28,17 +28,17 @@ public record MetricsAddress(String bindHost, int port) {
           "Port for metrics, with the API's certificate. 0 means any free port.");
 
   static MetricsAddress of(ConfigValues values) {
-    return new MetricsAddress(values.get(BIND), values.get(PORT));
+    return new MetricsAddress(values.get(BIND_HOST), values.get(PORT));
   }
 
   /**
    * Checks that two ports differ. Vert.x lets two servers share a port without an error, and then
    * gives them the requests in turn.
    */
-  static ConfigCheck differ(ConfigKey<Integer> one, ConfigKey<Integer> other) {
+  static ConfigCheck distinctPortsCheck(ConfigKey<Integer> first, ConfigKey<Integer> second) {
     return values ->
-        values.find(one).orElse(0) != 0 && values.find(one).equals(values.find(other))
-            ? List.of("%s: must differ from %s".formatted(one.name(), other.name()))
+        values.find(first).orElse(0) != 0 && values.find(first).equals(values.find(second))
+            ? List.of("%s: must differ from %s".formatted(first.name(), second.name()))
             : List.of();
   }
 }

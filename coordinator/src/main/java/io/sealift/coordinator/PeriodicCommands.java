@@ -17,30 +17,32 @@ final class PeriodicCommands {
 
   /** Starts to send the commands, until the caller closes the result. */
   static Worker start(
-      ClusterStateReplica view,
+      ClusterStateReplica replica,
       CommandSender sender,
-      AccessKeyUseTracker keys,
-      RepeatedHostReports hosts,
+      AccessKeyUseTracker keyUses,
+      RepeatedHostReports hostReports,
       RoleRuntime runtime) {
     Worker timer = runtime.worker("periodic-commands");
     timer.repeat(
-        AccessKeyUseTracker.INTERVAL, AccessKeyUseTracker.INTERVAL, () -> keys.flush(view, sender));
+        AccessKeyUseTracker.FLUSH_INTERVAL,
+        AccessKeyUseTracker.FLUSH_INTERVAL,
+        () -> keyUses.flush(replica, sender));
     timer.repeat(
         RepeatedHostReports.INTERVAL,
         RepeatedHostReports.INTERVAL,
         () -> {
           for (Map<String, Long> batch :
-              view.read(state -> hosts.takeBatches(state, runtime.instant()))) {
+              replica.read(state -> hostReports.takeBatches(state, runtime.instant()))) {
             var unused =
                 sender
                     .send(
                         Account.FIRST_ADMINISTRATOR,
-                        new TraceParentFactory().begin(),
+                        new TraceParentFactory().newTrace(),
                         new ImageVersionCommand.HostsHeard(batch))
                     .whenComplete(
                         (outcome, failure) -> {
                           if (failure != null) {
-                            hosts.sendAgain(batch.keySet());
+                            hostReports.sendAgain(batch.keySet());
                           }
                         });
           }

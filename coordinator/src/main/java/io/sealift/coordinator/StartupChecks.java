@@ -26,34 +26,37 @@ import org.slf4j.LoggerFactory;
 /** Refuses to start a coordinator if its files or settings do not fit the journal. */
 record StartupChecks(
     CoordinatorSettings settings,
-    ClusterStateReplica view,
-    JournalHighWaterMark mark,
+    ClusterStateReplica replica,
+    JournalHighWaterMark highWaterMark,
     SecretSealer sealer,
     RoleRuntime runtime) {
   private static final Logger LOGGER = LoggerFactory.getLogger(StartupChecks.class);
   private static final Duration ACCOUNT_TIMEOUT = Duration.ofMinutes(1);
-  private static final Duration ENGINE_CHECK = Duration.ofMillis(100);
+  private static final Duration ENGINE_POLL_INTERVAL = Duration.ofMillis(100);
 
   void run() throws IOException {
-    view.incomplete()
+    replica
+        .incomplete()
         .ifPresent(
-            why -> LOGGER.atError().addKeyValue("reason", why).log("coordinator needs an upgrade"));
+            reason ->
+                LOGGER.atError().addKeyValue("reason", reason).log("coordinator needs an upgrade"));
     try {
       check();
     } catch (IOException e) {
       // If some journal records need a newer release, report that as the cause. Otherwise the error
       // would suggest that they are lost.
-      throw view.incomplete().map(why -> new IOException(why, e)).orElse(e);
+      throw replica.incomplete().map(reason -> new IOException(reason, e)).orElse(e);
     }
   }
 
   private void check() throws IOException {
-    requireWholeJournal();
+    requireCompleteJournal();
     requireOwnCluster();
-    Optional<String> unknown =
-        settings.unknownRegion(region -> view.read(state -> Region.of(state, region).isPresent()));
-    if (unknown.isPresent()) {
-      throw new IOException(unknown.get());
+    Optional<String> unknownRegionProblem =
+        settings.findUnknownRegion(
+            region -> replica.read(state -> Region.of(state, region).isPresent()));
+    if (unknownRegionProblem.isPresent()) {
+      throw new IOException(unknownRegionProblem.get());
     }
   }
 
@@ -61,10 +64,10 @@ record StartupChecks(
    * Waits until the administrator's account exists. In a new cluster, the owner of the engine
    * creates it. Until then, the API would refuse the administrator's signature.
    */
-  void awaitAccounts(CountDownLatch accounts, DecisionEngine engine, Set<RegionId> regions)
+  void awaitAccounts(CountDownLatch accountsLoaded, DecisionEngine engine, Set<RegionId> regions)
       throws InterruptedException {
     long deadline = runtime.nanoTime() + ACCOUNT_TIMEOUT.toNanos();
-    while (!runtime.await(accounts::await, ENGINE_CHECK)) {
+    while (!runtime.await(accountsLoaded::await, ENGINE_POLL_INTERVAL)) {
       if (engine.failure().isPresent() || runtime.nanoTime() - deadline > 0) {
         LOGGER.atWarn().log("serving a cluster without accounts: the engine has no owner");
         return;
@@ -74,31 +77,31 @@ record StartupChecks(
     // newly configured region is added only when the engine gets a new owner.
     var retries =
         new RetryLoop(runtime, Backoff.NEARBY, CoordinatorSettings.SESSION_TIMEOUT.multipliedBy(2));
-    while (!view.regions().containsAll(regions) && !retries.isOver()) {
+    while (!replica.regions().containsAll(regions) && !retries.isTimedOut()) {
       retries.pause();
     }
     // If the journal has lost records, wait until the engine has suspended the access keys. A lost
     // record may have disabled one.
-    var claim = new RetryLoop(runtime, Backoff.NEARBY, ACCOUNT_TIMEOUT);
-    while (lacksMarkedPosition() && engine.failure().isEmpty() && !claim.isOver()) {
-      claim.pause();
+    var suspensionRetries = new RetryLoop(runtime, Backoff.NEARBY, ACCOUNT_TIMEOUT);
+    while (lacksMarkedPosition() && engine.failure().isEmpty() && !suspensionRetries.isTimedOut()) {
+      suspensionRetries.pause();
     }
   }
 
   private boolean lacksMarkedPosition() {
-    JournalPosition marked = mark.position();
-    return view.read(JournalRevision::history).lacks(marked);
+    JournalPosition markedPosition = highWaterMark.position();
+    return replica.read(JournalRevision::history).lacks(markedPosition);
   }
 
   /**
    * Refuses to start if the journal has lost records, because the remaining records would be
    * mistaken for the complete state.
    */
-  private void requireWholeJournal() throws IOException {
+  private void requireCompleteJournal() throws IOException {
     Optional<EngineClaim> claim =
-        view.read(state -> state.find(EngineClaim.class, EngineClaim.KEY));
+        replica.read(state -> state.find(EngineClaim.class, EngineClaim.KEY));
     Optional<String> problem =
-        mark.problem(claim.map(EngineClaim::generation).orElse(EngineGeneration.NONE));
+        highWaterMark.problem(claim.map(EngineClaim::generation).orElse(EngineGeneration.NONE));
     if (problem.isPresent()) {
       throw new IOException(problem.get());
     }
@@ -109,13 +112,13 @@ record StartupChecks(
    * journal, because the coordinator could then authenticate no request.
    */
   private void requireOwnCluster() throws IOException {
-    if (!sealer.fits(view.read(state -> state.all(Account.class, Account.KIND)))) {
+    if (!sealer.matchesAccounts(replica.read(state -> state.all(Account.class, Account.KIND)))) {
       throw new IOException(
           ("coordinator.data-directory: %s cannot decrypt the secrets of the cluster at Kafka %s;"
                   + " copy the file from a coordinator of that cluster, or run sealift restore"
                   + " BACKUPS")
               .formatted(
-                  new CoordinatorDataDirectory(settings.dataDirectory()).secrets(),
+                  new CoordinatorDataDirectory(settings.dataDirectory()).secretsFile(),
                   settings.kafka().bootstrapServers()));
     }
   }

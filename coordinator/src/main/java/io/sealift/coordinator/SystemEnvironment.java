@@ -33,10 +33,10 @@ import java.util.function.Supplier;
 /**
  * The operating system, real brokers and real ports.
  *
- * @param waits receives the reason why Kafka is unreachable at the start
+ * @param waitReasonListener receives the reason why Kafka is unreachable at the start
  */
 record SystemEnvironment(
-    CoordinatorSettings settings, RoleMetricsRegistry telemetry, Consumer<String> waits)
+    CoordinatorSettings settings, RoleMetricsRegistry metrics, Consumer<String> waitReasonListener)
     implements CoordinatorEnvironment {
   @Override
   public RoleRuntime runtime() {
@@ -45,7 +45,7 @@ record SystemEnvironment(
 
   @Override
   public MeterRegistry meters() {
-    return telemetry.registry();
+    return metrics.registry();
   }
 
   @Override
@@ -55,7 +55,7 @@ record SystemEnvironment(
 
   @Override
   public TopicClients connect(KafkaHealth health) throws IOException, InterruptedException {
-    new KafkaStartupWait(settings.kafka(), waits).untilReachable();
+    new KafkaStartupWait(settings.kafka(), waitReasonListener).awaitReachable();
     return new KafkaTopicClients(settings.kafka(), health);
   }
 
@@ -68,23 +68,24 @@ record SystemEnvironment(
   public Supplier<Optional<String>> watchKafka(
       KafkaHealth health,
       Supplier<Set<RegionId>> regions,
-      Consumer<String> recreated,
-      Consumer<AutoCloseable> opened)
+      Consumer<String> onTopicRecreated,
+      Consumer<AutoCloseable> registerResource)
       throws InterruptedException {
     KafkaSettings kafka = settings.kafka();
-    var topics = TopicMonitor.start(kafka, health, Principals.COORDINATOR, regions, recreated);
-    opened.accept(topics);
-    meters().gauge(MetricNames.KAFKA_UNDERREPLICATED, topics, TopicMonitor::underreplicated);
-    opened.accept(TaskLagMonitor.start(kafka, regions, meters()));
-    var disks = BrokerDiskMonitor.start(kafka, settings.diskReserve().bytes(), meters());
-    opened.accept(disks);
-    return disks::shortage;
+    var topicMonitor =
+        TopicMonitor.start(kafka, health, Principals.COORDINATOR, regions, onTopicRecreated);
+    registerResource.accept(topicMonitor);
+    meters().gauge(MetricNames.KAFKA_UNDERREPLICATED, topicMonitor, TopicMonitor::underreplicated);
+    registerResource.accept(TaskLagMonitor.start(kafka, regions, meters()));
+    var diskMonitor = BrokerDiskMonitor.start(kafka, settings.diskReserve().bytes(), meters());
+    registerResource.accept(diskMonitor);
+    return diskMonitor::shortage;
   }
 
   @Override
-  public ApiPorts serve(ApiServices services, Consumer<AutoCloseable> opened)
+  public ApiPorts serve(ApiServices services, Consumer<AutoCloseable> registerResource)
       throws IOException, InterruptedException {
-    return ApiPorts.open(settings, services, telemetry, opened);
+    return ApiPorts.open(settings, services, metrics, registerResource);
   }
 
   @Override

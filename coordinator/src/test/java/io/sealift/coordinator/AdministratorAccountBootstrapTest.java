@@ -28,7 +28,7 @@ class AdministratorAccountBootstrapTest {
   }
 
   private Account account(SecretSealer sealer, Optional<Account> existing) throws IOException {
-    AtomicFile.writePrivate(directory.resolve("old.env"), AccessKeyFile.lines(KEY));
+    AtomicFile.writePrivate(directory.resolve("old.env"), AccessKeyFile.format(KEY));
     return open("old.env", sealer).account(existing);
   }
 
@@ -84,7 +84,7 @@ class AdministratorAccountBootstrapTest {
     AdministratorAccountBootstrap administrator = open("new.env", sealer);
 
     Account with = administrator.account(Optional.of(without));
-    administrator.seen(with);
+    administrator.onAccountRead(with);
 
     assertThat(with.accessKeys()).hasSize(1);
     assertThat(administrator.account(Optional.of(without))).isSameAs(without);

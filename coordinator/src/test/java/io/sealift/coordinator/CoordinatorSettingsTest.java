@@ -118,9 +118,9 @@ class CoordinatorSettingsTest {
             "copy.transfer = north>nroth=plain",
             "api.kms-region = nroth")) {
       CoordinatorSettings settings = read("kafka.bootstrap-servers = localhost:9092", line);
-      assertThat(settings.unknownRegion(region -> false))
+      assertThat(settings.findUnknownRegion(region -> false))
           .contains(line.replaceFirst(" =.*", ": nroth is no region of the cluster"));
-      assertThat(settings.unknownRegion(new RegionId("nroth")::equals)).isEmpty();
+      assertThat(settings.findUnknownRegion(new RegionId("nroth")::equals)).isEmpty();
     }
   }
 

@@ -34,10 +34,10 @@ import java.util.function.Supplier;
  */
 final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
   /** How long the agent may take to join the cluster before it reports what it is waiting for. */
-  private static final Duration START = Duration.ofSeconds(20);
+  private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(20);
 
-  private static final Duration STEP = Duration.ofMillis(500);
-  private static final Duration SAVE = Duration.ofSeconds(5);
+  private static final Duration STEP_INTERVAL = Duration.ofMillis(500);
+  private static final Duration SAVE_INTERVAL = Duration.ofSeconds(5);
 
   /** The agent's components that become available once its store is open. */
   record AgentComponents(
@@ -51,67 +51,71 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
   private final AgentLifecycleStatus status;
   private final AgentHealthChecks checks;
   private final AgentEnvironment environment;
-  private final DiagnosticStateStore notebook;
+  private final DiagnosticStateStore stateStore;
   private final DiagnosisSender sender;
-  private final Worker steps;
-  private final Worker saves;
-  private volatile Optional<AgentComponents> opened = Optional.empty();
+  private final Worker diagnosisWorker;
+  private final Worker saveWorker;
+  private volatile Optional<AgentComponents> openedComponents = Optional.empty();
   private volatile Optional<String> failure = Optional.empty();
 
   AgentDiagnostics(
       RegionAgentSettings settings, AgentEnvironment environment, AgentLifecycleStatus status) {
     RoleRuntime runtime = environment.runtime();
     this.environment = environment;
-    this.steps = runtime.worker("diagnosis");
-    this.saves = runtime.worker("notes");
+    this.diagnosisWorker = runtime.worker("diagnosis");
+    this.saveWorker = runtime.worker("notes");
     this.settings = settings;
     this.status = status;
     this.checks = new AgentHealthChecks(settings);
-    SecretRedactor redaction = new SecretRedactor();
-    this.notebook =
+    SecretRedactor redactor = new SecretRedactor();
+    this.stateStore =
         new DiagnosticStateStore(
-            checks.notesFile(),
-            RecentLogBuffer.OF_PROCESS,
-            () -> checks.registerSecrets(redaction),
+            checks.stateFile(),
+            RecentLogBuffer.INSTANCE,
+            () -> checks.registerSecrets(redactor),
             runtime);
     this.sender =
         new DiagnosisSender(
-            new QualifiedAgentId(settings.region(), settings.agentId()), this, notebook);
+            new QualifiedAgentId(settings.region(), settings.agentId()), this, stateStore);
   }
 
   void start() {
-    InstantSource steady = environment.runtime().monotonic();
-    Instant late = steady.instant().plus(START);
-    steps.repeat(
-        STEP,
-        STEP,
+    InstantSource monotonicClock = environment.runtime().monotonic();
+    Instant startupDeadline = monotonicClock.instant().plus(STARTUP_TIMEOUT);
+    diagnosisWorker.repeat(
+        STEP_INTERVAL,
+        STEP_INTERVAL,
         () -> {
-          boolean hasStarted = status.joined().isDone() || steady.instant().isAfter(late);
-          if (hasStarted && opened.map(parts -> parts.session().speaksForAgent()).orElse(true)) {
+          boolean hasStarted =
+              status.joined().isDone() || monotonicClock.instant().isAfter(startupDeadline);
+          if (hasStarted
+              && openedComponents
+                  .map(components -> components.session().maySendHealthReports())
+                  .orElse(true)) {
 
-            sender.step(steady.instant());
+            sender.step(monotonicClock.instant());
           }
         });
   }
 
-  void opened(AgentComponents parts, MeterRegistry meters) {
-    opened = Optional.of(parts);
-    parts.session().observer = sender::onMessage;
-    saves.repeat(
+  void onOpened(AgentComponents components, MeterRegistry meters) {
+    openedComponents = Optional.of(components);
+    components.session().observer = sender::onMessage;
+    saveWorker.repeat(
         Duration.ZERO,
-        SAVE,
+        SAVE_INTERVAL,
         () -> {
-          var sources = sources(parts);
-          notebook.change(notes -> notes.withSources(sources));
-          notebook.save();
+          var sources = sources(components);
+          stateStore.update(state -> state.withSources(sources));
+          stateStore.save();
         });
     Gauge.builder(
             MetricNames.AGENT_CLOCK_OFFSET,
             () ->
-                parts
+                components
                     .time()
                     .clockOffset()
-                    .map(ahead -> (double) ahead.plusMillis(500).toSeconds())
+                    .map(offset -> (double) offset.plusMillis(500).toSeconds())
                     .orElse(Double.NaN))
         .baseUnit("seconds")
         .register(meters);
@@ -122,12 +126,12 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
    * or, without a hub, of the head office. Other sites are not checked, because they may be behind
    * NAT.
    */
-  private List<NetworkChecks.AgentAddress> sources(AgentComponents parts) {
-    SourceAgentSelector agents = parts.services().sources();
-    Optional<RegionId> hub = parts.services().directives().hub();
-    return agents.agents().regions().stream()
-        .filter(parts.services().directives()::fetchesFrom)
-        .flatMap(region -> agents.live(region).stream())
+  private List<NetworkChecks.AgentAddress> sources(AgentComponents components) {
+    SourceAgentSelector sourceSelector = components.services().sources();
+    Optional<RegionId> hub = components.services().directives().hub();
+    return sourceSelector.agents().regions().stream()
+        .filter(components.services().directives()::fetchesFrom)
+        .flatMap(region -> sourceSelector.liveAgents(region).stream())
         .filter(
             agent ->
                 hub.isPresent()
@@ -144,46 +148,51 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
                     new NetworkChecks.ControlPort(agent.controlEndpoint(), agent.others()),
                     Optional.of(agent.blockEndpoint().port()),
                     agent.certificateSha256(),
-                    agent.tunnel().map(any -> agent.agentId())))
+                    agent.tunnel().map(tunnel -> agent.agentId())))
         .toList();
   }
 
   @Override
-  public boolean isCutOff() {
-    return opened.filter(parts -> parts.session().isCutOff()).isPresent();
+  public boolean isDisconnected() {
+    return openedComponents.filter(components -> components.session().isCutOff()).isPresent();
   }
 
   @Override
   public List<CheckResult> checkMachine() throws InterruptedException {
-    CheckRunner list = new CheckRunner();
-    list.add(
+    CheckRunner runner = new CheckRunner();
+    runner.add(
         checks.readiness(
-            failure.or(opened.map(AgentComponents::whyNotReady).orElse(status::whyNotReady))));
-    environment.probes().startMachineChecks(list, environment.runtime().instant());
-    list.add(MachineChecks.clock(opened.flatMap(parts -> parts.time().clockOffset())));
-    return list.results();
+            failure.or(
+                openedComponents.map(AgentComponents::whyNotReady).orElse(status::whyNotReady))));
+    environment.probes().startMachineChecks(runner, environment.runtime().instant());
+    runner.add(
+        MachineChecks.checkClock(
+            openedComponents.flatMap(components -> components.time().clockOffset())));
+    return runner.results();
   }
 
   @Override
   public List<CheckResult> checkNetwork() throws InterruptedException {
-    CheckRunner list = new CheckRunner();
-    environment.probes().startNetworkChecks(list, opened.map(this::sources).orElse(List.of()));
-    return list.results();
+    CheckRunner runner = new CheckRunner();
+    environment
+        .probes()
+        .startNetworkChecks(runner, openedComponents.map(this::sources).orElse(List.of()));
+    return runner.results();
   }
 
   @Override
   public boolean deliver(AgentMessage.SiteDiagnosed report) throws InterruptedException {
-    Optional<AgentComponents> parts = opened;
-    if (parts.isPresent()) {
-      return parts.get().reporter().deliver(report);
+    Optional<AgentComponents> components = openedComponents;
+    if (components.isPresent()) {
+      return components.get().reporter().deliver(report);
     }
     // Give up if Kafka is unreachable: a Kafka producer would block, and so delay the error message
     // of a failed start.
     if (checkNetwork().stream().anyMatch(result -> result.verdict() != CheckResult.Verdict.OK)) {
       return false;
     }
-    try (KafkaReporter own = environment.reporter(settings)) {
-      return own.deliver(report);
+    try (KafkaReporter reporter = environment.reporter(settings)) {
+      return reporter.deliver(report);
     }
   }
 
@@ -192,11 +201,11 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
    * is open.
    */
   void close() {
-    steps.close();
-    saves.close();
-    if (opened.isPresent()) {
-      end(Optional.ofNullable(status.failure().getNow(null)));
-      opened = Optional.empty();
+    diagnosisWorker.close();
+    saveWorker.close();
+    if (openedComponents.isPresent()) {
+      recordShutdown(Optional.ofNullable(status.failure().getNow(null)));
+      openedComponents = Optional.empty();
     }
   }
 
@@ -204,25 +213,25 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
    * Records and reports a failed start. Writes nothing if another process runs with this agent id,
    * or if the data has an unsupported format.
    */
-  void couldNotStart(Exception problem) {
+  void onStartFailed(Exception cause) {
     if (failure.isEmpty()
-        && !notebook.belongsToOther()
-        && DataFormat.refusalIn(problem).isEmpty()) {
-      end(Optional.of(String.valueOf(problem.getMessage())));
+        && !stateStore.isOwnedByOtherProcess()
+        && DataFormat.findFormatException(cause).isEmpty()) {
+      recordShutdown(Optional.of(String.valueOf(cause.getMessage())));
     }
   }
 
-  private void end(Optional<String> reason) {
+  private void recordShutdown(Optional<String> reason) {
     failure = reason;
     try {
       if (reason.isPresent()) {
-        sender.failed(reason.get());
+        sender.reportFatalError(reason.get());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    notebook.change(notes -> notes.withHasEnded(true));
-    notebook.save();
+    stateStore.update(state -> state.withHasEnded(true));
+    stateStore.save();
   }
 
   AgentLifecycleStatus status() {

@@ -27,24 +27,24 @@ import org.slf4j.LoggerFactory;
  * VPN may change them at any time. Thread-safe.
  */
 final class AgentEndpoints {
-  /** How often {@link #follow} must be called to detect a change of the machine's IP addresses. */
-  static final Duration PERIOD = Duration.ofSeconds(5);
+  /** How often {@link #refresh} must be called to detect a change of the machine's IP addresses. */
+  static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
 
   private static final Logger LOGGER = LoggerFactory.getLogger(AgentEndpoints.class);
-  private static final Set<String> ALL_ADDRESSES = Set.of("0.0.0.0", "::", "[::]");
+  private static final Set<String> WILDCARD_ADDRESSES = Set.of("0.0.0.0", "::", "[::]");
 
-  private final Supplier<List<String>> addresses;
+  private final Supplier<List<String>> addressSupplier;
   private final RegionAgentSettings settings;
-  private volatile String ownHost;
-  private volatile List<String> machine;
+  private volatile String primaryAddress;
+  private volatile List<String> machineAddresses;
   private volatile int blockPort;
   private volatile int controlPort;
 
-  AgentEndpoints(Supplier<List<String>> addresses, RegionAgentSettings settings) {
-    this.addresses = addresses;
-    this.machine = addresses.get();
+  AgentEndpoints(Supplier<List<String>> addressSupplier, RegionAgentSettings settings) {
+    this.addressSupplier = addressSupplier;
+    this.machineAddresses = addressSupplier.get();
     this.settings = settings;
-    this.ownHost = settings.bindHost();
+    this.primaryAddress = settings.bindHost();
   }
 
   /** Makes the block server and the control server listen on their configured ports. */
@@ -58,25 +58,25 @@ final class AgentEndpoints {
   }
 
   /** Refreshes this machine's network addresses, and returns whether any has changed. */
-  boolean follow() {
-    List<String> before = machine;
-    machine = addresses.get();
-    return followFirst() || !before.equals(machine);
+  boolean refresh() {
+    List<String> before = machineAddresses;
+    machineAddresses = addressSupplier.get();
+    return refreshPrimaryAddress() || !before.equals(machineAddresses);
   }
 
   /**
    * Refreshes the machine's primary address, and returns whether it has changed. To save traffic,
    * the network lookup runs only if the machine no longer has the previous address.
    */
-  private boolean followFirst() {
-    if (!ALL_ADDRESSES.contains(settings.bindHost()) || hasAddress()) {
+  private boolean refreshPrimaryAddress() {
+    if (!WILDCARD_ADDRESSES.contains(settings.bindHost()) || hasAddress()) {
       return false;
     }
     try {
-      ownHost = KafkaReachability.ownAddress(settings.kafka());
-      if (settings.kafka().tunnel().isPresent() && Loopback.isLoopback(ownHost)) {
+      primaryAddress = KafkaReachability.localAddress(settings.kafka());
+      if (settings.kafka().tunnel().isPresent() && Loopback.isLoopback(primaryAddress)) {
         // The proxy runs on this machine. Its address would hide the agent from the site's hosts.
-        ownHost = machine.stream().findFirst().orElse(ownHost);
+        primaryAddress = machineAddresses.stream().findFirst().orElse(primaryAddress);
       }
     } catch (IOException | IllegalArgumentException e) {
       // Log only at debug level, because the agent's status already shows that Kafka is
@@ -84,20 +84,22 @@ final class AgentEndpoints {
       LOGGER.atDebug().addKeyValue("reason", e.getMessage()).log("own address not found");
       return false;
     }
-    LOGGER.atInfo().addKeyValue("address", ownHost).log("own address found");
+    LOGGER.atInfo().addKeyValue("address", primaryAddress).log("own address found");
     return true;
   }
 
   private boolean hasAddress() {
     try {
-      return !LocalAddressResolver.of(ownHost).isAnyLocalAddress();
+      return !LocalAddressResolver.resolve(primaryAddress).isAnyLocalAddress();
     } catch (UnknownHostException e) {
       return false;
     }
   }
 
   String host() {
-    return ALL_ADDRESSES.contains(settings.advertisedHost()) ? ownHost : settings.advertisedHost();
+    return WILDCARD_ADDRESSES.contains(settings.advertisedHost())
+        ? primaryAddress
+        : settings.advertisedHost();
   }
 
   Endpoint block() {
@@ -112,24 +114,24 @@ final class AgentEndpoints {
    * Returns the addresses to advertise. If the first one is a loopback address, the agent serves
    * only this machine, so the others are omitted.
    */
-  AgentDialers ports() {
-    Endpoint first = control();
-    String bound = Endpoint.inUrl(settings.bindHost());
+  AgentDialers dialers() {
+    Endpoint primary = control();
+    String bindHost = Endpoint.toUrlHost(settings.bindHost());
     List<String> hosts =
-        machine.stream()
-            .filter(host -> ALL_ADDRESSES.contains(bound) || host.equals(bound))
-            .filter(host -> !new Endpoint(host, controlPort).equals(first))
+        machineAddresses.stream()
+            .filter(host -> WILDCARD_ADDRESSES.contains(bindHost) || host.equals(bindHost))
+            .filter(host -> !new Endpoint(host, controlPort).equals(primary))
             .limit(OtherAddresses.MAX_HOSTS)
             .toList();
-    if (hosts.isEmpty() || Loopback.isLoopback(first.host())) {
-      return new AgentDialers(first, Optional.empty());
+    if (hosts.isEmpty() || Loopback.isLoopback(primary.host())) {
+      return new AgentDialers(primary, Optional.empty());
     }
     return new AgentDialers(
-        first,
+        primary,
         Optional.of(
             new OtherAddresses(
                 hosts,
-                Optional.of(controlPort).filter(port -> port != first.port()),
+                Optional.of(controlPort).filter(port -> port != primary.port()),
                 Optional.of(blockPort).filter(port -> port != block().port()))));
   }
 
@@ -137,8 +139,8 @@ final class AgentEndpoints {
    * Returns the control port's endpoint at the machine's local address, ignoring the advertised
    * host and port in the settings.
    */
-  Endpoint own() {
-    return Endpoint.of(ownHost, controlPort);
+  Endpoint localControl() {
+    return Endpoint.of(primaryAddress, controlPort);
   }
 
   /** Returns the address at which the block port or the control port is bound. */

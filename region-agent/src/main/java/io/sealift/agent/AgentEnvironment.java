@@ -32,19 +32,19 @@ public record AgentEnvironment(
     AgentNetwork network,
     AgentHardware hardware) {
   /** Returns the environment of a real process. */
-  static AgentEnvironment system(RegionAgentSettings settings, RoleMetricsRegistry telemetry) {
-    var health = new KafkaHealth(telemetry.registry(), SystemRuntime.INSTANCE);
-    telemetry.tagAll("region", settings.region().value());
+  static AgentEnvironment system(RegionAgentSettings settings, RoleMetricsRegistry metrics) {
+    var health = new KafkaHealth(metrics.registry(), SystemRuntime.INSTANCE);
+    metrics.addCommonTag("region", settings.region().value());
     return new AgentEnvironment(
         SystemRuntime.INSTANCE,
         health,
         new KafkaTopicClients(settings.kafka().withLongFetches(), health),
         new ShareGroup(settings.kafka(), settings.region()),
-        VaultKey.of(settings.keys().vault(), telemetry.registry()),
+        VaultKey.of(settings.keys().vault(), metrics.registry()),
         new AgentHealthChecks(settings),
         AgentNetwork.system(
             settings.headOffice(),
-            KnownClientAddresses.in(
+            KnownClientAddresses.load(
                 settings.keys().directory(), ConnectionGuard.ADDRESSES_PER_USER)),
         AgentHardware.SYSTEM);
   }

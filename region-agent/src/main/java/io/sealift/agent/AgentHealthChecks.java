@@ -27,7 +27,7 @@ public record AgentHealthChecks(RegionAgentSettings settings) implements Machine
    * Returns the file for the agent's diagnostic state. It is next to the audit log, because that
    * directory belongs to this machine alone and survives the loss of the store.
    */
-  public Optional<Path> notesFile() {
+  public Optional<Path> stateFile() {
     return settings
         .audit()
         .file()
@@ -39,7 +39,7 @@ public record AgentHealthChecks(RegionAgentSettings settings) implements Machine
     Map<Path, Long> reserves = new LinkedHashMap<>();
     reserves.put(settings.storeDirectory(), settings.limits().storeReserve());
     reserves.putIfAbsent(settings.keys().directory(), 0L);
-    notesFile().ifPresent(file -> reserves.putIfAbsent(Directories.of(file), 0L));
+    stateFile().ifPresent(file -> reserves.putIfAbsent(Directories.parentOf(file), 0L));
     return reserves;
   }
 
@@ -48,32 +48,33 @@ public record AgentHealthChecks(RegionAgentSettings settings) implements Machine
    * client certificate. Used by the agent itself.
    */
   @Override
-  public void startMachineChecks(CheckRunner list, Instant now) {
+  public void startMachineChecks(CheckRunner checks, Instant now) {
     directories()
         .forEach(
             (directory, reserve) ->
-                list.start("disk", directory, () -> MachineChecks.disk(directory, reserve)));
+                checks.start("disk", directory, () -> MachineChecks.checkDisk(directory, reserve)));
     settings
         .kafka()
         .clientCertificate()
         .ifPresent(
-            file -> list.start("certificate", file, () -> MachineChecks.certificate(file, now)));
+            file ->
+                checks.start("certificate", file, () -> MachineChecks.checkCertificate(file, now)));
   }
 
   /** Starts the checks of Kafka, and then of the agents that the site fetches from. */
   @Override
-  public void startNetworkChecks(CheckRunner list, List<NetworkChecks.AgentAddress> sources) {
-    list.startAll(
+  public void startNetworkChecks(CheckRunner checks, List<NetworkChecks.AgentAddress> sources) {
+    checks.startAll(
         "port",
         "the network of " + settings.region(),
         () -> {
-          List<CheckResult> results = new ArrayList<>(NetworkChecks.kafka(settings.kafka()));
+          List<CheckResult> results = new ArrayList<>(NetworkChecks.checkKafka(settings.kafka()));
           boolean isCutOff = results.stream().anyMatch(CheckResult::hasFailed);
           for (NetworkChecks.AgentAddress source : sources) {
             results.addAll(
                 isCutOff
                     ? List.of(CheckResult.notChecked("port", "the ports of " + source.region()))
-                    : NetworkChecks.agent(
+                    : NetworkChecks.checkAgent(
                         source, source.dialers(settings.headOffice()), ProxySettings.NONE));
           }
           return results;
@@ -81,10 +82,11 @@ public record AgentHealthChecks(RegionAgentSettings settings) implements Machine
   }
 
   /**
-   * Turns the agent's readiness into a check result, which fails if {@code whyNot} has a reason.
+   * Turns the agent's readiness into a check result, which fails if {@code whyNotReady} has a
+   * reason.
    */
-  public CheckResult readiness(Optional<String> whyNot) {
-    return whyNot
+  public CheckResult readiness(Optional<String> whyNotReady) {
+    return whyNotReady
         .map(
             reason ->
                 CheckResult.failed(
@@ -103,13 +105,13 @@ public record AgentHealthChecks(RegionAgentSettings settings) implements Machine
    * Adds the agent's secrets to the redactor, which removes them from diagnostic output. Call this
    * before each use of the redactor, because tokens and credentials change.
    */
-  public SecretRedactor registerSecrets(SecretRedactor redaction) {
-    redaction.learn(System.getenv());
-    redaction.learn(settings.kafka().admin());
-    redaction.learn(settings.keys().passwordFile());
-    settings.keys().command().ifPresent(redaction::learn);
-    settings.keys().vault().map(VaultSettings::tokenFile).ifPresent(redaction::learn);
-    settings.bucket().flatMap(BucketSettings::credentialsFile).ifPresent(redaction::learn);
-    return redaction;
+  public SecretRedactor registerSecrets(SecretRedactor redactor) {
+    redactor.register(System.getenv());
+    redactor.register(settings.kafka().admin());
+    redactor.register(settings.keys().passwordFile());
+    settings.keys().command().ifPresent(redactor::register);
+    settings.keys().vault().map(VaultSettings::tokenFile).ifPresent(redactor::register);
+    settings.bucket().flatMap(BucketSettings::credentialsFile).ifPresent(redactor::register);
+    return redactor;
   }
 }

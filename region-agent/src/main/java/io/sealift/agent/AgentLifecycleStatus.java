@@ -9,24 +9,24 @@ import java.util.function.Consumer;
 /** The progress of an agent's startup, and the reason why it is waiting. Thread-safe. */
 final class AgentLifecycleStatus {
   private final KafkaHealth health;
-  private final Consumer<String> waits;
-  private final Consumer<String> serves;
+  private final Consumer<String> onWaiting;
+  private final Consumer<String> onServing;
   private final AtomicBoolean takesTasks = new AtomicBoolean();
   private final CompletableFuture<Void> joined = new CompletableFuture<>();
-  private final CompletableFuture<Void> servesAlone = new CompletableFuture<>();
+  private final CompletableFuture<Void> servingOffline = new CompletableFuture<>();
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private volatile boolean hasView;
   private volatile boolean isServing;
-  private volatile String waitsFor = "starting";
+  private volatile String waitingReason = "starting";
 
   /**
-   * Creates the status of a starting agent. One-line status messages go to {@code waits} until the
-   * agent serves hosts, and to {@code serves} afterwards.
+   * Creates the status of a starting agent. One-line status messages go to {@code onWaiting} until
+   * the agent serves hosts, and to {@code onServing} afterwards.
    */
-  AgentLifecycleStatus(KafkaHealth health, Consumer<String> waits, Consumer<String> serves) {
+  AgentLifecycleStatus(KafkaHealth health, Consumer<String> onWaiting, Consumer<String> onServing) {
     this.health = health;
-    this.waits = waits;
-    this.serves = serves;
+    this.onWaiting = onWaiting;
+    this.onServing = onServing;
   }
 
   KafkaHealth health() {
@@ -37,34 +37,34 @@ final class AgentLifecycleStatus {
    * Records that the agent has loaded its saved view. {@code serving} is false if {@code
    * --max-offline} forbids serving that view yet.
    */
-  void resumed(boolean serving) {
+  void markResumed(boolean serving) {
     hasView = true;
     isServing = serving;
     report("joining the cluster");
   }
 
-  void waiting(String reason) {
-    waitsFor = reason;
+  void reportWaiting(String reason) {
+    waitingReason = reason;
     report("waiting: " + reason);
     if (hasView) {
-      servesAlone.complete(null);
+      servingOffline.complete(null);
     }
   }
 
   private void report(String line) {
     if (isServing) {
-      serves.accept("serves hosts from its saved view; " + line);
+      onServing.accept("serves hosts from its saved view; " + line);
     } else {
-      waits.accept(hasView ? "refuses hosts because of --max-offline; " + line : line);
+      onWaiting.accept(hasView ? "refuses hosts because of --max-offline; " + line : line);
     }
   }
 
-  void tookTasks() {
+  void markRunning() {
     hasView = true;
     isServing = true;
     takesTasks.set(true);
-    waitsFor = "stopping";
-    serves.accept("running");
+    waitingReason = "stopping";
+    onServing.accept("running");
     joined.complete(null);
   }
 
@@ -77,7 +77,7 @@ final class AgentLifecycleStatus {
   }
 
   Optional<String> whyNotReady() {
-    return takesTasks.get() ? health.problem() : Optional.of(waitsFor);
+    return takesTasks.get() ? health.problem() : Optional.of(waitingReason);
   }
 
   /** Completes when the agent takes tasks. Fails if the cluster refuses the agent. */
@@ -89,8 +89,8 @@ final class AgentLifecycleStatus {
    * Returns a future that completes when the agent starts to work offline: it cannot join the
    * cluster, but serves hosts from its saved view.
    */
-  CompletableFuture<Void> servesAlone() {
-    return servesAlone;
+  CompletableFuture<Void> servingOffline() {
+    return servingOffline;
   }
 
   CompletableFuture<String> failure() {

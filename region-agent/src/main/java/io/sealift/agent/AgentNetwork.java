@@ -29,10 +29,10 @@ import java.util.function.Supplier;
  *
  * @param servers creates the Vert.x instance for the agent's ports
  * @param control calls control ports, and shows the given certificate there
- * @param probes tests the ports of another agent, as {@link PortProbe#of} does
+ * @param probes tests the ports of another agent, as {@link PortProbe#probe} does
  * @param addresses lists this machine's addresses
  * @param routes tells how to reach another agent
- * @param dialBack answers a coordinator's call, as {@link DialBack#answer} does
+ * @param dialBack answers a coordinator's call, as {@link DialBack#handle} does
  */
 public record AgentNetwork(
     Supplier<Vertx> servers,
@@ -43,25 +43,31 @@ public record AgentNetwork(
     Function<AgentRegistered, AgentDialers> routes,
     BiConsumer<ViewMessage.TunnelWanted, Endpoint> dialBack) {
   /** Returns real sockets, which fall back to the head office's tunnels. */
-  public static AgentNetwork system(Optional<TunnelClient> headOffice, KnownClientAddresses known) {
+  public static AgentNetwork system(
+      Optional<TunnelClient> headOffice, KnownClientAddresses knownAddresses) {
     Function<AgentRegistered, AgentDialers> routes =
         headOffice.isPresent() ? headOffice.get()::dialersOf : AgentDialers::of;
     return new AgentNetwork(
-        () -> AgentHttpServer.newVertx(known),
+        () -> AgentHttpServer.newVertx(knownAddresses),
         BlockConnection::open,
-        own -> overTls(routes, own),
-        new PortProbe(routes)::of,
+        certificate -> overTls(routes, certificate),
+        new PortProbe(routes)::probe,
         MachineAddresses::list,
         routes,
-        headOffice.isPresent() ? new DialBack(headOffice.get())::answer : (call, listener) -> {});
+        headOffice.isPresent() ? new DialBack(headOffice.get())::handle : (call, listener) -> {});
   }
 
   private static SourceControlPortClient.Transport overTls(
-      Function<AgentRegistered, AgentDialers> routes, TlsCertificate own) {
-    var clients = new PinnedTlsClientCache(routes, own.keyManagers().getKeyManagers());
-    return (to, body, maxBytes) ->
+      Function<AgentRegistered, AgentDialers> routes, TlsCertificate certificate) {
+    var clients = new PinnedTlsClientCache(routes, certificate.keyManagers().getKeyManagers());
+    return (request, body, maxBytes) ->
         clients
-            .request(to.agent(), to.call().method(), to.call().path(), to.headers(), to.timeout())
-            .fetch(body, maxBytes);
+            .request(
+                request.agent(),
+                request.fields().method(),
+                request.fields().path(),
+                request.headers(),
+                request.timeout())
+            .sendAsync(body, maxBytes);
   }
 }

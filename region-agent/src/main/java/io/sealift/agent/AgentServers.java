@@ -33,7 +33,7 @@ final class AgentServers {
 
   /** The handlers of the block port and of the control port. */
   record Content(
-      TicketAuthorizer gate,
+      TicketAuthorizer authorizer,
       TlsCertificate certificate,
       BlockPortContent blocks,
       ControlServer.Handlers control,
@@ -45,22 +45,23 @@ final class AgentServers {
       AgentEnvironment environment,
       Content content,
       AgentEndpoints endpoints,
-      RoleMetricsRegistry telemetry,
+      RoleMetricsRegistry metrics,
       Supplier<Optional<String>> whyNotReady) {
     RoleRuntime runtime = environment.runtime();
-    MeterRegistry meters = telemetry.registry();
+    MeterRegistry meters = metrics.registry();
     vertx = environment.network().servers().get();
     transfers = content.transfers().apply(vertx);
     blocks =
-        new BlockServer(runtime, vertx, content.gate(), content.blocks(), transfers::serve, meters);
+        new BlockServer(
+            runtime, vertx, content.authorizer(), content.blocks(), transfers::serve, meters);
     control =
         new ControlServer(
             vertx, content.certificate(), content.control(), transfers, endpoints::block);
     endpoints.open(blocks, control);
     management =
         new ManagementPort(
-            certificate -> new ManagementServer(vertx, telemetry, whyNotReady, certificate),
-            () -> LocalAddressResolver.of(settings.management().bindHost()),
+            certificate -> new ManagementServer(vertx, metrics, whyNotReady, certificate),
+            () -> LocalAddressResolver.resolve(settings.management().bindHost()),
             settings.ports().management(),
             settings.management().certificate(),
             runtime,

@@ -82,13 +82,13 @@ final class AgentServices implements AutoCloseable {
   private final TransferMemoryBudget memory;
   private final RoleRuntime runtime;
   private final AgentNetwork network;
-  private final InstantSource steady;
+  private final InstantSource monotonicClock;
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final AgentIdLock storeLock;
   private final SegmentStore store;
 
-  private final StoreMonitor storeWatch;
-  private final StoreAcceptanceTracker admission;
+  private final StoreMonitor storeMonitor;
+  private final StoreAcceptanceTracker acceptance;
 
   private final AgentRegistry agents = new AgentRegistry();
   private final SourceAgentSelector sources;
@@ -101,15 +101,15 @@ final class AgentServices implements AutoCloseable {
   private final BlockClient blockClient;
   private final InboundLinks links;
   private final DataKeyCache<SourceSnapshot> grantedKeys;
-  private final CachingKeyWrapper keys;
+  private final CachingKeyWrapper keyWrapper;
 
   private final AttemptRunner runner;
 
-  private final CommittedSnapshots.DamageSink suspicions;
+  private final CommittedSnapshots.DamageSink damageSink;
   private final Runnable sweeper;
   private final PatchService patches;
   private final AgentServers servers;
-  private final MaintenanceScheduler housekeeping;
+  private final MaintenanceScheduler maintenance;
   private final AgentEndpoints endpoints;
 
   /** The objects that this class needs, but does not create itself. */
@@ -120,32 +120,33 @@ final class AgentServices implements AutoCloseable {
   AgentServices(
       RegionAgentSettings settings,
       AgentEnvironment environment,
-      OpenedStore opened,
-      Dependencies parts,
-      RoleMetricsRegistry telemetry,
+      OpenedStore openedStore,
+      Dependencies dependencies,
+      RoleMetricsRegistry metricsRegistry,
       Supplier<Optional<String>> whyNotReady)
       throws StoreException {
 
-    Reporter reporter = parts.reporter();
+    Reporter reporter = dependencies.reporter();
     this.settings = settings;
     this.runtime = environment.runtime();
     this.network = environment.network();
-    this.steady = runtime.monotonic();
-    this.sources = new SourceAgentSelector(runtime, agents, steady);
-    this.tickets = new TicketVerifier(steady);
+    this.monotonicClock = runtime.monotonic();
+    this.sources = new SourceAgentSelector(runtime, agents, monotonicClock);
+    this.tickets = new TicketVerifier(monotonicClock);
     this.selfTest = environment.hardware().cipher().get();
-    this.housekeeping = new MaintenanceScheduler(runtime);
+    this.maintenance = new MaintenanceScheduler(runtime);
     this.memory =
         new TransferMemoryBudget(environment.hardware().heapBytes(), settings.limits().slots());
     this.storeLock = AgentIdLock.acquire(settings.storeDirectory(), settings.agentId());
 
-    this.keys = new CachingKeyWrapper(parts.kms(), parts.kms(), runtime);
+    this.keyWrapper = new CachingKeyWrapper(dependencies.kms(), dependencies.kms(), runtime);
     this.grantedKeys = new DataKeyCache<>(runtime);
     this.links = new InboundLinks(runtime, memory);
-    this.admission =
-        new StoreAcceptanceTracker(runtime, settings.region(), opened.marker().identity());
-    this.store = opened.store();
-    this.storeWatch = new StoreMonitor(store);
+    this.acceptance =
+        new StoreAcceptanceTracker(
+            runtime, settings.region(), openedStore.identityFile().identity());
+    this.store = openedStore.store();
+    this.storeMonitor = new StoreMonitor(store);
     this.directives = new TargetDirectives(runtime, settings.region());
     this.signer = new AgentSigner(settings.agentId(), tickets);
     this.certificate = ClientCertificates.create(settings.agentId(), runtime);
@@ -154,26 +155,27 @@ final class AgentServices implements AutoCloseable {
             network.blocks(),
             signer,
             BlockConnection.Timeouts.DEFAULT,
-            telemetry.registry(),
+            metricsRegistry.registry(),
             network.routes());
 
-    this.suspicions =
+    this.damageSink =
         (id, segment) ->
             reporter.sendBestEffort(
                 new DamageSuspected(settings.agentId(), settings.region(), id, segment));
-    var snapshots = new CommittedSnapshots(runtime, settings.region(), store, keys, suspicions);
+    var snapshots =
+        new CommittedSnapshots(runtime, settings.region(), store, keyWrapper, damageSink);
 
-    AttemptMetrics metrics = new AttemptMetrics(telemetry.registry());
-    var caches = new SiteCaches(store.cache(), parts.cacheKey());
-    var unfinished = new UnfinishedSnapshots(settings.region(), store, keys, caches);
-    PatchBufferPool pool = new PatchBufferPool(runtime, memory.units());
+    AttemptMetrics metrics = new AttemptMetrics(metricsRegistry.registry());
+    var caches = new SiteCaches(store.cache(), dependencies.cacheKey());
+    var unfinished = new UnfinishedSnapshots(settings.region(), store, keyWrapper, caches);
+    PatchBufferPool pool = new PatchBufferPool(runtime, memory.patchWindowBytes());
     this.patches =
         new PatchService(
-            runtime, snapshots, caches, pool, memory.pageIndexes(), telemetry.registry());
+            runtime, snapshots, caches, pool, memory.pageIndexBytes(), metricsRegistry.registry());
     TaskHandlerRegistry tasks =
-        new TaskHandlerFactory(unfinished, snapshots, otherRegions(), pool, metrics)
-            .create(parts.kms(), memory, directives, runtime);
-    var dependencies =
+        new TaskHandlerFactory(unfinished, snapshots, createSourceClients(), pool, metrics)
+            .create(dependencies.kms(), memory, directives, runtime);
+    var attemptDependencies =
         new AttemptContext.Dependencies(
             runtime,
             settings.agentId(),
@@ -184,54 +186,61 @@ final class AgentServices implements AutoCloseable {
             new EpochFence());
     this.runner =
         new AttemptRunner(
-            tasks, runtime.ids(), metrics, dependencies, new RunningAttempts(telemetry.registry()));
-    this.sweeper = sweeper(snapshots, reporter);
-    AgentGauges.register(telemetry.registry(), storeWatch::space, certificate, selfTest, runtime);
+            tasks,
+            runtime.ids(),
+            metrics,
+            attemptDependencies,
+            new RunningAttempts(metricsRegistry.registry()));
+    this.sweeper = createSweeper(snapshots, reporter);
+    AgentGauges.register(
+        metricsRegistry.registry(), storeMonitor::space, certificate, selfTest, runtime);
     this.endpoints = new AgentEndpoints(network.addresses(), settings);
     var uploads = new UploadHandler(unfinished, new DeltaBaseProvider(snapshots), pool, runner);
-    var content = content(parts, snapshots, uploads);
+    var content = createHandlers(dependencies, snapshots, uploads);
     this.servers =
-        new AgentServers(settings, environment, content, endpoints, telemetry, whyNotReady);
+        new AgentServers(settings, environment, content, endpoints, metricsRegistry, whyNotReady);
   }
 
-  private SourceRegionClients otherRegions() {
+  private SourceRegionClients createSourceClients() {
     var client =
         new SourceControlPortClient(
             runtime, signer, grantKeys, network.control().apply(certificate));
-    SourceDataKeyProvider granted = new SourceDataKeyProvider(sources, client, grantedKeys);
+    SourceDataKeyProvider sourceKeys = new SourceDataKeyProvider(sources, client, grantedKeys);
     return new SourceRegionClients(
-        sources, granted, new SourceManifestCache(sources, client), client, blockClient, links);
+        sources, sourceKeys, new SourceManifestCache(sources, client), client, blockClient, links);
   }
 
-  private AgentServers.Content content(
-      Dependencies parts, CommittedSnapshots snapshots, UploadHandler uploads) {
-    var callers = new AgentAuthenticator(agents, tickets, steady);
-    var gate = new TicketAuthorizer(settings.region(), tickets, callers, signer);
-    var setup = new TransferSetupHandler(gate, parts.hosts(), runtime);
+  private AgentServers.Content createHandlers(
+      Dependencies dependencies, CommittedSnapshots snapshots, UploadHandler uploads) {
+    var authenticator = new AgentAuthenticator(agents, tickets, monotonicClock);
+    var authorizer = new TicketAuthorizer(settings.region(), tickets, authenticator, signer);
+    var setup = new TransferSetupHandler(authorizer, dependencies.hosts(), runtime);
     var downloads = new DownloadHandler(snapshots, runner.metrics());
     return new AgentServers.Content(
-        gate,
+        authorizer,
         certificate,
-        BlockPortContent.of(snapshots, patches, memory.relays(), directives.sendLimit()),
-        new ControlServer.Handlers(gate, snapshots, patches, parts.kms(), parts.hosts()),
+        BlockPortContent.of(snapshots, patches, memory.relayBytes(), directives.sendLimit()),
+        new ControlServer.Handlers(
+            authorizer, snapshots, patches, dependencies.kms(), dependencies.hosts()),
         vertx -> new UserTransferDispatcher(runtime, vertx, setup, uploads, downloads, memory));
   }
 
-  void watch(Duration stallTimeout) {
-    store.watch(runtime, stallTimeout, suspicions::add);
-    servers.blocks.watch(suspicions::add);
+  void detectStalls(Duration stallTimeout) {
+    store.checkForHangs(runtime, stallTimeout, damageSink::add);
+    servers.blocks.watch(damageSink::add);
     runner.running().watch(stallTimeout);
-    patches.watch(stallTimeout);
-    storeWatch.tick(runner.running().message(settings.agentId(), settings.region()).isPresent());
+    patches.checkForHangs(stallTimeout);
+    storeMonitor.tick(
+        runner.running().progressMessage(settings.agentId(), settings.region()).isPresent());
   }
 
-  private Runnable sweeper(CommittedSnapshots snapshots, Reporter reporter) {
+  private Runnable createSweeper(CommittedSnapshots snapshots, Reporter reporter) {
     return store.sweeper(
         new OrphanFilePolicy(
             snapshots.on(KeyAuditContext.of("sweep", Optional.empty())),
-            found ->
+            inventory ->
                 reporter.sendBestEffort(
-                    new StoreInventory(settings.agentId(), settings.region(), found)),
+                    new StoreInventory(settings.agentId(), settings.region(), inventory)),
             settings.limits().strayAge(),
             runtime));
   }
@@ -239,30 +248,33 @@ final class AgentServices implements AutoCloseable {
   /**
    * Starts the periodic sweep and the store check.
    *
-   * @param storeLost called when the directory no longer holds the store that was opened
+   * @param onStoreLost called when the directory no longer holds the store that was opened
    */
-  void startHousekeeping(Runnable storeLost) {
-    housekeeping.repeat("sweep", settings.limits().sweepPeriod(), this::sweep);
-    housekeeping.repeat(
+  void startHousekeeping(Runnable onStoreLost) {
+    maintenance.repeat("sweep", settings.limits().sweepPeriod(), this::sweep);
+    maintenance.repeat(
         "spare",
         settings.limits().sweepPeriod(),
         () -> store.cache().sweep(store, runtime.instant()));
-    housekeeping.repeat("store", StoreMonitor.PERIOD, () -> storeWatch.check(admission, storeLost));
+    maintenance.repeat(
+        "store", StoreMonitor.POLL_INTERVAL, () -> storeMonitor.check(acceptance, onStoreLost));
   }
 
   /** Starts the periodic checks and cleanups that must run even while Kafka is unreachable. */
   void startTimers(Consumer<AgentIdLock> checkWrites) {
-    housekeeping.repeat("writes", StoreMonitor.PERIOD, () -> checkWrites.accept(storeLock));
-    housekeeping.repeat("housekeeping", settings.limits().sweepPeriod(), this::expire);
-    housekeeping.repeat("store-space", StoreMonitor.PERIOD, storeWatch::ask);
-    housekeeping.repeat(
-        "stalls", RunningAttempts.WATCH_INTERVAL, () -> watch(settings.limits().stallTimeout()));
+    maintenance.repeat("writes", StoreMonitor.POLL_INTERVAL, () -> checkWrites.accept(storeLock));
+    maintenance.repeat("housekeeping", settings.limits().sweepPeriod(), this::runHousekeeping);
+    maintenance.repeat("store-space", StoreMonitor.POLL_INTERVAL, storeMonitor::poll);
+    maintenance.repeat(
+        "stalls",
+        RunningAttempts.WATCH_INTERVAL,
+        () -> detectStalls(settings.limits().stallTimeout()));
   }
 
-  private void expire() {
+  private void runHousekeeping() {
     servers.management.rebindIfMoved();
-    grantedKeys.dropExpired();
-    keys.cache().dropExpired();
+    grantedKeys.evictExpired();
+    keyWrapper.cache().evictExpired();
   }
 
   private void sweep() {
@@ -287,9 +299,9 @@ final class AgentServices implements AutoCloseable {
     return links;
   }
 
-  LinkProbeScheduler linkProbes(QualifiedAgentId own) {
+  LinkProbeScheduler linkProbes(QualifiedAgentId self) {
     return new LinkProbeScheduler(
-        network.probes(), own, sources, directives::fetchesFrom, links::rateFrom);
+        network.probes(), self, sources, directives::fetchesFrom, links::rateFrom);
   }
 
   SourceAgentSelector sources() {
@@ -297,9 +309,10 @@ final class AgentServices implements AutoCloseable {
   }
 
   AgentRegistryUpdater addressListener(DirectiveListener next) {
-    var addresses = new AgentRegistryUpdater(agents, steady, new RecordAgeEstimator(runtime), next);
-    next.observedBy(addresses::onDirective);
-    return addresses;
+    var registryUpdater =
+        new AgentRegistryUpdater(agents, monotonicClock, new RecordAgeEstimator(runtime), next);
+    next.observedBy(registryUpdater::onDirective);
+    return registryUpdater;
   }
 
   TicketVerifier tickets() {
@@ -314,8 +327,8 @@ final class AgentServices implements AutoCloseable {
     return store;
   }
 
-  StoreAcceptanceTracker admission() {
-    return admission;
+  StoreAcceptanceTracker acceptance() {
+    return acceptance;
   }
 
   AgentEndpoints endpoints() {
@@ -330,15 +343,16 @@ final class AgentServices implements AutoCloseable {
 
   /** Describes the agent for its registration, with its current free slots and free space. */
   AgentRegistered registration(int freeSlots, StoreStatus status, KeyProtection keyProtection) {
-    StoreSpace space = storeWatch.space();
+    StoreSpace space = storeMonitor.space();
     return new AgentRegistered(
         settings.agentId(),
         settings.region(),
-        admission.identity(),
+        acceptance.identity(),
         ProgramRelease.CURRENT,
         endpoints.block(),
         endpoints.control(),
-        Optional.of(endpoints.own()).filter(own -> !own.equals(endpoints.control())),
+        Optional.of(endpoints.localControl())
+            .filter(localEndpoint -> !localEndpoint.equals(endpoints.control())),
         certificate.sha256(),
         Base64.getEncoder().encodeToString(grantKeys.publicKey()),
         signer.publicKey(),
@@ -353,10 +367,10 @@ final class AgentServices implements AutoCloseable {
         keyProtection,
         runtime.instant(),
         Optional.empty(),
-        endpoints.ports().others(),
+        endpoints.dialers().otherAddresses(),
         Optional.of(true),
         Optional.of(true),
-        settings.headOffice().map(any -> new TunnelAccess(settings.atHeadOffice())),
+        settings.headOffice().map(tunnelClient -> new TunnelAccess(settings.atHeadOffice())),
         Optional.of(runner.fencedEpoch()));
   }
 
@@ -370,7 +384,7 @@ final class AgentServices implements AutoCloseable {
 
   /** Returns why the store does not work, or empty if it is healthy. Never blocks. */
   Optional<String> storeProblem() {
-    return storeWatch.problem();
+    return storeMonitor.problem();
   }
 
   /** Makes running attempts stop and give their tasks back. */
@@ -386,14 +400,14 @@ final class AgentServices implements AutoCloseable {
   @Override
   public void close() {
     stop();
-    housekeeping.close();
+    maintenance.close();
     servers.management.close();
     servers.transfers.close();
     patches.close();
     servers.closePorts();
     blockClient.close();
     grantedKeys.close();
-    keys.cache().close();
+    keyWrapper.cache().close();
 
     BlockingFutures.await(servers.vertx.close(), "stop the servers");
     storeLock.close();

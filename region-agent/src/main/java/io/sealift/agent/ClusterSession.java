@@ -54,29 +54,29 @@ import org.slf4j.LoggerFactory;
 final class ClusterSession {
   private static final Logger LOGGER = LoggerFactory.getLogger(ClusterSession.class);
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration CHECK = Duration.ofSeconds(1);
+  private static final Duration MEMBERSHIP_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final RoleRuntime runtime;
   private final AgentKafka kafka;
   private final RegionAgentSettings settings;
-  private final LocalServices site;
+  private final LocalServices local;
   private final AgentServices services;
   private final KafkaReporter reporter;
   private final AgentLifecycleStatus status;
   private final KafkaHealth health;
 
-  private final List<TopicSubscription> readers = new CopyOnWriteArrayList<>();
-  private final TaskConsumer tasks;
+  private final List<TopicSubscription> subscriptions = new CopyOnWriteArrayList<>();
+  private final TaskConsumer taskConsumer;
   private final Heartbeat heartbeat;
   private final RegionMembership membership;
   private final LinkProbeScheduler probes;
   private final SiteBackupService backups;
   private final Optional<CertificateRenewal> renewal;
-  private final Worker joining;
-  private final Worker checks;
-  private final Worker address;
-  private final Worker damage;
-  private final Lock lifecycle = new ReentrantLock();
+  private final Worker joinWorker;
+  private final Worker membershipWorker;
+  private final Worker addressWorker;
+  private final Worker damageReportWorker;
+  private final Lock lifecycleLock = new ReentrantLock();
   private Runnable stopMonitor = () -> {};
   private boolean hasLeft;
   private volatile boolean hasReachedKafka;
@@ -86,35 +86,35 @@ final class ClusterSession {
   record LocalServices(
       AgentEnvironment environment,
       AgentServices services,
-      StoreRegistration entry,
+      StoreRegistration registration,
       RegionKeyRing keyRing,
-      KeyRingMonitor keyRingWatch,
-      KeyDirectiveTracker knownKeys,
+      KeyRingMonitor keyRingMonitor,
+      KeyDirectiveTracker keyDirectives,
       CoordinatorTimeEstimator time,
-      SiteViewService hosts) {}
+      SiteViewService siteViews) {}
 
   /** Creates the session. It uses the network only after {@link #start}. */
   ClusterSession(
       RegionAgentSettings settings,
-      LocalServices site,
+      LocalServices local,
       KafkaReporter reporter,
       Optional<ReloadingCertificate> certificate,
       AgentLifecycleStatus status,
       MeterRegistry meters) {
-    this.runtime = site.environment().runtime();
-    this.kafka = site.environment().kafka();
-    this.joining = runtime.worker("join");
-    this.checks = runtime.worker("membership");
-    this.address = runtime.worker("own-address");
-    this.damage = runtime.worker("damage-reports");
+    this.runtime = local.environment().runtime();
+    this.kafka = local.environment().kafka();
+    this.joinWorker = runtime.worker("join");
+    this.membershipWorker = runtime.worker("membership");
+    this.addressWorker = runtime.worker("own-address");
+    this.damageReportWorker = runtime.worker("damage-reports");
     this.settings = settings;
-    this.site = site;
-    this.services = site.services();
+    this.local = local;
+    this.services = local.services();
     this.reporter = reporter;
     this.status = status;
     this.health = status.health();
 
-    this.tasks =
+    this.taskConsumer =
         new TaskConsumer(
             kafka,
             runtime,
@@ -122,9 +122,9 @@ final class ClusterSession {
             new TaskConsumer.Capacity(
                 services.slots(),
                 job ->
-                    job.equals(SnapshotVerificationRange.SCRUB)
+                    job.equals(SnapshotVerificationRange.SCRUB_JOB_ID)
                         || services.directives().isLimited(job),
-                services.runner().running()::hangsAt,
+                services.runner().running()::hasStuckAttemptFor,
                 reporter.idleState()),
             health,
             new TaskRecordDecoder(settings.region(), meters, runtime));
@@ -134,42 +134,48 @@ final class ClusterSession {
     this.backups =
         new SiteBackupService(
             name,
-            site.keyRing(),
+            local.keyRing(),
             PinnedRecoveryKey.besideRing(settings.keys().directory()),
             reporter::reportBackups,
             runtime,
-            site.time()::lowerBound);
-    this.renewal = certificate.map(own -> new CertificateRenewal(name, own, reporter, runtime));
+            local.time()::lowerBound);
+    this.renewal =
+        certificate.map(
+            clientCertificate ->
+                new CertificateRenewal(name, clientCertificate, reporter, runtime));
     this.heartbeat =
         new Heartbeat(
             name,
             reporter,
             services.runner().running(),
-            () -> registration().withSeen(site.hosts().seenPosition()),
+            () -> registration().withSeen(local.siteViews().seenPosition()),
             runtime);
-    String machine = AgentIdLock.machine(runtime, settings.storeDirectory(), settings.agentId());
+    String machineId =
+        AgentIdLock.machineId(runtime, settings.storeDirectory(), settings.agentId());
     this.membership =
-        new RegionMembership(name, services.sources(), registration().storeStatus(), machine);
+        new RegionMembership(name, services.sources(), registration().storeStatus(), machineId);
   }
 
   private AgentRegistered registration() {
-    KeyProtection keys = site.keyRingWatch().protection();
+    KeyProtection protection = local.keyRingMonitor().protection();
     return services.registration(
-        tasks.freeSlots(), site.entry().status(keys, services.storeProblem()), keys);
+        taskConsumer.freeSlots(),
+        local.registration().status(protection, services.storeProblem()),
+        protection);
   }
 
   /** Joins the cluster in the background. The {@link AgentLifecycleStatus} shows the result. */
   @SuppressWarnings("checkstyle:IllegalCatch") // A bug must stop the agent, not just this thread.
   void start() {
-    joining.once(
+    joinWorker.execute(
         () -> {
           try {
-            kafka.awaitAccess(status::waiting);
-            runtime.lock(lifecycle);
+            kafka.awaitAccess(status::reportWaiting);
+            runtime.lock(lifecycleLock);
             try {
               join();
             } finally {
-              lifecycle.unlock();
+              lifecycleLock.unlock();
             }
           } catch (StoreException | KmsException | RuntimeException | Error e) {
 
@@ -183,51 +189,56 @@ final class ClusterSession {
     if (hasLeft) {
       return;
     }
-    site.knownKeys().holdBack(true);
+    local.keyDirectives().setIgnoreDirectives(true);
     // Read the directives first: they cancel tasks, and have the keys that verify tickets.
-    Consumer<ViewMessage> peers = readDirectivesAndAddresses()::onViewMessage;
+    Consumer<ViewMessage> peerListener = readDirectivesAndAddresses()::onViewMessage;
     hasReachedKafka = true;
-    followAddress();
-    address.repeat(AgentEndpoints.PERIOD, AgentEndpoints.PERIOD, this::followAddress);
+    refreshAddress();
+    addressWorker.repeat(
+        AgentEndpoints.REFRESH_INTERVAL, AgentEndpoints.REFRESH_INTERVAL, this::refreshAddress);
     awaitRegion();
-    membership.requireRoom();
+    membership.requireNoConflictingAgent();
     RegionId region = settings.region();
-    stopMonitor = kafka.monitor(health, reporter.idleState()::isResting, this::recreated);
+    stopMonitor = kafka.monitor(health, reporter.idleState()::isResting, this::onTopicRecreated);
     // Renew first, or the certificate could expire while later steps wait months for an upgrade.
     renewal.ifPresent(CertificateRenewal::start);
-    if (services.admission().verdict() == StoreAcceptanceTracker.Verdict.UNKNOWN) {
-      status.waiting(services.directives().whyNoStore());
+    if (services.acceptance().verdict() == StoreAcceptanceTracker.Verdict.UNKNOWN) {
+      status.reportWaiting(services.directives().noStoreReason());
     }
-    site.entry().await(services.admission(), status::waiting);
+    local.registration().awaitAcceptance(services.acceptance(), status::reportWaiting);
     // Read views first: a clone with a duplicate agent id blocks in awaitId, but needs revocations.
-    read(Topics.views(region), site.hosts().listener(peers.andThen(this::heard)));
-    membership.awaitId(runtime, services.endpoints()::own, reporter::claim, status::waiting);
+    subscribeAndCatchUp(
+        Topics.views(region),
+        local.siteViews().listener(peerListener.andThen(this::onViewMessage)));
+    membership.awaitId(
+        runtime, services.endpoints()::localControl, reporter::claim, status::reportWaiting);
     awaitRingDirective();
-    site.knownKeys().holdBack(false);
-    site.keyRingWatch().start();
-    site.hosts().joined();
+    local.keyDirectives().setIgnoreDirectives(false);
+    local.keyRingMonitor().start();
+    local.siteViews().onJoined();
     backups.start();
     heartbeat.start();
-    probes.start(reporter::report, reporter.idleState()::isResting, reporter::losses);
+    probes.start(reporter::report, reporter.idleState()::isResting, reporter::lostRecordCount);
     renewal.ifPresent(CertificateRenewal::resendSoon);
-    damage.repeat(Duration.ZERO, Duration.ofMillis(1), reporter::sendDamage);
-    checks.repeat(CHECK, CHECK, this::checkMembership);
-    tasks.start();
-    services.startHousekeeping(this::storeLost);
-    new RetryLoop(runtime, Backoff.NEARBY).pauseWhile(site.hosts()::awaitsCoordinator);
+    damageReportWorker.repeat(Duration.ZERO, Duration.ofMillis(1), reporter::sendDamage);
+    membershipWorker.repeat(
+        MEMBERSHIP_CHECK_INTERVAL, MEMBERSHIP_CHECK_INTERVAL, this::checkMembership);
+    taskConsumer.start();
+    services.startHousekeeping(this::onStoreLost);
+    new RetryLoop(runtime, Backoff.NEARBY).pauseWhile(local.siteViews()::awaitsCoordinator);
     LOGGER
         .atInfo()
         .addKeyValue("agentId", settings.agentId())
         .addKeyValue("region", region)
         .addKeyValue("management", services.managementEndpoint())
         .log("region agent ready");
-    status.tookTasks();
+    status.markRunning();
   }
 
-  private void recreated(String topic) {
-    readers.forEach(reader -> reader.recreated(topic));
+  private void onTopicRecreated(String topic) {
+    subscriptions.forEach(subscription -> subscription.onTopicRecreated(topic));
     if (topic.equals(Topics.copyTasks(settings.region()))) {
-      tasks.onTopicRecreated();
+      taskConsumer.onTopicRecreated();
     }
     reporter.idleState().wake();
   }
@@ -237,17 +248,17 @@ final class ClusterSession {
   }
 
   /** Whether to send health reports: not if another machine has this id or the region is gone. */
-  boolean speaksForAgent() {
+  boolean maySendHealthReports() {
     return !membership.isClone() && !membership.isRemoved();
   }
 
-  private void heard(ViewMessage message) {
+  private void onViewMessage(ViewMessage message) {
     services.runner().dependencies().fence().onViewMessage(message);
     backups.onMessage(message);
     probes.onMessage(message);
     observer.andThen(services::dialBack).accept(message);
-    if (message instanceof ViewMessage.ClaimAnswered answer) {
-      membership.heard(answer);
+    if (message instanceof ViewMessage.ClaimAnswered response) {
+      membership.onClaimResponse(response);
     } else if (message instanceof ViewMessage.RollCall) {
       reporter.idleState().wake();
     }
@@ -258,34 +269,44 @@ final class ClusterSession {
         new DirectiveListener(
                 services.tickets(),
                 services.directives(),
-                services.admission(),
-                site.knownKeys(),
-                site.time(),
+                services.acceptance(),
+                local.keyDirectives(),
+                local.time(),
                 runtime)
-            .observedBy(message -> renewal.ifPresent(own -> own.onDirective(message)));
-    AgentRegistryUpdater addresses = services.addressListener(directives);
-    checks.repeat(AgentRegistryUpdater.REFRESH, AgentRegistryUpdater.REFRESH, addresses::refresh);
-    read(Topics.DIRECTIVES, addresses);
-    return addresses;
+            .observedBy(
+                message ->
+                    renewal.ifPresent(
+                        certificateRenewal -> certificateRenewal.onDirective(message)));
+    AgentRegistryUpdater registryUpdater = services.addressListener(directives);
+    membershipWorker.repeat(
+        AgentRegistryUpdater.REFRESH_INTERVAL,
+        AgentRegistryUpdater.REFRESH_INTERVAL,
+        registryUpdater::refresh);
+    subscribeAndCatchUp(Topics.DIRECTIVES, registryUpdater);
+    return registryUpdater;
   }
 
-  private void followAddress() {
-    if (services.endpoints().follow()) {
-      site.hosts().saveSoon();
+  private void refreshAddress() {
+    if (services.endpoints().refresh()) {
+      local.siteViews().saveSoon();
     }
   }
 
   /** Starts to read the topic, and returns when the handler has received all existing records. */
-  private void read(String topic, RecordHandler handler) throws InterruptedException {
-    var reader = site.environment().topics().read(topic, handler);
-    readers.add(reader);
+  private void subscribeAndCatchUp(String topic, RecordHandler handler)
+      throws InterruptedException {
+    var subscription = local.environment().topics().read(topic, handler);
+    subscriptions.add(subscription);
     while (true) {
       try {
-        reader.awaitCaughtUp(CATCH_UP_TIMEOUT);
+        subscription.awaitCaughtUp(CATCH_UP_TIMEOUT);
         return;
       } catch (TimeoutException e) {
-        status.waiting(
-            kafka.hiddenFault().or(health::problem).orElse("Kafka does not deliver its topics"));
+        status.reportWaiting(
+            kafka
+                .findNetworkFault()
+                .or(health::problem)
+                .orElse("Kafka does not deliver its topics"));
       }
     }
   }
@@ -303,9 +324,10 @@ final class ClusterSession {
    * would conclude that its region has no key ring, and might create one.
    */
   private void awaitRingDirective() throws InterruptedException {
-    KeyDirectiveTracker keys = site.knownKeys();
-    keys.ringNeedsUpgrade().ifPresent(status::waiting);
-    new RetryLoop(runtime, Backoff.REQUEST).pauseWhile(() -> keys.ringNeedsUpgrade().isPresent());
+    KeyDirectiveTracker keyDirectives = local.keyDirectives();
+    keyDirectives.ringNeedsUpgrade().ifPresent(status::reportWaiting);
+    new RetryLoop(runtime, Backoff.REQUEST)
+        .pauseWhile(() -> keyDirectives.ringNeedsUpgrade().isPresent());
   }
 
   private void reportRemoval() {
@@ -313,7 +335,7 @@ final class ClusterSession {
         "region %1$s was removed from the cluster; to use it again: sealift region add %1$s, and restart the agent"
             .formatted(settings.region());
     LOGGER.atWarn().addKeyValue("reason", reason).log("region agent only serves its hosts");
-    status.waiting(reason);
+    status.reportWaiting(reason);
   }
 
   private void checkMembership() {
@@ -340,23 +362,23 @@ final class ClusterSession {
 
   /** Stops taking and running tasks. Returns false if they were already stopped. */
   private boolean stopTasks() {
-    boolean isFirst = status.stopTasks();
-    if (isFirst) {
-      tasks.stop();
+    boolean wasRunning = status.stopTasks();
+    if (wasRunning) {
+      taskConsumer.stop();
       services.stop();
     }
-    return isFirst;
+    return wasRunning;
   }
 
   /**
    * Unregisters and fails the agent after its store has disappeared. Otherwise the agent would
    * report existing images as missing.
    */
-  private void storeLost() {
+  private void onStoreLost() {
     // A removed region's store also fails the check, but it is intact, so report no loss.
     if (!membership.isRemoved() && stopTasks()) {
       heartbeat.close();
-      String reason = site.entry().lost();
+      String reason = local.registration().reportLoss();
       LOGGER.atError().addKeyValue("reason", reason).log("region agent has lost its store");
       status.failure().complete(reason);
     }
@@ -365,37 +387,37 @@ final class ClusterSession {
   /** Takes no new tasks, lets running ones end within the grace time, and unregisters. */
   void leave(Duration grace) {
     // Interrupt the thread that joins the cluster first, because it may hold the lock.
-    joining.close();
-    runtime.lock(lifecycle);
+    joinWorker.close();
+    runtime.lock(lifecycleLock);
     try {
       if (hasLeft) {
         return;
       }
       hasLeft = true;
       boolean unused = status.stopTasks();
-      site.keyRingWatch().close();
+      local.keyRingMonitor().close();
       backups.close();
-      tasks.stop();
-      if (!tasks.awaitEnd(grace)) {
+      taskConsumer.stop();
+      if (!taskConsumer.awaitEnd(grace)) {
         services.stop();
       }
-      tasks.close();
+      taskConsumer.close();
       probes.close();
-      address.close();
-      damage.close();
+      addressWorker.close();
+      damageReportWorker.close();
       // Unregister only now, because other agents refuse requests from an unregistered agent.
       heartbeat.close();
       stopMonitor.run();
     } finally {
-      lifecycle.unlock();
+      lifecycleLock.unlock();
     }
   }
 
   /** Closes the Kafka clients that {@link #leave} left open for other agents' last transfers. */
   void disconnect() {
-    readers.forEach(TopicSubscription::close);
+    subscriptions.forEach(TopicSubscription::close);
     renewal.ifPresent(CertificateRenewal::close);
     reporter.close();
-    checks.close();
+    membershipWorker.close();
   }
 }

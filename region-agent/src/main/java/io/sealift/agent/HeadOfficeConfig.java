@@ -20,23 +20,23 @@ public final class HeadOfficeConfig {
   public static final ConfigKey<URI> URL =
       ConfigKey.optional(
           "agent.head-office",
-          new ConfigType<>("URL", HeadOfficeConfig::url),
+          new ConfigType<>("URL", HeadOfficeConfig::parseUrl),
           "Address of the API, from `sealift join`. Blocks use this port if they have no direct"
               + " route. So does Kafka, if each of its addresses is `localhost:PORT`.");
   public static final ConfigKey<String> PROXY =
       ConfigKey.optional(
           "agent.proxy",
-          new ConfigType<>("URL", HeadOfficeConfig::proxy),
+          new ConfigType<>("URL", HeadOfficeConfig::parseProxy),
           "HTTP proxy for `agent.head-office`, in the form of `HTTPS_PROXY`. `sealift join` saves"
               + " it.");
   static final List<ConfigKey<?>> KEYS = List.of(URL, PROXY);
 
-  private static final String CERTIFICATE = "ssl.keystore.location";
-  private static final String AUTHORITIES = "ssl.truststore.location";
+  private static final String KEYSTORE_PROPERTY = "ssl.keystore.location";
+  private static final String TRUSTSTORE_PROPERTY = "ssl.truststore.location";
 
   private HeadOfficeConfig() {}
 
-  private static URI url(String text) {
+  private static URI parseUrl(String text) {
     if (!text.matches("https://[^/@?#]+/?")
         || URI.create(text).getHost() == null
         || URI.create(text).getPort() > 65_535) {
@@ -45,9 +45,9 @@ public final class HeadOfficeConfig {
     return URI.create(text);
   }
 
-  private static String proxy(String text) {
+  private static String parseProxy(String text) {
     try {
-      var unused = proxies(text).proxyFor(URI.create("https://head-office.invalid"));
+      var unused = proxySettings(text).proxyFor(URI.create("https://head-office.invalid"));
       return text;
     } catch (IOException e) {
       throw new IllegalArgumentException(
@@ -55,12 +55,15 @@ public final class HeadOfficeConfig {
     }
   }
 
-  private static ProxySettings proxies(String proxy) {
+  private static ProxySettings proxySettings(String proxy) {
     return new ProxySettings(Map.of("HTTPS_PROXY", proxy));
   }
 
   private static boolean hasCertificate(ConfigValues values) {
-    return values.passThrough().keySet().containsAll(List.of(CERTIFICATE, AUTHORITIES));
+    return values
+        .passThrough()
+        .keySet()
+        .containsAll(List.of(KEYSTORE_PROPERTY, TRUSTSTORE_PROPERTY));
   }
 
   static List<String> problems(ConfigValues values) {
@@ -72,23 +75,23 @@ public final class HeadOfficeConfig {
 
   /** Returns the client for the configured head office, or else for this machine's coordinator. */
   static Optional<TunnelClient> client(ConfigValues values, Optional<URI> localCoordinator) {
-    Path authorities = Path.of(values.passThrough().getOrDefault(AUTHORITIES, ""));
-    Path certificate = Path.of(values.passThrough().getOrDefault(CERTIFICATE, ""));
+    Path authorities = Path.of(values.passThrough().getOrDefault(TRUSTSTORE_PROPERTY, ""));
+    Path certificate = Path.of(values.passThrough().getOrDefault(KEYSTORE_PROPERTY, ""));
     return values
         .find(URL)
         .or(() -> localCoordinator)
-        .filter(any -> hasCertificate(values))
+        .filter(url -> hasCertificate(values))
         .map(
             url ->
                 new TunnelClient(
                     url,
                     () -> Pem.certificates(authorities),
-                    proxies(values.find(PROXY).orElse("")),
+                    proxySettings(values.find(PROXY).orElse("")),
                     TunnelCredentials.ofSite(certificate)));
   }
 
   /** Whether Kafka's addresses are local ports that must be forwarded to another machine. */
-  static boolean forwards(ConfigValues values, String bootstrapServers) {
+  static boolean forwardsKafka(ConfigValues values, String bootstrapServers) {
     return bootstrapServers.matches("localhost:\\d+(,localhost:\\d+)*")
         && values.find(URL).filter(url -> !Loopback.isLoopback(url.getHost())).isPresent();
   }

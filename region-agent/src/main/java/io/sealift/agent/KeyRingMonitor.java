@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 final class KeyRingMonitor implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KeyRingMonitor.class);
-  private static final Duration PERIOD = Duration.ofSeconds(2);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
   // The interval for re-sending the key ring report until a coordinator accepts the ring. It is
   // short because a Kafka broker may delay a response until the next one is ready.
@@ -43,24 +43,24 @@ final class KeyRingMonitor implements AutoCloseable {
    * The number of checks after which an unchanged, healthy key ring is reported again, because the
    * journal may have been lost.
    */
-  private static final int QUIET_CHECKS = 15;
+  private static final int CHECKS_PER_REPORT = 15;
 
   private final RoleRuntime runtime;
   private final RegionAgentSettings settings;
   private final RegionKeyRing ring;
-  private final KeyDirectiveTracker known;
+  private final KeyDirectiveTracker keyDirectives;
   private final Consumer<KeyRingChecked> reporter;
   private final BooleanSupplier storeIsEmpty;
   private final Worker timer;
-  private Optional<String> logged = Optional.empty();
-  private @Nullable KeyRingChecked reported;
-  private long checks;
+  private Optional<String> loggedProblem = Optional.empty();
+  private @Nullable KeyRingChecked lastReport;
+  private long checkCount;
   private volatile Optional<String> outage = Optional.empty();
 
   KeyRingMonitor(
       RegionAgentSettings settings,
       RegionKeyRing ring,
-      KeyDirectiveTracker known,
+      KeyDirectiveTracker keyDirectives,
       Consumer<KeyRingChecked> reporter,
       BooleanSupplier storeIsEmpty,
       RoleRuntime runtime) {
@@ -68,7 +68,7 @@ final class KeyRingMonitor implements AutoCloseable {
     this.timer = runtime.worker("key-ring");
     this.settings = settings;
     this.ring = ring;
-    this.known = known;
+    this.keyDirectives = keyDirectives;
     this.reporter = reporter;
     this.storeIsEmpty = storeIsEmpty;
   }
@@ -82,28 +82,28 @@ final class KeyRingMonitor implements AutoCloseable {
    */
   void start() throws KmsException, InterruptedException {
     while (true) {
-      boolean decided = known.ring().ringId().isPresent();
+      boolean isRingAccepted = keyDirectives.ring().ringId().isPresent();
       KeyRingChecked report = checkWithRetries();
       send(report);
       if (report.problem().isPresent()) {
         throw new KmsException(FailureCode.KEY_SERVICE_UNAVAILABLE, report.problem().get().text());
       }
-      if (decided) {
+      if (isRingAccepted) {
         break;
       }
-      boolean unused = runtime.awaitDone(known.ringDecision(), OFFER_INTERVAL);
+      boolean unused = runtime.awaitDone(keyDirectives.ringDecision(), OFFER_INTERVAL);
     }
-    timer.repeat(PERIOD, PERIOD, this::watch);
+    timer.repeat(CHECK_INTERVAL, CHECK_INTERVAL, this::checkAndReport);
   }
 
   private KeyRingChecked checkWithRetries() throws InterruptedException {
     for (RetryLoop retries = new RetryLoop(runtime, Backoff.KEY_SERVICE); ; retries.pause()) {
       try {
         KeyRingChecked report = check(true);
-        note(Optional.empty());
+        updateOutage(Optional.empty());
         return report;
       } catch (KmsException e) {
-        note(Optional.ofNullable(e.getMessage()));
+        updateOutage(Optional.ofNullable(e.getMessage()));
       }
     }
   }
@@ -113,9 +113,9 @@ final class KeyRingMonitor implements AutoCloseable {
     return new KeyProtection(settings.keys().kind(), outage.map(UntrustedText::new));
   }
 
-  private void note(Optional<String> newest) {
-    if (!newest.equals(outage)) {
-      newest.ifPresentOrElse(
+  private void updateOutage(Optional<String> newOutage) {
+    if (!newOutage.equals(outage)) {
+      newOutage.ifPresentOrElse(
           reason ->
               LOGGER
                   .atWarn()
@@ -127,14 +127,14 @@ final class KeyRingMonitor implements AutoCloseable {
                   .atInfo()
                   .addKeyValue("region", settings.region())
                   .log("the wait for the region's keys has ended"));
-      outage = newest;
+      outage = newOutage;
     }
   }
 
-  private void watch() {
-    note(ring.outerProblem());
+  private void checkAndReport() {
+    updateOutage(ring.masterKeyProblem());
     try {
-      report(check(false));
+      reportIfDue(check(false));
     } catch (KmsException e) {
       // Log only at debug level, because the status of the store or of Vault already shows the
       // outage.
@@ -142,8 +142,8 @@ final class KeyRingMonitor implements AutoCloseable {
     }
   }
 
-  private void report(KeyRingChecked report) {
-    KeyRingAccepted accepted = known.ring();
+  private void reportIfDue(KeyRingChecked report) {
+    KeyRingAccepted accepted = keyDirectives.ring();
     Optional<String> problem =
         report
             .problem()
@@ -152,18 +152,18 @@ final class KeyRingMonitor implements AutoCloseable {
                 () ->
                     report
                         .ring()
-                        .filter(found -> !found.missing().isEmpty())
-                        .map(found -> "it lacks keys or versions that the journal knows"));
-    checks++;
+                        .filter(differences -> !differences.missing().isEmpty())
+                        .map(differences -> "it lacks keys or versions that the journal knows"));
+    checkCount++;
     if (problem.isPresent()
-        || !report.equals(reported)
+        || !report.equals(lastReport)
         || !accepted.inOrder()
         || accepted.ringId().isEmpty()
-        || checks % QUIET_CHECKS == 0) {
+        || checkCount % CHECKS_PER_REPORT == 0) {
       send(report);
-      reported = report;
+      lastReport = report;
     }
-    if (!problem.equals(logged)) {
+    if (!problem.equals(loggedProblem)) {
       problem.ifPresentOrElse(
           reason ->
               LOGGER
@@ -173,7 +173,7 @@ final class KeyRingMonitor implements AutoCloseable {
                   .log("key ring is missing or outdated"),
           () ->
               LOGGER.atInfo().addKeyValue("region", settings.region()).log("key ring is in order"));
-      logged = problem;
+      loggedProblem = problem;
     }
   }
 
@@ -191,8 +191,8 @@ final class KeyRingMonitor implements AutoCloseable {
    * the report; only an outage of Vault or the bucket throws.
    */
   private KeyRingChecked check(boolean starting) throws KmsException {
-    KeyRingAccepted accepted = known.ring();
-    Optional<KeyRingDifferences> found = Optional.empty();
+    KeyRingAccepted accepted = keyDirectives.ring();
+    Optional<KeyRingDifferences> ringDifferences = Optional.empty();
     Optional<String> problem = Optional.empty();
     Optional<String> signer = Optional.empty();
     try {
@@ -203,20 +203,21 @@ final class KeyRingMonitor implements AutoCloseable {
         ring.create(runtime.ids());
       }
       if (ring.exists()) {
-        KeyRingDifferences findings = ring.check();
-        found = Optional.of(findings);
+        KeyRingDifferences differences = ring.check();
+        ringDifferences = Optional.of(differences);
         signer = Optional.of(ring.backupSigner());
-        if (accepted.ringId().filter(id -> !id.equals(findings.ringId())).isPresent()) {
-          problem = Optional.of(advice("%s holds another key ring than region %s's"));
+        if (accepted.ringId().filter(id -> !id.equals(differences.ringId())).isPresent()) {
+          problem = Optional.of(withAdvice("%s holds another key ring than region %s's"));
         }
       } else if (KeyRingLocator.cameFromBucket(settings.storeDirectory())
-          && !ring.location().isInBucket()) {
+          && !ring.locator().isInBucket()) {
         problem =
             Optional.of(
                 "the key ring came from a bucket: move the files in %s/keys to %s"
-                    .formatted(settings.storeDirectory(), ring.location()));
+                    .formatted(settings.storeDirectory(), ring.locator()));
       } else {
-        problem = Optional.of(advice("there is no key ring in %s, but region %s needs its keys"));
+        problem =
+            Optional.of(withAdvice("there is no key ring in %s, but region %s needs its keys"));
       }
     } catch (KmsException e) {
       if (e.isOutage()) {
@@ -228,7 +229,7 @@ final class KeyRingMonitor implements AutoCloseable {
         settings.agentId(),
         settings.region(),
         accepted.givenUpAt(),
-        found,
+        ringDifferences,
         problem.map(UntrustedText::new),
         starting && problem.isPresent(),
         signer,
@@ -245,9 +246,9 @@ final class KeyRingMonitor implements AutoCloseable {
         && (accepted.givenUpAt().isPresent() || storeIsEmpty.getAsBoolean());
   }
 
-  private String advice(String problem) throws KmsException {
-    return problem.formatted(ring.location(), settings.region())
-        + (ring.location().isInBucket() ? ": put" : ": mount")
+  private String withAdvice(String problemFormat) throws KmsException {
+    return problemFormat.formatted(ring.locator(), settings.region())
+        + (ring.locator().isInBucket() ? ": put" : ": mount")
         + " the region's key ring there, or restore it from a backup; if it is lost:"
         + " sealift region accept-key-ring "
         + settings.region();

@@ -11,26 +11,26 @@ import java.util.List;
  * does not block the others. Thread-safe.
  */
 final class MaintenanceScheduler implements AutoCloseable {
-  private final Scheduler threads;
-  private final List<Worker> schedules = new ArrayList<>();
+  private final Scheduler scheduler;
+  private final List<Worker> workers = new ArrayList<>();
   private boolean closed;
 
-  MaintenanceScheduler(Scheduler threads) {
-    this.threads = threads;
+  MaintenanceScheduler(Scheduler scheduler) {
+    this.scheduler = scheduler;
   }
 
   /** Repeats the work on a new thread with this name. Does nothing after {@link #close}. */
   synchronized void repeat(String name, Duration period, Worker.Work work) {
     if (!closed) {
-      Worker schedule = threads.worker(name);
-      schedules.add(schedule);
-      schedule.repeat(period, period, work);
+      Worker worker = scheduler.worker(name);
+      workers.add(worker);
+      worker.repeat(period, period, work);
     }
   }
 
   @Override
   public synchronized void close() {
     closed = true;
-    schedules.forEach(Worker::close);
+    workers.forEach(Worker::close);
   }
 }

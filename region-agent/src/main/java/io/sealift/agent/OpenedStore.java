@@ -11,13 +11,16 @@ import io.sealift.model.IdSource;
  * empty, and whether it supports conditional writes.
  */
 record OpenedStore(
-    StoreIdentityFile marker, SegmentStore store, boolean wasEmpty, boolean hasConditions) {
+    StoreIdentityFile identityFile,
+    SegmentStore store,
+    boolean wasEmpty,
+    boolean supportsConditionalWrites) {
 
   /**
    * Checks the location and opens its store. Writes a new {@link StoreIdentityFile} if there is no
    * store yet.
    */
-  static OpenedStore at(IdSource ids, StoreLocation location, RegionAgentSettings settings)
+  static OpenedStore open(IdSource ids, StoreLocation location, RegionAgentSettings settings)
       throws StoreException {
     boolean isChecked = true;
     try {

@@ -46,76 +46,87 @@ import org.slf4j.LoggerFactory;
  */
 public final class RegionAgent implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(RegionAgent.class);
-  private static final Duration OFFLINE_STOP = Duration.ofSeconds(3);
+  private static final Duration OFFLINE_STOP_TIMEOUT = Duration.ofSeconds(3);
 
-  private final CoordinatorTimeEstimator time;
+  private final CoordinatorTimeEstimator coordinatorTime;
   private final AgentEnvironment environment;
   private final RoleRuntime runtime;
   private final Duration stopGrace;
   private final AgentLifecycleStatus status;
   private final AuditTrail audit;
   private final AgentServices services;
-  private final StoreRegistration entry;
-  private final KeyDirectiveTracker knownKeys;
+  private final StoreRegistration registration;
+  private final KeyDirectiveTracker keyDirectives;
   private final RegionKeyRing keyRing;
-  private final KeyRingMonitor keyRingWatch;
+  private final KeyRingMonitor keyRingMonitor;
   private final KafkaReporter reporter;
-  private final SiteViewService hosts;
+  private final SiteViewService siteViews;
   private final ClusterSession session;
-  private final AgentDiagnostics doctor;
+  private final AgentDiagnostics diagnostics;
 
   private RegionAgent(
       RegionAgentSettings settings,
-      RoleMetricsRegistry telemetry,
+      RoleMetricsRegistry metrics,
       AuditTrail audit,
-      UnaryOperator<Reporter> reports,
+      UnaryOperator<Reporter> reporterDecorator,
       AgentEnvironment environment,
-      AgentDiagnostics doctor)
+      AgentDiagnostics diagnostics)
       throws StoreException, IOException {
     this.environment = environment;
     this.runtime = environment.runtime();
-    this.time = new CoordinatorTimeEstimator(runtime, runtime.monotonic());
+    this.coordinatorTime = new CoordinatorTimeEstimator(runtime, runtime.monotonic());
     Optional<ReloadingCertificate> certificate =
         ReloadingCertificate.open(
             settings.kafka().clientCertificate(), CertificateFiles.IGNORE_EXPIRY);
     certificate.ifPresent(
-        own ->
+        clientCertificate ->
             CertificateGauges.register(
-                telemetry.registry(), "kafka-client", runtime, own::expiresAt));
+                metrics.registry(), "kafka-client", runtime, clientCertificate::expiresAt));
     this.audit = audit;
-    this.status = doctor.status();
+    this.status = diagnostics.status();
     this.stopGrace = settings.limits().stopGrace();
 
     this.reporter = environment.reporter(settings);
     try {
-      this.entry = new StoreRegistration(settings, environment, reporter, telemetry.registry());
+      this.registration =
+          new StoreRegistration(settings, environment, reporter, metrics.registry());
     } catch (StoreException e) {
       reporter.close();
       throw e;
     }
-    this.knownKeys = new KeyDirectiveTracker(settings.region());
+    this.keyDirectives = new KeyDirectiveTracker(settings.region());
     this.keyRing =
         new RegionKeyRing(
             new KeyRingLocator(
-                settings.keys(), entry.location()::sharedFiles, environment.masterKey(), runtime),
-            knownKeys,
-            time::latest,
-            time::lowerBound,
+                settings.keys(),
+                registration.location()::sharedFiles,
+                environment.masterKey(),
+                runtime),
+            keyDirectives,
+            coordinatorTime::upperBound,
+            coordinatorTime::lowerBound,
             new SecureRandom());
-    this.keyRingWatch =
+    this.keyRingMonitor =
         new KeyRingMonitor(
-            settings, keyRing, knownKeys, reporter::sendBestEffort, entry::isEmpty, runtime);
+            settings,
+            keyRing,
+            keyDirectives,
+            reporter::sendBestEffort,
+            registration::isEmpty,
+            runtime);
 
-    HostAuthorizer access = new HostAuthorizer(settings.region(), time, runtime.monotonic());
-    access.cutOffWhen(status.health()::isUnreachable);
-    Reporter ofWork = reports.apply(new RebuildEvidenceReporter(reporter, access));
-    this.services = servicesOrClose(settings, telemetry, ofWork, access);
-    this.hosts =
+    HostAuthorizer authorizer =
+        new HostAuthorizer(settings.region(), coordinatorTime, runtime.monotonic());
+    authorizer.setKafkaUnreachableCheck(status.health()::isUnreachable);
+    Reporter taskReporter =
+        reporterDecorator.apply(new RebuildEvidenceReporter(reporter, authorizer));
+    this.services = createServicesOrClose(settings, metrics, taskReporter, authorizer);
+    this.siteViews =
         new SiteViewService(
             stateOwner(settings),
-            access,
+            authorizer,
             keyRing.keyService(),
-            knownKeys,
+            keyDirectives,
             reporter::report,
             runtime);
     if (services.slots() < settings.limits().slots()) {
@@ -124,41 +135,55 @@ public final class RegionAgent implements AutoCloseable {
           .addKeyValue("slots", services.slots())
           .log("the heap is too small for agent.slots, using fewer");
     }
-    var site =
+    var localServices =
         new ClusterSession.LocalServices(
-            environment, services, entry, keyRing, keyRingWatch, knownKeys, time, hosts);
+            environment,
+            services,
+            registration,
+            keyRing,
+            keyRingMonitor,
+            keyDirectives,
+            coordinatorTime,
+            siteViews);
     this.session =
-        new ClusterSession(settings, site, reporter, certificate, status, telemetry.registry());
-    this.doctor = doctor;
-    doctor.opened(
-        new AgentDiagnostics.AgentComponents(reporter, session, services, time, this::whyNotReady),
-        telemetry.registry());
+        new ClusterSession(
+            settings, localServices, reporter, certificate, status, metrics.registry());
+    this.diagnostics = diagnostics;
+    diagnostics.onOpened(
+        new AgentDiagnostics.AgentComponents(
+            reporter, session, services, coordinatorTime, this::whyNotReady),
+        metrics.registry());
   }
 
-  private AgentServices servicesOrClose(
+  private AgentServices createServicesOrClose(
       RegionAgentSettings settings,
-      RoleMetricsRegistry telemetry,
-      Reporter reports,
-      HostAuthorizer access)
+      RoleMetricsRegistry metrics,
+      Reporter taskReporter,
+      HostAuthorizer authorizer)
       throws StoreException {
-    boolean made = false;
+    boolean created = false;
     try {
 
-      Kms kms = keyService(settings, telemetry);
-      var parts =
+      Kms kms = keyService(settings, metrics);
+      var dependencies =
           new AgentServices.Dependencies(
               kms,
-              reports,
-              new HostApiHandler(access, kms, audit, telemetry.registry()),
-              () -> hosts.cacheKey());
-      AgentServices wired =
+              taskReporter,
+              new HostApiHandler(authorizer, kms, audit, metrics.registry()),
+              () -> siteViews.cacheKey());
+      AgentServices services =
           new AgentServices(
-              settings, environment, entry.opened(), parts, telemetry, this::whyNotReady);
-      made = true;
-      return wired;
+              settings,
+              environment,
+              registration.openedStore(),
+              dependencies,
+              metrics,
+              this::whyNotReady);
+      created = true;
+      return services;
     } finally {
-      if (!made) {
-        entry.close();
+      if (!created) {
+        registration.close();
         reporter.close();
       }
     }
@@ -167,18 +192,18 @@ public final class RegionAgent implements AutoCloseable {
   private SiteViewService.StateOwner stateOwner(RegionAgentSettings settings) {
     return new SiteViewService.StateOwner(
         new QualifiedAgentId(settings.region(), settings.agentId()),
-        services.admission().identity().storeId(),
+        services.acceptance().identity().storeId(),
         AgentIdLock.stateDirectory(settings.storeDirectory(), settings.agentId()),
-        services.endpoints()::ports);
+        services.endpoints()::dialers);
   }
 
-  private Kms keyService(RegionAgentSettings settings, RoleMetricsRegistry telemetry) {
+  private Kms keyService(RegionAgentSettings settings, RoleMetricsRegistry metrics) {
     return new MonitoredKms(
         keyRing.keyService(),
         settings.region(),
         audit,
-        telemetry.registry(),
-        calls -> runtime.sleep(Backoff.KEY_SERVICE.withJitter(calls, runtime.random())));
+        metrics.registry(),
+        attempts -> runtime.sleep(Backoff.KEY_SERVICE.withJitter(attempts, runtime.random())));
   }
 
   /**
@@ -190,34 +215,36 @@ public final class RegionAgent implements AutoCloseable {
    *     it
    * @throws IOException if the audit log cannot be written
    */
-  public static RegionAgent start(RegionAgentSettings settings, RoleMetricsRegistry telemetry)
+  public static RegionAgent start(RegionAgentSettings settings, RoleMetricsRegistry metrics)
       throws StoreException, KmsException, IOException {
-    return start(settings, telemetry, UnaryOperator.identity());
+    return start(settings, metrics, UnaryOperator.identity());
   }
 
   /**
-   * Starts an agent, and blocks until it accepts tasks. {@code reports} decorates the agent's
-   * {@link Reporter}, which lets tests simulate a hostile agent.
+   * Starts an agent, and blocks until it accepts tasks. {@code reporterDecorator} decorates the
+   * agent's {@link Reporter}, which lets tests simulate a hostile agent.
    *
    * @throws StoreException if the store is not the region's, or this agent is running already
    * @throws KmsException if the key ring is not the region's, or no password opens it
    */
   public static RegionAgent start(
-      RegionAgentSettings settings, RoleMetricsRegistry telemetry, UnaryOperator<Reporter> reports)
+      RegionAgentSettings settings,
+      RoleMetricsRegistry metrics,
+      UnaryOperator<Reporter> reporterDecorator)
       throws StoreException, KmsException, IOException {
-    var environment = AgentEnvironment.system(settings, telemetry);
+    var environment = AgentEnvironment.system(settings, metrics);
     var status = new AgentLifecycleStatus(environment.health(), line -> {}, line -> {});
-    var doctor = new AgentDiagnostics(settings, environment, status);
-    return start(settings, telemetry, reports, environment, status.joined(), doctor);
+    var diagnostics = new AgentDiagnostics(settings, environment, status);
+    return start(settings, metrics, reporterDecorator, environment, status.joined(), diagnostics);
   }
 
   private static RegionAgent start(
       RegionAgentSettings settings,
-      RoleMetricsRegistry telemetry,
-      UnaryOperator<Reporter> reports,
+      RoleMetricsRegistry metrics,
+      UnaryOperator<Reporter> reporterDecorator,
       AgentEnvironment environment,
       CompletableFuture<?> started,
-      AgentDiagnostics doctor)
+      AgentDiagnostics diagnostics)
       throws StoreException, KmsException, IOException {
     NativeLibraries.load();
 
@@ -225,16 +252,17 @@ public final class RegionAgent implements AutoCloseable {
         AuditTrail.open(
             settings.audit(),
             settings.agentId().value(),
-            telemetry.registry(),
+            metrics.registry(),
             environment.runtime());
-    doctor.start();
+    diagnostics.start();
     Runnable cleanUp =
         () -> {
-          doctor.close();
+          diagnostics.close();
           audit.close();
         };
     try {
-      RegionAgent agent = new RegionAgent(settings, telemetry, audit, reports, environment, doctor);
+      RegionAgent agent =
+          new RegionAgent(settings, metrics, audit, reporterDecorator, environment, diagnostics);
       cleanUp = agent::close;
       agent.run(started);
       cleanUp = () -> {};
@@ -249,8 +277,8 @@ public final class RegionAgent implements AutoCloseable {
    * because it cannot join the cluster now. It then joins in the background, and {@link #failure}
    * reports a refusal.
    *
-   * @param waits receives the agent's state in one line, until it serves hosts
-   * @param serves receives the state from then on
+   * @param onWaiting receives the agent's state in one line, until it serves hosts
+   * @param onServing receives the state from then on
    * @throws StoreException if the store is not the region's, or another agent with this id is
    *     running
    * @throws KmsException if the key ring is not the region's, or no password opens it
@@ -258,40 +286,40 @@ public final class RegionAgent implements AutoCloseable {
    */
   public static RegionAgent startAllowingOffline(
       RegionAgentSettings settings,
-      RoleMetricsRegistry telemetry,
-      Consumer<String> waits,
-      Consumer<String> serves)
+      RoleMetricsRegistry metrics,
+      Consumer<String> onWaiting,
+      Consumer<String> onServing)
       throws StoreException, KmsException, IOException {
     return startIn(
-        AgentEnvironment.system(settings, telemetry), settings, telemetry, waits, serves);
+        AgentEnvironment.system(settings, metrics), settings, metrics, onWaiting, onServing);
   }
 
   /** Like {@link #startAllowingOffline}, in the given environment. */
   public static RegionAgent startIn(
       AgentEnvironment environment,
       RegionAgentSettings settings,
-      RoleMetricsRegistry telemetry,
-      Consumer<String> waits,
-      Consumer<String> serves)
+      RoleMetricsRegistry metrics,
+      Consumer<String> onWaiting,
+      Consumer<String> onServing)
       throws StoreException, KmsException, IOException {
-    var status = new AgentLifecycleStatus(environment.health(), waits, serves);
-    status.waiting("opening the store and the key ring");
-    var started = CompletableFuture.anyOf(status.joined(), status.servesAlone());
-    var doctor = new AgentDiagnostics(settings, environment, status);
+    var status = new AgentLifecycleStatus(environment.health(), onWaiting, onServing);
+    status.reportWaiting("opening the store and the key ring");
+    var started = CompletableFuture.anyOf(status.joined(), status.servingOffline());
+    var diagnostics = new AgentDiagnostics(settings, environment, status);
     try {
-      return start(settings, telemetry, UnaryOperator.identity(), environment, started, doctor);
+      return start(settings, metrics, UnaryOperator.identity(), environment, started, diagnostics);
     } catch (StoreException | KmsException | IOException | IllegalStateException e) {
-      doctor.couldNotStart(e);
+      diagnostics.onStartFailed(e);
       throw e;
     }
   }
 
   private void run(CompletableFuture<?> started) throws StoreException, KmsException {
     try {
-      entry.writes().check();
+      registration.writability().check();
       services.startTimers(this::checkWrites);
-      if (hosts.resume()) {
-        status.resumed(!hosts.awaitsCoordinator());
+      if (siteViews.resume()) {
+        status.markResumed(!siteViews.awaitsCoordinator());
       }
       session.start();
       while (!started.isDone()) {
@@ -318,7 +346,7 @@ public final class RegionAgent implements AutoCloseable {
           .failure()
           .complete("another agent with this id has started while the store was read-only");
     }
-    entry.writes().check();
+    registration.writability().check();
   }
 
   public Endpoint managementEndpoint() {
@@ -346,7 +374,7 @@ public final class RegionAgent implements AutoCloseable {
             () ->
                 services
                     .storeProblem()
-                    .or(() -> keyRingWatch.protection().problem().map(UntrustedText::text)));
+                    .or(() -> keyRingMonitor.protection().problem().map(UntrustedText::text)));
   }
 
   /**
@@ -356,7 +384,7 @@ public final class RegionAgent implements AutoCloseable {
    */
   @Override
   public void close() {
-    doctor.close();
+    diagnostics.close();
     if (status.health().isUnreachable()) {
       leaveOffline();
     } else {
@@ -365,9 +393,9 @@ public final class RegionAgent implements AutoCloseable {
       services.drain(Duration.ofNanos(Math.max(0, deadline - runtime.nanoTime())));
       session.disconnect();
     }
-    hosts.close();
+    siteViews.close();
     services.close();
-    entry.close();
+    registration.close();
     audit.close();
     LOGGER.atInfo().log("region agent stopped");
   }
@@ -377,7 +405,7 @@ public final class RegionAgent implements AutoCloseable {
    * report. Closing has a timeout, because Kafka's clients may hang in a DNS lookup.
    */
   private void leaveOffline() {
-    var left =
+    var leaveFuture =
         CompletableFuture.runAsync(
             () -> {
               reporter.abort();
@@ -386,8 +414,8 @@ public final class RegionAgent implements AutoCloseable {
             },
             runtime.threads("leave"));
     try {
-      if (runtime.awaitDone(left, OFFLINE_STOP)) {
-        left.join();
+      if (runtime.awaitDone(leaveFuture, OFFLINE_STOP_TIMEOUT)) {
+        leaveFuture.join();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -36,27 +36,27 @@ public final class RegionAgentConfig {
           "The agent's unique id. It must stay the same after a restart.");
   private static final ConfigKey<RegionId> REGION =
       ConfigKey.required("agent.region", ConfigType.REGION, "Region of this agent.");
-  private static final ConfigKey<String> BOOTSTRAP =
+  private static final ConfigKey<String> BOOTSTRAP_SERVERS =
       ConfigKey.required(
           "kafka.bootstrap-servers",
           ConfigType.TEXT,
           "Addresses of Kafka brokers, as host:port, separated by commas.");
-  private static final ConfigKey<Path> STORE =
+  private static final ConfigKey<Path> STORE_DIRECTORY =
       ConfigKey.required(
           "agent.store-directory",
           ConfigType.PATH,
           "Directory of the region's store. All agents of the region share it. With s3.url, it"
               + " holds only this agent's scratch files.");
-  private static final ConfigKey<Path> KEY_RING =
+  private static final ConfigKey<Path> KEY_RING_DIRECTORY =
       ConfigKey.required(
           "agent.key-ring-directory",
           ConfigType.PATH,
           "Directory of the region's key ring. All agents of the region share it, unless the ring"
               + " is in a bucket.");
-  private static final ConfigKey<String> BIND =
+  private static final ConfigKey<String> BIND_HOST =
       ConfigKey.withDefault(
           "agent.bind-host", ConfigType.TEXT, "127.0.0.1", "Address on which the agent listens.");
-  private static final ConfigKey<String> ADVERTISED =
+  private static final ConfigKey<String> ADVERTISED_HOST =
       ConfigKey.optional(
           "agent.advertised-host",
           ConfigType.TEXT,
@@ -90,7 +90,7 @@ public final class RegionAgentConfig {
           ConfigType.integer(0, MAX_PORT),
           "0",
           "Port for metrics and health checks. 0 means any free port.");
-  private static final ConfigKey<String> MANAGEMENT_BIND =
+  private static final ConfigKey<String> MANAGEMENT_BIND_HOST =
       ConfigKey.withDefault(
           "agent.management-bind-host",
           ConfigType.TEXT,
@@ -132,18 +132,18 @@ public final class RegionAgentConfig {
       List.of(
           ID,
           REGION,
-          BOOTSTRAP,
+          BOOTSTRAP_SERVERS,
           KafkaSettings.CLEAR_TEXT,
-          STORE,
-          KEY_RING,
-          BIND,
-          ADVERTISED,
+          STORE_DIRECTORY,
+          KEY_RING_DIRECTORY,
+          BIND_HOST,
+          ADVERTISED_HOST,
           BLOCK_PORT,
           CONTROL_PORT,
           ADVERTISED_BLOCK_PORT,
           ADVERTISED_CONTROL_PORT,
           MANAGEMENT_PORT,
-          MANAGEMENT_BIND,
+          MANAGEMENT_BIND_HOST,
           MANAGEMENT_CERTIFICATE,
           MANAGEMENT_KEY,
           MANAGEMENT_CLEAR_TEXT,
@@ -171,12 +171,12 @@ public final class RegionAgentConfig {
   private static final List<ConfigCheck> CHECKS =
       List.of(
           MANAGEMENT_TLS,
-          new ExposedPortCheck(MANAGEMENT_BIND, MANAGEMENT_CERTIFICATE, MANAGEMENT_CLEAR_TEXT),
-          BucketConfig.notIn(STORE),
+          new ExposedPortCheck(MANAGEMENT_BIND_HOST, MANAGEMENT_CERTIFICATE, MANAGEMENT_CLEAR_TEXT),
+          BucketConfig.rejectBucketUrlIn(STORE_DIRECTORY),
           BucketConfig::problems,
           HeadOfficeConfig::problems,
           KeyRingConfig::problems,
-          KafkaSettings.exposure(BOOTSTRAP));
+          KafkaSettings.tlsRequiredCheck(BOOTSTRAP_SERVERS));
 
   private RegionAgentConfig() {}
 
@@ -209,19 +209,21 @@ public final class RegionAgentConfig {
   /** Returns the settings of an agent that may run beside a coordinator, whose API has this URL. */
   public static RegionAgentSettings of(ConfigValues values, Optional<URI> localCoordinator) {
     Optional<TunnelClient> headOffice = HeadOfficeConfig.client(values, localCoordinator);
-    boolean forwards = HeadOfficeConfig.forwards(values, values.get(BOOTSTRAP));
+    boolean forwardsKafka = HeadOfficeConfig.forwardsKafka(values, values.get(BOOTSTRAP_SERVERS));
     RegionAgentSettings.Limits defaults = RegionAgentSettings.Limits.DEFAULT;
     int slots = values.get(SLOTS) == 0 ? defaults.slots() : values.get(SLOTS);
     return new RegionAgentSettings(
         values.get(ID),
         values.get(REGION),
         new KafkaSettings(
-            values.get(BOOTSTRAP), values.passThrough(), headOffice.filter(any -> forwards)),
-        values.get(STORE),
+            values.get(BOOTSTRAP_SERVERS),
+            values.passThrough(),
+            headOffice.filter(client -> forwardsKafka)),
+        values.get(STORE_DIRECTORY),
         BucketConfig.of(values),
-        KeyRingConfig.of(values.get(KEY_RING), values),
-        values.get(BIND),
-        values.find(ADVERTISED).orElse(values.get(BIND)),
+        KeyRingConfig.of(values.get(KEY_RING_DIRECTORY), values),
+        values.get(BIND_HOST),
+        values.find(ADVERTISED_HOST).orElse(values.get(BIND_HOST)),
         new RegionAgentSettings.Ports(
             values.get(BLOCK_PORT),
             values.get(CONTROL_PORT),
@@ -230,9 +232,9 @@ public final class RegionAgentConfig {
             values.find(ADVERTISED_CONTROL_PORT)),
         defaults.withSlots(slots).withStoreReserve(values.get(STORE_RESERVE).bytes()),
         new RegionAgentSettings.Management(
-            values.get(MANAGEMENT_BIND), MANAGEMENT_TLS.read(values)),
+            values.get(MANAGEMENT_BIND_HOST), MANAGEMENT_TLS.read(values)),
         AuditSettings.of(values),
         headOffice,
-        headOffice.isPresent() && !forwards);
+        headOffice.isPresent() && !forwardsKafka);
   }
 }

@@ -28,36 +28,36 @@ import org.slf4j.LoggerFactory;
  */
 final class RegionMembership {
   private static final Logger LOGGER = LoggerFactory.getLogger(RegionMembership.class);
-  private static final int QUIET_CLAIMS = 3;
+  private static final int CLAIMS_BEFORE_NOTICE = 3;
 
-  private final QualifiedAgentId own;
+  private final QualifiedAgentId self;
   private final SourceAgentSelector sources;
   private final Optional<String> singleAgentReason;
-  private final String machine;
+  private final String machineId;
   private boolean isGranted;
-  private volatile Optional<Endpoint> heldAt = Optional.empty();
-  private volatile CompletableFuture<Boolean> answered = new CompletableFuture<>();
+  private volatile Optional<Endpoint> idHolder = Optional.empty();
+  private volatile CompletableFuture<Boolean> responseReceived = new CompletableFuture<>();
 
   RegionMembership(
-      QualifiedAgentId own, SourceAgentSelector sources, StoreStatus store, String machine) {
-    this.own = own;
+      QualifiedAgentId self, SourceAgentSelector sources, StoreStatus store, String machineId) {
+    this.self = self;
     this.sources = sources;
     this.singleAgentReason = store.singleAgentReason().map(UntrustedText::text);
-    this.machine = machine;
+    this.machineId = machineId;
   }
 
-  synchronized void heard(ClaimAnswered answer) {
-    if (answer.machine().equals(machine)) {
-      heldAt = answer.heldAt();
-      isGranted = heldAt.isEmpty();
-      answered.complete(true);
-    } else if (answer.agentId().equals(own.agentId()) && answer.heldAt().isEmpty()) {
+  synchronized void onClaimResponse(ClaimAnswered response) {
+    if (response.machine().equals(machineId)) {
+      idHolder = response.heldAt();
+      isGranted = idHolder.isEmpty();
+      responseReceived.complete(true);
+    } else if (response.agentId().equals(self.agentId()) && response.heldAt().isEmpty()) {
       isGranted = false;
     }
   }
 
   synchronized boolean isClone() {
-    return heldAt.isPresent();
+    return idHolder.isPresent();
   }
 
   synchronized boolean hasId() {
@@ -69,34 +69,38 @@ final class RegionMembership {
    * they have. The assignment survives a restart of the agent.
    */
   void awaitId(
-      Time time, Supplier<Endpoint> address, Consumer<IdClaimed> claims, Consumer<String> waits)
+      Time time,
+      Supplier<Endpoint> address,
+      Consumer<IdClaimed> sendClaim,
+      Consumer<String> onWaiting)
       throws InterruptedException {
     boolean hasWarned = false;
     for (int tries = 0; !hasId(); tries++) {
-      Optional<Endpoint> holder = heldAt;
+      Optional<Endpoint> holder = idHolder;
       if (holder.isPresent()) {
         String reason =
             ("this machine is a clone: agent %s runs at %s; stop this machine, or stop that one"
                     + " and reboot this one")
-                .formatted(own.agentId(), holder.get());
+                .formatted(self.agentId(), holder.get());
         if (!hasWarned) {
           hasWarned = true;
           LOGGER.atWarn().addKeyValue("reason", reason).log("region agent only serves its hosts");
         }
-        waits.accept(reason);
-      } else if (tries >= QUIET_CLAIMS) {
-        waits.accept("no coordinator has granted the agent's id yet");
+        onWaiting.accept(reason);
+      } else if (tries >= CLAIMS_BEFORE_NOTICE) {
+        onWaiting.accept("no coordinator has granted the agent's id yet");
       }
-      claims.accept(new IdClaimed(own.agentId(), own.region(), machine, address.get(), holder));
-      if (time.awaitDone(answered, Duration.ofSeconds(1))) {
-        answered = new CompletableFuture<>();
+      sendClaim.accept(
+          new IdClaimed(self.agentId(), self.region(), machineId, address.get(), holder));
+      if (time.awaitDone(responseReceived, Duration.ofSeconds(1))) {
+        responseReceived = new CompletableFuture<>();
       }
     }
   }
 
   /** Throws if the region's store supports only one agent, and another agent is already running. */
-  void requireRoom() throws StoreException {
-    Optional<String> refusal = refusal(other -> true);
+  void requireNoConflictingAgent() throws StoreException {
+    Optional<String> refusal = singleAgentConflict(other -> true);
     if (refusal.isPresent()) {
       throw new StoreException(FailureCode.STORE_FAILED, refusal.get());
     }
@@ -104,7 +108,7 @@ final class RegionMembership {
         reason ->
             LOGGER
                 .atWarn()
-                .addKeyValue("region", own.region())
+                .addKeyValue("region", self.region())
                 .addKeyValue("reason", reason)
                 .log("this region can have only one agent"));
   }
@@ -115,25 +119,25 @@ final class RegionMembership {
    */
   synchronized Optional<String> reasonToStop() {
     return isGranted
-        ? refusal(other -> other.compareTo(own.agentId()) < 0)
-        : Optional.of("another machine has become agent " + own.agentId() + " meanwhile");
+        ? singleAgentConflict(other -> other.compareTo(self.agentId()) < 0)
+        : Optional.of("another machine has become agent " + self.agentId() + " meanwhile");
   }
 
   boolean isRemoved() {
-    return sources.agents().isRemoved(own.region());
+    return sources.agents().isRemoved(self.region());
   }
 
-  private Optional<String> refusal(Predicate<AgentId> wins) {
+  private Optional<String> singleAgentConflict(Predicate<AgentId> takesPrecedence) {
     return singleAgentReason.flatMap(
         reason ->
-            sources.live(own.region()).stream()
+            sources.liveAgents(self.region()).stream()
                 .map(AgentRegistered::agentId)
-                .filter(other -> !other.equals(own.agentId()))
-                .filter(wins)
+                .filter(other -> !other.equals(self.agentId()))
+                .filter(takesPrecedence)
                 .findFirst()
                 .map(
                     other ->
                         "region %s can have only one agent: %s; stop agent %s first"
-                            .formatted(own.region(), reason, other)));
+                            .formatted(self.region(), reason, other)));
   }
 }

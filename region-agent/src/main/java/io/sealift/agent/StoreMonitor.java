@@ -16,31 +16,31 @@ import org.slf4j.LoggerFactory;
  * hung store cannot block the heartbeat and make the agent seem dead. Thread-safe.
  */
 final class StoreMonitor {
-  static final Duration PERIOD = Duration.ofSeconds(2);
+  static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
   private static final Logger LOGGER = LoggerFactory.getLogger(StoreMonitor.class);
-  private static final int HANG_SECONDS = 20;
-  private static final int WRITE_SECONDS = 10;
+  private static final int HANG_TIMEOUT_SECONDS = 20;
+  private static final int WRITE_TEST_INTERVAL_SECONDS = 10;
 
   private final SegmentStore store;
-  private final AtomicInteger silentSeconds = new AtomicInteger();
+  private final AtomicInteger secondsSinceResponse = new AtomicInteger();
   private final AtomicInteger busySeconds = new AtomicInteger();
   private volatile StoreSpace space = new StoreSpace(0, 0);
   private volatile Optional<String> failure = Optional.empty();
 
   StoreMonitor(SegmentStore store) {
     this.store = store;
-    ask();
+    poll();
   }
 
   /** Refreshes the store's free space and health. Blocks for as long as the store hangs. */
-  void ask() {
+  void poll() {
     try {
       space = store.space();
       // Test a write, as a frozen disk still answers reads. Skip it when idle, so disks can sleep.
-      if (busySeconds.get() >= WRITE_SECONDS || failure.isPresent()) {
+      if (busySeconds.get() >= WRITE_TEST_INTERVAL_SECONDS || failure.isPresent()) {
         busySeconds.set(0);
-        store.requireWrites();
+        store.requireWritable();
       }
       failure = Optional.empty();
     } catch (StoreException e) {
@@ -53,17 +53,17 @@ final class StoreMonitor {
               ? Optional.empty()
               : Optional.ofNullable(e.getMessage());
     }
-    silentSeconds.set(0);
+    secondsSinceResponse.set(0);
   }
 
   /**
-   * Calls {@code lost} when the directory no longer holds the store that the journal records for
-   * this region.
+   * Calls {@code onStoreLost} when the directory no longer holds the store that the journal records
+   * for this region.
    */
-  void check(StoreAcceptanceTracker admission, Runnable lost) {
+  void check(StoreAcceptanceTracker acceptance, Runnable onStoreLost) {
     try {
-      if (!store.checkHealth() || admission.verdict() != StoreAcceptanceTracker.Verdict.ACCEPTED) {
-        lost.run();
+      if (!store.checkHealth() || acceptance.verdict() != StoreAcceptanceTracker.Verdict.ACCEPTED) {
+        onStoreLost.run();
       }
     } catch (StoreException e) {
       // The store may become available again. Until then, each operation that needs it fails.
@@ -76,7 +76,7 @@ final class StoreMonitor {
    * counting calls, so that suspending the process does not cause a timeout.
    */
   void tick(boolean hasAttempts) {
-    silentSeconds.incrementAndGet();
+    secondsSinceResponse.incrementAndGet();
     busySeconds.updateAndGet(seconds -> hasAttempts ? seconds + 1 : 0);
   }
 
@@ -85,8 +85,9 @@ final class StoreMonitor {
   }
 
   Optional<String> problem() {
-    return silentSeconds.get() > HANG_SECONDS
-        ? Optional.of("the store has not answered for more than %d s".formatted(HANG_SECONDS))
+    return secondsSinceResponse.get() > HANG_TIMEOUT_SECONDS
+        ? Optional.of(
+            "the store has not answered for more than %d s".formatted(HANG_TIMEOUT_SECONDS))
         : store.problem().or(() -> failure);
   }
 }

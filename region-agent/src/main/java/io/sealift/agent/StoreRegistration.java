@@ -40,15 +40,15 @@ final class StoreRegistration implements AutoCloseable {
    * How many times the agent asks the coordinators to accept a store that is marked with another
    * cluster's id, before the agent's start fails.
    */
-  private static final int FOREIGN_OFFERS = 20;
+  private static final int MAX_FOREIGN_STORE_OFFERS = 20;
 
   private final RoleRuntime runtime;
   private final RegionAgentSettings settings;
   private final RegionId region;
   private final KafkaReporter reporter;
   private final StoreLocation location;
-  private final OpenedStore opened;
-  private final WritabilityMonitor writes;
+  private final OpenedStore openedStore;
+  private final WritabilityMonitor writability;
 
   /**
    * Checks and opens the store. If the store is unusable, notifies the coordinators and then
@@ -66,24 +66,24 @@ final class StoreRegistration implements AutoCloseable {
     this.reporter = reporter;
     this.location = settings.storeLocation(meters);
     try {
-      this.opened = openWithRetries();
+      this.openedStore = openWithRetries();
     } catch (StoreException e) {
       // Report the unusable store, unless its data format is unsupported: an agent of an
       // incompatible release must not change the cluster's state.
-      if (DataFormat.refusalIn(e).isEmpty()) {
+      if (DataFormat.findFormatException(e).isEmpty()) {
         offer(Optional.empty());
       }
       location.close();
       throw e;
     }
-    this.writes = new WritabilityMonitor(settings, opened.store());
+    this.writability = new WritabilityMonitor(settings, openedStore.store());
   }
 
   private OpenedStore openWithRetries() throws StoreException {
     RetryLoop retries = new RetryLoop(runtime, Backoff.CONNECTION);
     for (boolean isFirst = true; ; isFirst = false) {
       try {
-        return OpenedStore.at(runtime.ids(), location, settings);
+        return OpenedStore.open(runtime.ids(), location, settings);
       } catch (StoreException e) {
         if (isFirst && e.code().isOutage()) {
           LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("waiting for the store");
@@ -97,69 +97,71 @@ final class StoreRegistration implements AutoCloseable {
     return location;
   }
 
-  WritabilityMonitor writes() {
-    return writes;
+  WritabilityMonitor writability() {
+    return writability;
   }
 
-  OpenedStore opened() {
-    return opened;
+  OpenedStore openedStore() {
+    return openedStore;
   }
 
   /** Returns the store's status for the agent's registration, without accessing the store. */
-  StoreStatus status(KeyProtection keys, Optional<String> problem) {
+  StoreStatus status(KeyProtection protection, Optional<String> problem) {
     if (settings.bucket().isEmpty()) {
       return new StoreStatus(
           StoreStatus.Kind.DIRECTORY,
           location.toString(),
           Optional.empty(),
           problem.map(UntrustedText::new),
-          writes.problem());
+          writability.problem());
     }
     return new StoreStatus(
         StoreStatus.Kind.S3,
         location.toString(),
-        KeyRingLocator.whyNotShared(opened.hasConditions(), keys.kind() == KeyProtection.Kind.VAULT)
+        KeyRingLocator.sharingProblem(
+                openedStore.supportsConditionalWrites(),
+                protection.kind() == KeyProtection.Kind.VAULT)
             .map(UntrustedText::new),
         problem.map(UntrustedText::new),
-        writes.problem());
+        writability.problem());
   }
 
   /**
    * Waits until a coordinator has accepted the store. Fails if the journal records a different
-   * store for this region. {@code waits} receives status messages for the operator.
+   * store for this region. {@code onWaiting} receives status messages for the operator.
    */
-  void await(StoreAcceptanceTracker admission, Consumer<String> waits)
+  void awaitAcceptance(StoreAcceptanceTracker acceptance, Consumer<String> onWaiting)
       throws StoreException, InterruptedException {
-    StoreIdentityFile marker = opened.marker();
-    Verdict verdict = admission.verdict();
+    StoreIdentityFile identityFile = openedStore.identityFile();
+    Verdict verdict = acceptance.verdict();
     for (int offers = 0;
         verdict == Verdict.UNKNOWN
-            || (verdict == Verdict.ANOTHER_CLUSTER && offers < FOREIGN_OFFERS);
+            || (verdict == Verdict.ANOTHER_CLUSTER && offers < MAX_FOREIGN_STORE_OFFERS);
         offers++) {
-      offer(Optional.of(marker.identity()));
-      verdict = admission.await(OFFER_INTERVAL);
+      offer(Optional.of(identityFile.identity()));
+      verdict = acceptance.await(OFFER_INTERVAL);
     }
     if (verdict != Verdict.ACCEPTED) {
-      offer(Optional.of(marker.identity()));
-      throw new StoreException(FailureCode.STORE_FAILED, refusal(verdict));
+      offer(Optional.of(identityFile.identity()));
+      throw new StoreException(FailureCode.STORE_FAILED, refusalMessage(verdict));
     }
     // Retry until the store's marker file records the cluster's id, because no task may start
     // before that. The agent serves its hosts meanwhile.
     for (RetryLoop retries = new RetryLoop(runtime, Backoff.CONNECTION); ; retries.pause()) {
       try {
-        marker.recordCluster(admission.identity());
+        identityFile.recordCluster(acceptance.identity());
         return;
       } catch (StoreException e) {
         if (!e.code().isOutage() && e.code() != FailureCode.NO_SPACE) {
           throw e;
         }
-        waits.accept(String.valueOf(e.getMessage()));
+        onWaiting.accept(String.valueOf(e.getMessage()));
       }
     }
   }
 
   /** Reports that the agent has lost its store, and returns a one-line reason for the operator. */
-  String lost() {
+  String reportLoss() {
     offer(Optional.empty());
     return "%s is not region %s's store any more: %s and start the agent again"
         .formatted(location, region, location.advice());
@@ -169,7 +171,7 @@ final class StoreRegistration implements AutoCloseable {
     reporter.register(new StoreOffered(settings.agentId(), region, store, runtime.instant()));
   }
 
-  private String refusal(Verdict verdict) {
+  private String refusalMessage(Verdict verdict) {
     if (verdict == Verdict.ANOTHER_CLUSTER) {
       return "%s is another cluster's store: give region %s a store of its own"
           .formatted(location, region);
@@ -192,7 +194,7 @@ final class StoreRegistration implements AutoCloseable {
     try {
       return location.isEmpty();
     } catch (StoreException e) {
-      return opened.wasEmpty();
+      return openedStore.wasEmpty();
     }
   }
 

@@ -38,34 +38,47 @@ record TaskHandlerFactory(
     SegmentStore store = unfinished.store();
     DeltaBaseProvider bases = new DeltaBaseProvider(committed);
     CopySlots slots =
-        new CopySlots(runtime, memory.slots(), memory.attempts(), directives::isLimited);
-    BlockBufferPool buffers = new BlockBufferPool(memory.attempts());
+        new CopySlots(runtime, memory.slots(), memory.maxAttempts(), directives::isLimited);
+    BlockBufferPool buffers = new BlockBufferPool(memory.maxAttempts());
     return new TaskHandlerRegistry()
         .with(
             TaskMessage.PrepareTarget.class,
-            work ->
+            auditContext ->
                 new PrepareTargetHandler(
                     unfinished.region(),
                     store,
-                    unfinished.keys().on(work),
-                    sources.grants(),
+                    unfinished.keyWrapper().on(auditContext),
+                    sources.sourceKeys(),
                     runtime.ids()))
         .with(
             TaskMessage.CopySegment.class,
-            work ->
+            auditContext ->
                 new CopySegmentHandler(
-                    unfinished.on(work), bases.on(work), sources, slots, buffers, pool, metrics))
-        .with(TaskMessage.CommitTarget.class, work -> new CommitTargetHandler(unfinished.on(work)))
-        .with(TaskMessage.DeleteSnapshots.class, work -> new DeleteSnapshotsHandler(store))
+                    unfinished.on(auditContext),
+                    bases.on(auditContext),
+                    sources,
+                    slots,
+                    buffers,
+                    pool,
+                    metrics))
+        .with(
+            TaskMessage.CommitTarget.class,
+            auditContext -> new CommitTargetHandler(unfinished.on(auditContext)))
+        .with(TaskMessage.DeleteSnapshots.class, auditContext -> new DeleteSnapshotsHandler(store))
         .with(
             TaskMessage.VerifySnapshots.class,
-            work ->
+            auditContext ->
                 (context, task) ->
-                    new VerifySnapshotsHandler(store, committed.on(work), metrics, context, task)
+                    new VerifySnapshotsHandler(
+                            store, committed.on(auditContext), metrics, context, task)
                         .run())
         .with(
             TaskMessage.ReadManifests.class,
-            work -> new ReadManifestsHandler(store, catalog.on(work), committed.on(work)))
-        .with(TaskMessage.ChangeKey.class, work -> new ChangeKeyHandler(catalog.on(work)));
+            auditContext ->
+                new ReadManifestsHandler(
+                    store, catalog.on(auditContext), committed.on(auditContext)))
+        .with(
+            TaskMessage.ChangeKey.class,
+            auditContext -> new ChangeKeyHandler(catalog.on(auditContext)));
   }
 }

@@ -23,11 +23,11 @@ final class WritabilityMonitor {
    * While there is no problem, only one in this many checks makes a test write. That is once a
    * minute, as often as the agent writes its view to disk anyway.
    */
-  private static final int QUIET_CHECKS = 30;
+  private static final int CHECKS_PER_TEST_WRITE = 30;
 
   private final Map<Target, Path> directories = new EnumMap<>(Target.class);
   private final SegmentStore store;
-  private long checks;
+  private long checkCount;
   private volatile Optional<WriteProblem> problem = Optional.empty();
 
   WritabilityMonitor(RegionAgentSettings settings, SegmentStore store) {
@@ -37,30 +37,30 @@ final class WritabilityMonitor {
     settings
         .audit()
         .file()
-        .ifPresent(file -> directories.put(Target.AUDIT_LOG, Directories.of(file)));
+        .ifPresent(file -> directories.put(Target.AUDIT_LOG, Directories.parentOf(file)));
   }
 
   /** Probes the directories and updates {@link #problem}. Blocks for as long as a disk hangs. */
   void check() {
-    boolean isDue = checks++ % QUIET_CHECKS == 0 || problem.isPresent();
-    Optional<WriteProblem> found =
+    boolean isDue = checkCount++ % CHECKS_PER_TEST_WRITE == 0 || problem.isPresent();
+    Optional<WriteProblem> newProblem =
         store.writeRefusal().map(cause -> new WriteProblem(Target.BUCKET, cause));
-    for (Map.Entry<Target, Path> each : directories.entrySet()) {
-      if (found.isEmpty() && (isDue || WriteProbe.isSuspect(each.getValue()))) {
-        found =
-            WriteProbe.refusal(each.getValue())
-                .map(cause -> new WriteProblem(each.getKey(), cause));
+    for (Map.Entry<Target, Path> entry : directories.entrySet()) {
+      if (newProblem.isEmpty() && (isDue || WriteProbe.isProbablyUnwritable(entry.getValue()))) {
+        newProblem =
+            WriteProbe.failureCause(entry.getValue())
+                .map(cause -> new WriteProblem(entry.getKey(), cause));
       }
     }
-    if (!found.equals(problem)) {
-      found.ifPresentOrElse(
-          why ->
+    if (!newProblem.equals(problem)) {
+      newProblem.ifPresentOrElse(
+          writeProblem ->
               LOGGER
                   .atWarn()
-                  .addKeyValue("reason", why.words())
+                  .addKeyValue("reason", writeProblem.describe())
                   .log("region agent cannot write, but still serves"),
           () -> LOGGER.atInfo().log("region agent can write again"));
-      problem = found;
+      problem = newProblem;
     }
   }
 

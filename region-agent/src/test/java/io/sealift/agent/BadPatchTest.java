@@ -59,20 +59,21 @@ class BadPatchTest extends WithTwoVersions {
    * blocks.
    */
   private void forge(PatchKind kind, byte[] claimed, byte[]... units) throws Exception {
-    TransferCache spare = cluster.north.services.store().cache();
+    TransferCache cache = cluster.north.services.store().cache();
     Path path =
         kind == PatchKind.SHARED
             ? versions.sharedPatch(0)
-            : spare.patch(NEW, 0, "pages_south_" + OLD);
+            : cache.patchPath(NEW, 0, "pages_south_" + OLD);
     byte[] secret = new DeltaBaseProvider(TwoVersions.snapshots(cluster.north)).secret(KEPT, kind);
     BlockHashes hashes = new TestDisk(ONE, claimed).hashes(0);
     List<PatchTable.WindowLocation> places = new ArrayList<>();
-    try (UnlockedSnapshot opened = TwoVersions.snapshots(cluster.north).open(NEW);
-        PatchWriter file =
+    try (UnlockedSnapshot snapshot = TwoVersions.snapshots(cluster.north).open(NEW);
+        PatchWriter writer =
             new PatchWriter(
-                spare,
+                cache,
                 path,
-                new PatchCipher.KeyMaterial(opened.dataKey(), opened.manifest().context(), secret),
+                new PatchCipher.KeyMaterial(
+                    snapshot.dataKey(), snapshot.manifest().context(), secret),
                 0,
                 0)) {
       for (byte[] unit : units) {
@@ -81,9 +82,9 @@ class BadPatchTest extends WithTwoVersions {
             PatchTable.WindowLocation.at(
                 new PatchTable(hashes, places).fileLength(), block, unit.length);
         places.add(place);
-        file.write(place, new PatchWindow(block, unit));
+        writer.write(place, new PatchWindow(block, unit));
       }
-      file.complete(new PatchTable(hashes, places));
+      writer.complete(new PatchTable(hashes, places));
     }
   }
 

@@ -77,12 +77,12 @@ class CachedChecksTest {
   }
 
   private Path path(SnapshotId id) {
-    return south.services.store().cache().checks(id);
+    return south.services.store().cache().checksPath(id);
   }
 
   private SealedCacheFile file(SnapshotId id, CacheKey key) throws Exception {
-    try (UnlockedSnapshot opened = new ForgedSnapshot(south, id).open()) {
-      return new SealedCacheFile(path(id), key.fileKey(opened.dataKey()));
+    try (UnlockedSnapshot snapshot = new ForgedSnapshot(south, id).open()) {
+      return new SealedCacheFile(path(id), key.fileKey(snapshot.dataKey()));
     }
   }
 

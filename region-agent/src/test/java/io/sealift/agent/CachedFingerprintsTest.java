@@ -32,7 +32,7 @@ class CachedFingerprintsTest {
       new SnapshotGeometry(8 * BLOCK, BLOCK, 4 * BLOCK);
 
   /** A page has a fingerprint and an anchor of 6 bytes each. */
-  private static final int RECORD = 4 * BLOCK / PageHasher.BYTES * 12;
+  private static final int RECORD = 4 * BLOCK / PageHasher.PAGE_BYTES * 12;
 
   @AutoClose private final TwoVersions versions;
   private final FakeCoordinator cluster;
@@ -51,13 +51,13 @@ class CachedFingerprintsTest {
                     .put(7 * BLOCK, TwoVersions.random(BLOCK, 2))
                     .array());
     cluster = versions.cluster;
-    cache = cluster.north.services.store().cache().pages(TwoVersions.NEW);
+    cache = cluster.north.services.store().cache().pagesPath(TwoVersions.NEW);
     versions.copyTo(cluster.south);
   }
 
   /** Copies the third version, checks its bytes, and returns the traffic. */
   private long copyThird() throws Exception {
-    byte[] third = TwoVersions.moved(versions.newer, 5 * PageHasher.BYTES);
+    byte[] third = TwoVersions.moved(versions.newer, 5 * PageHasher.PAGE_BYTES);
     SnapshotId copy = new SnapshotId("s-copy2");
     cluster.base = Optional.empty();
     cluster.transfer = TransferMode.PLAIN;
@@ -80,8 +80,8 @@ class CachedFingerprintsTest {
   }
 
   private SealedCacheFile file(CacheKey key) throws Exception {
-    try (UnlockedSnapshot opened = new ForgedSnapshot(cluster.north, TwoVersions.NEW).open()) {
-      return new SealedCacheFile(cache, key.fileKey(opened.dataKey()));
+    try (UnlockedSnapshot snapshot = new ForgedSnapshot(cluster.north, TwoVersions.NEW).open()) {
+      return new SealedCacheFile(cache, key.fileKey(snapshot.dataKey()));
     }
   }
 

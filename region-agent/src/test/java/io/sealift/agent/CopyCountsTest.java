@@ -67,7 +67,7 @@ class CopyCountsTest {
       assertThat(List.of("compare", "seal"))
           .allSatisfy(stage -> assertThat(cluster.south.seconds(stage)).isPositive());
       assertThat(cluster.south.stageSeconds()).isBetween(0.0, seconds);
-      assertThat(cluster.south.telemetry.scrape())
+      assertThat(cluster.south.metrics.scrape())
           .contains(
               "sealift_attempt_duration_seconds_count{kind=\"copy-segment\",outcome=\"done\"}");
     }
@@ -130,20 +130,20 @@ class CopyCountsTest {
     int blocks = GEOMETRY.blocksIn(0);
     BlockHashes hashes = new TestDisk(GEOMETRY, TestDisk.words(blocks * BLOCK, 1)).hashes(0);
     try (DataKey key = DataKey.generate(new SecureRandom());
-        SegmentEncryptor sealer = new SegmentEncryptor(key, content, hashes, salt)) {
-      sealer.seal(0, plain, BLOCK, sealed);
+        SegmentEncryptor encryptor = new SegmentEncryptor(key, content, hashes, salt)) {
+      encryptor.seal(0, plain, BLOCK, sealed);
       long before = threads.getCurrentThreadAllocatedBytes();
       for (int block = 1; block < blocks; block++) {
-        sealer.seal(block, plain, BLOCK, sealed);
+        encryptor.seal(block, plain, BLOCK, sealed);
       }
       long sealing = threads.getCurrentThreadAllocatedBytes() - before;
       assertThat(sealing / (blocks - 1)).isLessThan(BLOCK / 16);
 
-      byte[] head = sealer.finish(new AttemptId("a-1")).head();
-      try (SegmentDecryptor opener = new SegmentDecryptor(key, content, 0, head)) {
-        opener.open(blocks - 1, sealed, plain);
+      byte[] head = encryptor.finish(new AttemptId("a-1")).head();
+      try (SegmentDecryptor decryptor = new SegmentDecryptor(key, content, 0, head)) {
+        decryptor.open(blocks - 1, sealed, plain);
         before = threads.getCurrentThreadAllocatedBytes();
-        opener.open(blocks - 1, sealed, plain);
+        decryptor.open(blocks - 1, sealed, plain);
         long opening = threads.getCurrentThreadAllocatedBytes() - before;
         assertThat(opening).isLessThan(BLOCK / 16);
       }
@@ -170,8 +170,7 @@ class CopyCountsTest {
   @Test
   void theFirstCopyAddsNoSeries() throws Exception {
     try (FakeCoordinator cluster = new FakeCoordinator(directory)) {
-      var registries =
-          List.of(cluster.north.telemetry.registry(), cluster.south.telemetry.registry());
+      var registries = List.of(cluster.north.metrics.registry(), cluster.south.metrics.registry());
       var before = registries.stream().flatMap(each -> each.getMeters().stream()).toList();
 
       cluster.copied(

@@ -174,13 +174,13 @@ class ForgedBytesTest {
     forge(cluster.north, SOURCE, forgery);
     String manifest =
         Hashes.sha256Hex(Files.readAllBytes(FakeCoordinator.manifest(cluster.north, SOURCE)));
-    SnapshotVerificationRange check =
+    SnapshotVerificationRange range =
         new SnapshotVerificationRange(SOURCE, manifest, plan.digest(), 0, 2);
 
     ReportMessage report =
         cluster.north.run(
             new TaskMessage.VerifySnapshots(
-                cluster.head(cluster.north), List.of(check), Optional.empty()));
+                cluster.head(cluster.north), List.of(range), Optional.empty()));
 
     assertThat(expect(report, SnapshotsVerified.class).problems())
         .singleElement()

@@ -27,36 +27,38 @@ import java.util.List;
 record ForgedSnapshot(TestRegion region, SnapshotId id) {
   /** Replaces the blocks of the first segment, under a table with these hashes. */
   void replaceFirstSegment(TestDisk blocks, BlockHashes claimed) throws Exception {
-    try (UnlockedSnapshot opened = open();
-        SegmentEncryptor sealer =
+    try (UnlockedSnapshot snapshot = open();
+        SegmentEncryptor encryptor =
             new SegmentEncryptor(
-                opened.dataKey(), opened.manifest().context(), claimed, Salts.generate())) {
+                snapshot.dataKey(), snapshot.manifest().context(), claimed, Salts.generate())) {
       ByteArrayOutputStream frames = new ByteArrayOutputStream();
       for (int block : claimed.blocks().numbers()) {
         byte[] plain = blocks.block(0, block);
         byte[] sealed = new byte[plain.length];
-        sealer.seal(block, plain, plain.length, sealed);
+        encryptor.seal(block, plain, plain.length, sealed);
         frames.writeBytes(sealed);
       }
-      List<SegmentReceipt> receipts = new ArrayList<>(opened.manifest().segments());
-      SegmentEncryptor.HeadAndPadding ends = sealer.finish(receipts.get(0).attempt());
+      List<SegmentReceipt> receipts = new ArrayList<>(snapshot.manifest().segments());
+      SegmentEncryptor.HeadAndPadding ends = encryptor.finish(receipts.get(0).attempt());
       Path file = FakeCoordinator.file(region, id, 0, ends.receipt().attempt());
       Files.write(file, ends.head());
       Files.write(file, frames.toByteArray(), StandardOpenOption.APPEND);
       receipts.set(0, ends.receipt());
-      writeManifest(opened, receipts, opened.manifest().hashes());
+      writeManifest(snapshot, receipts, snapshot.manifest().hashes());
     }
   }
 
   /** Puts the list of another disk into the manifest. */
-  void replaceList(DiskHashes list) throws Exception {
-    try (UnlockedSnapshot opened = open()) {
+  void replaceList(DiskHashes hashes) throws Exception {
+    try (UnlockedSnapshot snapshot = open()) {
       List<SegmentReceipt> receipts =
-          opened.manifest().segments().stream()
-              .filter(receipt -> !list.dataBlocks(receipt.segment()).isEmpty())
+          snapshot.manifest().segments().stream()
+              .filter(receipt -> !hashes.dataBlocks(receipt.segment()).isEmpty())
               .toList();
       writeManifest(
-          opened, receipts, SealedManifestField.of(list, opened.dataKey(), id, Salts.generate()));
+          snapshot,
+          receipts,
+          SealedManifestField.of(hashes, snapshot.dataKey(), id, Salts.generate()));
     }
   }
 
@@ -71,14 +73,14 @@ record ForgedSnapshot(TestRegion region, SnapshotId id) {
   }
 
   private void writeManifest(
-      UnlockedSnapshot opened, List<SegmentReceipt> receipts, SealedManifestField hashes)
+      UnlockedSnapshot snapshot, List<SegmentReceipt> receipts, SealedManifestField hashes)
       throws IOException {
-    Manifest old = opened.manifest();
+    Manifest old = snapshot.manifest();
     byte[] file =
         ManifestCodec.encode(
             new Manifest(
                 old.region(), id, old.context(), old.wrappedKey(), receipts, hashes, old.catalog()),
-            opened.dataKey());
+            snapshot.dataKey());
     Files.write(FakeCoordinator.manifest(region, id), file);
   }
 }

@@ -113,11 +113,11 @@ class GrantCertificateTest {
                     cluster.north.registration().certificateSha256(), shown))
             .build();
     HttpRequest request =
-        FakeCoordinator.request(cluster.north, SourceControlPortClient.GRANTS, ticket)
+        FakeCoordinator.request(cluster.north, SourceControlPortClient.GRANTS_PATH, ticket)
             .header(
                 SignedRequestFields.HEADER,
                 signer.header(
-                    new SignedRequestFields("POST", SourceControlPortClient.GRANTS, ticket)))
+                    new SignedRequestFields("POST", SourceControlPortClient.GRANTS_PATH, ticket)))
             .POST(HttpRequest.BodyPublishers.noBody())
             .build();
     return client.send(request, HttpResponse.BodyHandlers.ofByteArray());
@@ -130,13 +130,14 @@ class GrantCertificateTest {
   }
 
   private HttpResponse<byte[]> manifest(String snapshot, String signedPath) throws Exception {
-    String path = SourceControlPortClient.MANIFESTS + snapshot;
-    SignedRequestFields call =
-        new SignedRequestFields("GET", SourceControlPortClient.MANIFESTS + signedPath, pullTicket);
+    String path = SourceControlPortClient.MANIFESTS_PATH + snapshot;
+    SignedRequestFields fields =
+        new SignedRequestFields(
+            "GET", SourceControlPortClient.MANIFESTS_PATH + signedPath, pullTicket);
     return FakeCoordinator.call(
         cluster.north,
         FakeCoordinator.request(cluster.north, path, pullTicket)
-            .header(SignedRequestFields.HEADER, signer.header(call))
+            .header(SignedRequestFields.HEADER, signer.header(fields))
             .build());
   }
 

@@ -82,7 +82,7 @@ class HostRequestsTest {
       Optional<Long> maxOffline, List<HostAccessKey> accessKeys, List<KeyJson> keys) {
     DiskDigest digest = new TestDisk(GEOMETRY, disk).plan(DISK).digest();
     TestViews.serve(
-        north.access,
+        north.authorizer,
         maxOffline,
         TestViews.page(
             0, accessKeys, keys, TestViews.image("web", DISK, digest, Optional.empty())));
@@ -194,7 +194,8 @@ class HostRequestsTest {
                 .header(ReleaseHeader.NAME, "99.0.0")
                 .POST(HttpRequest.BodyPublishers.ofByteArray(body))
                 .build());
-    assertThat(answer.headers().allValues(ReleaseHeader.NAME)).containsExactly(ReleaseHeader.OWN);
+    assertThat(answer.headers().allValues(ReleaseHeader.NAME))
+        .containsExactly(ReleaseHeader.CURRENT_VALUE);
     return answer;
   }
 

@@ -281,7 +281,7 @@ class InterruptedCopyTest extends WithTwoVersions {
       case THREE_BLOCKS_AND_A_HALF ->
           Files.write(part(), Arrays.copyOf(bytes, HEAD + 7 * BLOCK / 2));
       case ONE_BAD_BLOCK -> SealedCopyTest.flip(part(), HEAD + 2 * BLOCK);
-      case ONE_BAD_NOTE -> SealedCopyTest.flip(part(), PartialSegmentHead.notePosition(2));
+      case ONE_BAD_NOTE -> SealedCopyTest.flip(part(), PartialSegmentHead.recoveryRecordOffset(2));
       case GARBAGE -> Files.write(part(), TwoVersions.random(bytes.length, 3));
     }
 

@@ -130,7 +130,7 @@ class InterruptedUploadTest {
               .services
               .runner()
               .running()
-              .message(south.registration().agentId(), south.region)
+              .progressMessage(south.registration().agentId(), south.region)
               .orElseThrow()
               .attempts()
               .get(0);

@@ -48,17 +48,17 @@ class KeyRingMonitorTest {
             AuditSettings.IN_LOG,
             Optional.empty(),
             false);
-    KeyDirectiveTracker known = new KeyDirectiveTracker(NORTH);
+    KeyDirectiveTracker keyDirectives = new KeyDirectiveTracker(NORTH);
     RegionKeyRing ring =
         new RegionKeyRing(
             KeyRingLocator.in(keyRing),
-            known,
+            keyDirectives,
             Clock.systemUTC(),
             Clock.systemUTC(),
             new SecureRandom());
     try (KeyRingMonitor watch =
         new KeyRingMonitor(
-            settings, ring, known, report -> {}, () -> false, SystemRuntime.INSTANCE)) {
+            settings, ring, keyDirectives, report -> {}, () -> false, SystemRuntime.INSTANCE)) {
       assertThatThrownBy(watch::start)
           .isInstanceOf(KmsException.class)
           .hasMessageStartingWith("there is no key ring in %s".formatted(keyRing));

@@ -68,17 +68,17 @@ class NewerSnapshotTest {
   }
 
   private Manifest rewrite(String from, String to) throws Exception {
-    try (UnlockedSnapshot opened = snapshots.open(ID)) {
-      Files.writeString(file, NewerManifest.of(opened.manifest(), opened.dataKey(), from, to));
-      return opened.manifest();
+    try (UnlockedSnapshot snapshot = snapshots.open(ID)) {
+      Files.writeString(file, NewerManifest.of(snapshot.manifest(), snapshot.dataKey(), from, to));
+      return snapshot.manifest();
     }
   }
 
   private List<SnapshotVerificationProblem> scrub(Manifest manifest) throws Exception {
-    SnapshotVerificationRange check =
+    SnapshotVerificationRange range =
         SnapshotVerificationRange.of(manifest.committedAs(Files.readAllBytes(file)), plan.digest());
     var task =
-        new TaskMessage.VerifySnapshots(cluster.head(north), List.of(check), Optional.empty());
+        new TaskMessage.VerifySnapshots(cluster.head(north), List.of(range), Optional.empty());
     return FakeCoordinator.expect(north.run(task), ReportMessage.SnapshotsVerified.class)
         .problems();
   }

@@ -84,12 +84,12 @@ class PatchAccessTest extends WithTwoVersions {
   private PatchTable open(byte[] head, SnapshotId dataKey, TestRegion site, PatchKind kind)
       throws FailureException {
     byte[] secret = new DeltaBaseProvider(TwoVersions.snapshots(site)).secret(OLD, kind);
-    try (UnlockedSnapshot opened = TwoVersions.snapshots(cluster.north).open(dataKey);
-        PatchCipher key =
+    try (UnlockedSnapshot snapshot = TwoVersions.snapshots(cluster.north).open(dataKey);
+        PatchCipher cipher =
             new PatchCipher.KeyMaterial(
-                    opened.dataKey(), new SealContext(versions.source.sealId(), SMALL), secret)
+                    snapshot.dataKey(), new SealContext(versions.source.sealId(), SMALL), secret)
                 .of(0, head)) {
-      return key.openHead(head);
+      return cipher.openHead(head);
     }
   }
 
@@ -99,7 +99,7 @@ class PatchAccessTest extends WithTwoVersions {
     TestRegion claimant = versions.west(other);
     byte[] head = head(BlockPortUrlPath.Kind.PATCHES, PAIR);
 
-    assertThat(open(head, NEW, cluster.south, PatchKind.SHARED).units()).hasSize(1);
+    assertThat(open(head, NEW, cluster.south, PatchKind.SHARED).windows()).hasSize(1);
     assertThatThrownBy(() -> open(head, NEW, claimant, PatchKind.SHARED))
         .isInstanceOf(EnvelopeException.class);
     assertThat(versions.copyTo(claimant)).isGreaterThan(SMALL.sizeBytes());

@@ -273,9 +273,9 @@ class PatchedCopyTest extends WithTwoVersions {
             })) {
       CompletableFuture<Path> waiting = patches.get(ticket, PatchKind.SHARED, 0);
       hangs.await();
-      patches.watch(limit);
+      patches.checkForHangs(limit);
       assertThat(waiting).isNotDone();
-      patches.watch(limit);
+      patches.checkForHangs(limit);
 
       for (CompletableFuture<Path> site :
           List.of(waiting, patches.get(ticket, PatchKind.SHARED, 1))) {
@@ -342,7 +342,7 @@ class PatchedCopyTest extends WithTwoVersions {
   /** Injects a fault into each thread that makes a patch, when it unwraps a key. */
   private record FaultyKeys(Kms kms, Runnable fault) implements KeyWrapper {
     @Override
-    public KeyWrapper on(KeyAuditContext work) {
+    public KeyWrapper on(KeyAuditContext auditContext) {
       return this;
     }
 

@@ -118,7 +118,7 @@ class PreflightTest {
   void spareFilesGiveWayOnlyIfThatFreesTheLackingSpace(long lackingGib, boolean stays)
       throws Exception {
     SegmentStore store = cluster.north.services.store();
-    Path patch = store.cache().patch(source.snapshotId(), 0, "s-older");
+    Path patch = store.cache().patchPath(source.snapshotId(), 0, "s-older");
     // Sparse, and so large that the files of other programs make no difference.
     try (RandomAccessFile file = new RandomAccessFile(patch.toFile(), "rw")) {
       file.setLength(100L << 30);

@@ -52,12 +52,12 @@ final class TestRegion implements AutoCloseable {
   final RegionId region;
   final Path directory;
   final RecordingReporter reporter = new RecordingReporter();
-  final RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
+  final RoleMetricsRegistry metrics = new RoleMetricsRegistry();
   final CacheKey cacheKey = new CacheKey(DataKey.generate(new SecureRandom()));
   final Kms kms;
   private final AuditTrail audit;
   final AgentServices services;
-  final HostAuthorizer access;
+  final HostAuthorizer authorizer;
   final List<String> auditLines = new CopyOnWriteArrayList<>();
 
   /** Trusts the agent's certificate. */
@@ -67,18 +67,18 @@ final class TestRegion implements AutoCloseable {
     this(name, root, KeyRingLocator.in(root.resolve(name).resolve("keys")));
   }
 
-  TestRegion(String name, Path root, KeyRingLocator place) throws Exception {
+  TestRegion(String name, Path root, KeyRingLocator locator) throws Exception {
     this.region = new RegionId(name);
     this.directory = root.resolve(name);
-    Kms local = LoneKms.ring(place, region, Clock.systemUTC()).keyService();
+    Kms local = LoneKms.ring(locator, region, Clock.systemUTC()).keyService();
     this.audit =
         new AuditTrail(
             new AuditTrail.Destinations(auditLines::add),
             name,
-            telemetry.registry(),
+            metrics.registry(),
             new RandomIdSource(),
             Clock.systemUTC());
-    this.kms = new MonitoredKms(local, region, audit, telemetry.registry(), duration -> {});
+    this.kms = new MonitoredKms(local, region, audit, metrics.registry(), duration -> {});
     RegionAgentSettings settings =
         new RegionAgentSettings(
             new AgentId("agent-" + name),
@@ -96,9 +96,9 @@ final class TestRegion implements AutoCloseable {
             Optional.empty(),
             false);
     OpenedStore store =
-        OpenedStore.at(
+        OpenedStore.open(
             new RandomIdSource(), settings.storeLocation(new SimpleMeterRegistry()), settings);
-    this.access =
+    this.authorizer =
         new HostAuthorizer(
             region,
             new CoordinatorTimeEstimator(Clock.systemUTC(), SystemRuntime.INSTANCE.monotonic()),
@@ -107,11 +107,10 @@ final class TestRegion implements AutoCloseable {
         new AgentServices.Dependencies(
             kms,
             reporter,
-            new HostApiHandler(access, kms, audit, telemetry.registry()),
+            new HostApiHandler(authorizer, kms, audit, metrics.registry()),
             () -> Optional.of(cacheKey));
     this.services =
-        new AgentServices(
-            settings, environment(settings), store, parts, telemetry, Optional::empty);
+        new AgentServices(settings, environment(settings), store, parts, metrics, Optional::empty);
     this.client =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -148,7 +147,7 @@ final class TestRegion implements AutoCloseable {
 
   /** For how many segments the agent has computed a patch. */
   long patchedSegments() {
-    return (long) telemetry.registry().counter(MetricNames.PATCH_SEGMENTS).count();
+    return (long) metrics.registry().counter(MetricNames.PATCH_SEGMENTS).count();
   }
 
   /** Waits until a running attempt says that it has written this many bytes. */
@@ -157,7 +156,7 @@ final class TestRegion implements AutoCloseable {
     assertTimeoutPreemptively(
         Duration.ofSeconds(20),
         () -> {
-          while (services.runner().running().message(agent, region).stream()
+          while (services.runner().running().progressMessage(agent, region).stream()
               .flatMap(running -> running.attempts().stream())
               .noneMatch(attempt -> attempt.bytesDone() == bytes)) {
             Thread.onSpinWait();
@@ -172,28 +171,28 @@ final class TestRegion implements AutoCloseable {
   }
 
   double bytes(String path) {
-    return telemetry.registry().counter(MetricNames.BYTES, "path", path).count();
+    return metrics.registry().counter(MetricNames.BYTES, "path", path).count();
   }
 
   /** Waits until the region has sent this many bytes to others. */
   void awaitSent(long bytes) {
-    SentBytes.await(telemetry.registry(), bytes);
+    SentBytes.await(metrics.registry(), bytes);
   }
 
   /** How often a data key was unwrapped. */
   long unwraps() {
-    return telemetry
+    return metrics
         .registry()
         .timer(MetricNames.KMS_CALLS, "operation", "unwrap", "outcome", "ok")
         .count();
   }
 
   double seconds(String stage) {
-    return telemetry.registry().get(MetricNames.STAGE_TIME).tag("stage", stage).counter().count();
+    return metrics.registry().get(MetricNames.STAGE_TIME).tag("stage", stage).counter().count();
   }
 
   double stageSeconds() {
-    return telemetry.registry().get(MetricNames.STAGE_TIME).counters().stream()
+    return metrics.registry().get(MetricNames.STAGE_TIME).counters().stream()
         .mapToDouble(Counter::count)
         .sum();
   }
@@ -202,7 +201,7 @@ final class TestRegion implements AutoCloseable {
   public void close() {
     services.close();
     audit.close();
-    telemetry.close();
+    metrics.close();
   }
 
   /**

@@ -229,7 +229,7 @@ final class TwoVersions implements AutoCloseable {
 
   /** The north's patch of a segment between its own two versions. */
   Path sharedPatch(int segment) {
-    return north.services.store().cache().patch(NEW, segment, KEPT.value());
+    return north.services.store().cache().patchPath(NEW, segment, KEPT.value());
   }
 
   @Override

@@ -282,7 +282,7 @@ class UserTransferTest {
         Thread.onSpinWait();
       }
       if (withItsSigner) {
-        tickets.forget("k1");
+        tickets.removeCoordinator("k1");
       } else {
         tickets.withdraw(AccessRight.accessKey("ak-1"));
       }

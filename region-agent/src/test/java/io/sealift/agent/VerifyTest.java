@@ -68,10 +68,10 @@ class VerifyTest {
   }
 
   private static ReportMessage run(
-      FakeCoordinator cluster, TestRegion region, SnapshotVerificationRange check)
+      FakeCoordinator cluster, TestRegion region, SnapshotVerificationRange range)
       throws Exception {
     return region.run(
-        new TaskMessage.VerifySnapshots(cluster.head(region), List.of(check), Optional.empty()));
+        new TaskMessage.VerifySnapshots(cluster.head(region), List.of(range), Optional.empty()));
   }
 
   private List<SnapshotVerificationProblem> problems() throws Exception {

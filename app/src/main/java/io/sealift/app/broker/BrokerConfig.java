@@ -18,10 +18,15 @@ import java.util.Optional;
 /**
  * The settings of a site's Kafka broker.
  *
- * @param certificate the directory of the broker's certificate, which has Kafka superuser rights
+ * @param certificateDirectory the directory of the broker's certificate, which has Kafka superuser
+ *     rights
  */
 public record BrokerConfig(
-    String host, int port, Optional<Integer> localPort, Path data, Path certificate) {
+    String host,
+    int port,
+    Optional<Integer> localPort,
+    Path dataDirectory,
+    Path certificateDirectory) {
   public static final ConfigKey<String> HOST =
       ConfigKey.required(
           "broker.host",
@@ -38,29 +43,29 @@ public record BrokerConfig(
           "A second port, on `localhost`. With it, the roles of this machine need neither"
               + " `broker.host` nor the router. Other sites forward the same port of their own"
               + " `localhost` through the API's port. `sealift server init` chooses a free one.");
-  private static final ConfigKey<Path> DATA =
+  private static final ConfigKey<Path> DATA_DIRECTORY =
       ConfigKey.required(
           "broker.data-directory", ConfigType.PATH, "Directory for the broker's data.");
-  private static final ConfigKey<Path> CERTIFICATE =
+  private static final ConfigKey<Path> CERTIFICATE_DIRECTORY =
       ConfigKey.required(
           "broker.certificate-directory",
           ConfigType.PATH,
           "Directory `broker-1` that `sealift init certificates` created.");
 
   public static final List<ConfigKey<?>> KEYS =
-      List.of(HOST, PORT, LOCAL_PORT, DATA, CERTIFICATE, LogFormat.SETTING);
+      List.of(HOST, PORT, LOCAL_PORT, DATA_DIRECTORY, CERTIFICATE_DIRECTORY, LogFormat.SETTING);
 
   public static BrokerConfig of(ConfigValues values) {
     return new BrokerConfig(
         values.get(HOST),
         values.get(PORT),
         values.find(LOCAL_PORT),
-        values.get(DATA),
-        values.get(CERTIFICATE));
+        values.get(DATA_DIRECTORY),
+        values.get(CERTIFICATE_DIRECTORY));
   }
 
-  public BrokerConfig onPort(int other) {
-    return new BrokerConfig(host, other, localPort, data, certificate);
+  public BrokerConfig withPort(int newPort) {
+    return new BrokerConfig(host, newPort, localPort, dataDirectory, certificateDirectory);
   }
 
   /**
@@ -70,21 +75,23 @@ public record BrokerConfig(
    * @throws IOException if the broker does not start, for example on a full disk
    */
   public EmbeddedKafka start() throws IOException, CommandFailure {
-    Path keyStore = readable(certificate.resolve(RoleCertificateFiles.BOTH));
-    Path authorities = readable(certificate.resolve(RoleCertificateFiles.AUTHORITIES));
+    Path keyStore =
+        requireReadable(certificateDirectory.resolve(RoleCertificateFiles.KEY_AND_CERTIFICATE));
+    Path authorities =
+        requireReadable(certificateDirectory.resolve(RoleCertificateFiles.AUTHORITIES));
     ReloadingCertificate unused = ReloadingCertificate.open(keyStore, Instant.now());
     return EmbeddedKafka.startSecured(
-        data, host, port, localPort, new BrokerTlsSettings(keyStore, authorities));
+        dataDirectory, host, port, localPort, new BrokerTlsSettings(keyStore, authorities));
   }
 
   // Check the file before Kafka starts, because Kafka buries this error in hundreds of log lines.
-  private static Path readable(Path file) throws CommandFailure {
+  private static Path requireReadable(Path file) throws CommandFailure {
     if (!Files.isReadable(file)) {
       throw new CommandFailure(
           ExitCode.USAGE,
           ("%s: cannot read %s; 'sealift init certificates' creates it, and this user must be able"
                   + " to read it")
-              .formatted(CERTIFICATE.name(), file));
+              .formatted(CERTIFICATE_DIRECTORY.name(), file));
     }
     return file;
   }

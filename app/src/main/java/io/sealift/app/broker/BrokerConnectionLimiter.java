@@ -36,59 +36,59 @@ final class BrokerConnectionLimiter {
   private static final Logger LOGGER = LoggerFactory.getLogger(BrokerConnectionLimiter.class);
 
   /** The limit of concurrent TLS handshakes. Each handshake takes up to 100 KiB. */
-  private static final int MAX_HANDSHAKES = 512;
+  private static final int MAX_PENDING_HANDSHAKES = 512;
 
   /**
    * How many connections a Kafka user may open per rate-limit period, from the IP addresses where
    * it has authenticated before.
    */
-  private static final int USER_STARTS = 500;
+  private static final int MAX_HANDSHAKES_PER_USER = 500;
 
-  private static final int STRANGER_STARTS = 30;
-  private static final int ALL_STRANGER_STARTS = 150;
+  private static final int MAX_HANDSHAKES_PER_UNKNOWN_ADDRESS = 30;
+  private static final int MAX_UNKNOWN_HANDSHAKES = 150;
 
   /** The limit of one site's open connections. An agent needs about 11. */
-  private static final int SITE_CONNECTIONS = 200;
+  private static final int MAX_SITE_CONNECTIONS = 200;
 
   /**
    * The bytes that a site may send in a period. Kafka's write quota keeps honest agents far below
    * this limit, but reconnecting evades the quota.
    */
-  private static final int SITE_BYTES = 4 << 20;
+  private static final int MAX_SITE_BYTES = 4 << 20;
 
   /**
    * The bytes per rate-limiting period for a site that has no Kafka ACLs, such as a removed one. It
    * is just enough for the site to send a request and receive Kafka's authorization error.
    */
-  private static final int REFUSED_SITE_BYTES = 256 << 10;
+  private static final int MAX_REFUSED_SITE_BYTES = 256 << 10;
 
   /**
    * The overhead in bytes that is charged to a site's budget for each request, on top of the
    * request's size.
    */
-  private static final int REQUEST_BYTES = 256;
+  private static final int REQUEST_OVERHEAD_BYTES = 256;
 
   /** How many addresses the broker remembers for each Kafka user. */
   static final int ADDRESSES_PER_USER = 8;
 
-  private final KnownClientAddresses known;
-  private Predicate<String> hasRules = user -> false;
+  private final KnownClientAddresses knownAddresses;
+  private Predicate<String> hasAcls = user -> false;
   // The connections that have sent no request yet and so count as handshakes, oldest first.
   private final List<Connection> handshakes = new ArrayList<>();
   private final Map<String, SiteUsage> sites = new ConcurrentHashMap<>();
 
-  private HandshakeRateLimiter starts = newBudget();
+  private HandshakeRateLimiter handshakeLimiter = newHandshakeLimiter();
 
   private static final class SiteUsage {
     final List<Connection> connections = new ArrayList<>();
-    final KafkaRequestFilter requests;
+    final KafkaRequestFilter requestFilter;
     boolean isAllowed;
     volatile boolean isOverBudget;
-    long spent;
+    long usedBytes;
 
     SiteUsage(String user) {
-      requests =
-          Principals.isOfAccessKey(user)
+      requestFilter =
+          Principals.belongsToAccessKey(user)
               ? KafkaRequestFilter.ofProducer()
               : new KafkaRequestFilter();
     }
@@ -110,8 +110,8 @@ final class BrokerConnectionLimiter {
     final SelectionKey key;
     final String address;
     String user = "";
-    boolean isOld;
-    int lastRequest;
+    boolean isFromPreviousPeriod;
+    int lastRequestBytes;
 
     Connection(SelectionKey key) {
       super(1, 1, false, null);
@@ -126,55 +126,59 @@ final class BrokerConnectionLimiter {
     }
   }
 
-  BrokerConnectionLimiter(KnownClientAddresses known) {
-    this.known = known;
+  BrokerConnectionLimiter(KnownClientAddresses knownAddresses) {
+    this.knownAddresses = knownAddresses;
   }
 
   /** Sets the predicate that tells whether a Kafka user has ACLs. Called at each broker start. */
-  synchronized void useAclLookup(Predicate<String> rules) {
-    hasRules = rules;
+  synchronized void useAclLookup(Predicate<String> aclLookup) {
+    hasAcls = aclLookup;
   }
 
   /**
    * Registers a new connection, and returns its memory pool. If too many handshakes are pending,
    * drops the oldest handshake of the busiest client address.
    */
-  synchronized MemoryPool opened(SelectionKey key) {
-    Connection fresh = new Connection(key);
-    Optional<String> user = known.userOf(fresh.address);
-    if (!starts.admits(user.orElse(fresh.address), user.isPresent())) {
+  synchronized MemoryPool register(SelectionKey key) {
+    Connection newConnection = new Connection(key);
+    Optional<String> user = knownAddresses.userOf(newConnection.address);
+    if (!handshakeLimiter.tryAcquire(user.orElse(newConnection.address), user.isPresent())) {
       shutDown(key);
-    } else if (isFull(handshakes, fresh, MAX_HANDSHAKES)) {
-      Map<String, Integer> loads = new HashMap<>();
-      handshakes.forEach(each -> loads.merge(each.address, 1, Integer::sum));
-      Connection loser =
-          Collections.max(handshakes, Comparator.comparing(each -> loads.get(each.address)));
-      handshakes.remove(loser);
-      shutDown(loser.key);
+    } else if (addAndCheckOverflow(handshakes, newConnection, MAX_PENDING_HANDSHAKES)) {
+      Map<String, Integer> countByAddress = new HashMap<>();
+      handshakes.forEach(connection -> countByAddress.merge(connection.address, 1, Integer::sum));
+      Connection evicted =
+          Collections.max(
+              handshakes,
+              Comparator.comparing(connection -> countByAddress.get(connection.address)));
+      handshakes.remove(evicted);
+      shutDown(evicted.key);
     }
-    return fresh;
+    return newConnection;
   }
 
-  private static HandshakeRateLimiter newBudget() {
-    return new HandshakeRateLimiter(USER_STARTS, STRANGER_STARTS, ALL_STRANGER_STARTS);
+  private static HandshakeRateLimiter newHandshakeLimiter() {
+    return new HandshakeRateLimiter(
+        MAX_HANDSHAKES_PER_USER, MAX_HANDSHAKES_PER_UNKNOWN_ADDRESS, MAX_UNKNOWN_HANDSHAKES);
   }
 
-  private static boolean isFull(List<Connection> connections, Connection added, int most) {
-    connections.removeIf(each -> !each.key.isValid());
+  private static boolean addAndCheckOverflow(
+      List<Connection> connections, Connection added, int max) {
+    connections.removeIf(connection -> !connection.key.isValid());
     connections.add(added);
-    return connections.size() > most;
+    return connections.size() > max;
   }
 
   private synchronized void admit(Connection connection, int size) {
     if (connection.user.isEmpty()) {
-      authenticated(connection);
+      onAuthenticated(connection);
     }
     @Nullable SiteUsage site = sites.get(connection.user);
     if (site != null) {
-      connection.lastRequest = size;
-      site.spent += size + REQUEST_BYTES;
-      site.isAllowed = site.isAllowed || hasRules.test(connection.user);
-      site.require(site.spent <= (site.isAllowed ? SITE_BYTES : REFUSED_SITE_BYTES));
+      connection.lastRequestBytes = size;
+      site.usedBytes += size + REQUEST_OVERHEAD_BYTES;
+      site.isAllowed = site.isAllowed || hasAcls.test(connection.user);
+      site.require(site.usedBytes <= (site.isAllowed ? MAX_SITE_BYTES : MAX_REFUSED_SITE_BYTES));
     }
   }
 
@@ -182,27 +186,27 @@ final class BrokerConnectionLimiter {
    * Checks a fully received request before Kafka parses it. The check locks only the sending site's
    * state, so other sites do not wait for the lock.
    */
-  void received(KafkaChannel channel, ByteBuffer request) {
+  void checkRequest(KafkaChannel channel, ByteBuffer request) {
     @Nullable SiteUsage site = sites.get(channel.principal().getName());
     if (site != null) {
       synchronized (site) {
-        site.require(site.requests.allows(channel, request));
+        site.require(site.requestFilter.allows(channel, request));
       }
     }
   }
 
-  private void authenticated(Connection connection) {
+  private void onAuthenticated(Connection connection) {
     connection.user = ((KafkaChannel) connection.key.attachment()).principal().getName();
     handshakes.remove(connection);
-    known.add(connection.address, connection.user);
-    if (connection.user.startsWith(Principals.AGENTS)
-        || Principals.isOfAccessKey(connection.user)) {
+    knownAddresses.add(connection.address, connection.user);
+    if (connection.user.startsWith(Principals.AGENT_PREFIX)
+        || Principals.belongsToAccessKey(connection.user)) {
       SiteUsage site = sites.computeIfAbsent(connection.user, SiteUsage::new);
-      if (isFull(site.connections, connection, SITE_CONNECTIONS)) {
+      if (addAndCheckOverflow(site.connections, connection, MAX_SITE_CONNECTIONS)) {
         // Above the limit, shut down the oldest connection. It stays in the list until Kafka has
         // answered and closed it, so refuse new connections only at twice the limit.
-        site.require(site.connections.size() <= 2 * SITE_CONNECTIONS);
-        shutDown(site.connections.get(site.connections.size() - SITE_CONNECTIONS - 1).key);
+        site.require(site.connections.size() <= 2 * MAX_SITE_CONNECTIONS);
+        shutDown(site.connections.get(site.connections.size() - MAX_SITE_CONNECTIONS - 1).key);
       }
     }
   }
@@ -212,11 +216,13 @@ final class BrokerConnectionLimiter {
    * takes too long.
    */
   synchronized void nextPeriod() {
-    handshakes.stream().filter(each -> each.isOld).forEach(each -> shutDown(each.key));
-    handshakes.forEach(each -> each.isOld = true);
-    starts = newBudget();
+    handshakes.stream()
+        .filter(connection -> connection.isFromPreviousPeriod)
+        .forEach(connection -> shutDown(connection.key));
+    handshakes.forEach(connection -> connection.isFromPreviousPeriod = true);
+    handshakeLimiter = newHandshakeLimiter();
     sites.forEach(this::nextPeriod);
-    known.sync();
+    knownAddresses.sync();
   }
 
   private void nextPeriod(String user, SiteUsage site) {
@@ -224,12 +230,15 @@ final class BrokerConnectionLimiter {
       LOGGER.atWarn().addKeyValue("subject", user).log("a site sends too much to kafka");
     }
     site.isOverBudget = false;
-    site.isAllowed = hasRules.test(user);
-    site.connections.removeIf(each -> !each.key.isValid());
-    site.connections.stream().filter(each -> !site.isAllowed).forEach(each -> shutDown(each.key));
+    site.isAllowed = hasAcls.test(user);
+    site.connections.removeIf(connection -> !connection.key.isValid());
+    site.connections.stream()
+        .filter(connection -> !site.isAllowed)
+        .forEach(connection -> shutDown(connection.key));
     // Reset the site's byte count to the size of each connection's last request, and not to zero:
     // that request may be only half received, and then still occupies its buffer.
-    site.spent = site.connections.stream().mapToLong(each -> each.lastRequest).sum();
+    site.usedBytes =
+        site.connections.stream().mapToLong(connection -> connection.lastRequestBytes).sum();
   }
 
   /**

@@ -30,38 +30,39 @@ final class BrokerStorage {
    * The free space that a start requires. If there is no room for index files when Kafka starts, it
    * considers its records damaged and deletes them.
    */
-  private static final long START_BYTES = 64 << 20;
+  private static final long MIN_FREE_START_BYTES = 64 << 20;
 
   /**
    * The {@code metadata.version} with which new Kafka storage is formatted. It is pinned instead of
    * following the Kafka library, so that the previous Sealift release can still use the storage.
    * Decision record 36 says when to raise it.
    */
-  static final MetadataVersion LEVEL = MetadataVersion.IBP_4_4_IV2;
+  static final MetadataVersion METADATA_VERSION = MetadataVersion.IBP_4_4_IV2;
 
-  private static final long RECOVERY_BYTES = 8 << 20;
+  private static final long MIN_FREE_RECOVERY_BYTES = 8 << 20;
 
-  private static final String DATA = "data";
-  private static final String CLEAN_STOP = ".kafka_cleanshutdown";
-  private static final String CHECKPOINTS = ".*(checkpoint|quorum-state|cleanshutdown)";
-  private static final String FORMATTED = "meta.properties";
+  private static final String DATA_DIRECTORY = "data";
+  private static final String CLEAN_SHUTDOWN_FILE = ".kafka_cleanshutdown";
+  private static final String CHECKPOINT_FILE_PATTERN = ".*(checkpoint|quorum-state|cleanshutdown)";
+  private static final String META_PROPERTIES_FILE = "meta.properties";
 
-  private static final Pattern FORMAT_MARK = Pattern.compile("sealift-format-(\\d{1,4})-?(.*)");
+  private static final Pattern FORMAT_MARKER_PATTERN =
+      Pattern.compile("sealift-format-(\\d{1,4})-?(.*)");
 
   /**
    * The name of a marker file that records Sealift's data format. The number is in the name and the
    * file is empty, so a power cut cannot corrupt it.
    */
-  private static final String CURRENT_FORMAT = "sealift-format-" + DataFormat.CURRENT;
+  private static final String CURRENT_FORMAT_MARKER = "sealift-format-" + DataFormat.CURRENT;
 
   private final Path data;
-  private final DiskReserve roomToStart;
-  private final DiskReserve roomToRecover;
+  private final DiskReserve startReserve;
+  private final DiskReserve recoveryReserve;
 
   private BrokerStorage(Path directory) throws IOException {
-    this.data = directory.resolve(DATA);
-    this.roomToStart = new DiskReserve(directory, START_BYTES);
-    this.roomToRecover = new DiskReserve(directory, RECOVERY_BYTES);
+    this.data = directory.resolve(DATA_DIRECTORY);
+    this.startReserve = new DiskReserve(directory, MIN_FREE_START_BYTES);
+    this.recoveryReserve = new DiskReserve(directory, MIN_FREE_RECOVERY_BYTES);
   }
 
   /**
@@ -79,7 +80,7 @@ final class BrokerStorage {
           "kafka cannot start: %s; free some space and start again, no data is lost"
               .formatted(shortage.get()));
     }
-    if (!Files.exists(storage.data.resolve(FORMATTED))) {
+    if (!Files.exists(storage.data.resolve(META_PROPERTIES_FILE))) {
       storage.format(directory.resolve("data.new"));
     }
     storage.deleteZeroedCheckpoints();
@@ -93,7 +94,8 @@ final class BrokerStorage {
   private void deleteZeroedCheckpoints() throws IOException {
     List<Path> zeroed = new ArrayList<>();
     try (Stream<Path> files = Files.walk(data)) {
-      for (Path file : files.filter(each -> each.toString().matches(CHECKPOINTS)).toList()) {
+      for (Path file :
+          files.filter(path -> path.toString().matches(CHECKPOINT_FILE_PATTERN)).toList()) {
         String text = Files.readString(file, StandardCharsets.ISO_8859_1);
         // A *.checkpoint file is binary, so it is damaged only if all its bytes are zero. The other
         // files are text, where one zero byte means damage.
@@ -115,31 +117,33 @@ final class BrokerStorage {
    */
   static void requireCurrentFormat(Path directory) throws IOException {
     for (String name :
-        Objects.requireNonNullElse(directory.resolve(DATA).toFile().list(), new String[0])) {
-      Matcher mark = FORMAT_MARK.matcher(name);
-      if (mark.matches()) {
+        Objects.requireNonNullElse(
+            directory.resolve(DATA_DIRECTORY).toFile().list(), new String[0])) {
+      Matcher matcher = FORMAT_MARKER_PATTERN.matcher(name);
+      if (matcher.matches()) {
         String subject = "the cluster in " + directory;
-        Optional<ReleaseNumber> needed =
-            ReleaseNumber.parse(mark.group(2))
+        Optional<ReleaseNumber> requiredRelease =
+            ReleaseNumber.parse(matcher.group(2))
                 .filter(release -> release.isNewerThan(ProgramRelease.CURRENT.version()));
-        if (needed.isPresent()) {
-          throw new DataFormat.OtherFormatException(subject, new NewerReleaseException(needed));
+        if (requiredRelease.isPresent()) {
+          throw new DataFormat.OtherFormatException(
+              subject, new NewerReleaseException(requiredRelease));
         }
-        DataFormat.require(subject, Integer.parseInt(mark.group(1)));
+        DataFormat.require(subject, Integer.parseInt(matcher.group(1)));
       }
     }
   }
 
   /**
-   * Formats the broker's storage atomically: prepares it in the temporary directory {@code fresh},
-   * and renames that into place.
+   * Formats the broker's storage atomically: prepares it in the temporary directory {@code
+   * tempDirectory}, and renames that into place.
    */
-  private void format(Path fresh) throws IOException {
-    Directories.delete(fresh);
-    format(Files.createDirectory(fresh).toString());
-    Files.createFile(fresh.resolve(CURRENT_FORMAT));
-    Directories.syncAll(fresh);
-    Files.move(fresh, data, StandardCopyOption.ATOMIC_MOVE);
+  private void format(Path tempDirectory) throws IOException {
+    Directories.delete(tempDirectory);
+    format(Files.createDirectory(tempDirectory).toString());
+    Files.createFile(tempDirectory.resolve(CURRENT_FORMAT_MARKER));
+    Directories.syncAll(tempDirectory);
+    Files.move(tempDirectory, data, StandardCopyOption.ATOMIC_MOVE);
     Directories.sync(data.resolveSibling(""));
   }
 
@@ -154,7 +158,7 @@ final class BrokerStorage {
             .setControllerListenerName(KafkaServerProperties.CONTROLLER_LISTENER)
             .setMetadataLogDirectory(directory)
             .addDirectory(directory)
-            .setReleaseVersion(LEVEL)
+            .setReleaseVersion(METADATA_VERSION)
             .setUnstableFeatureVersionsEnabled(false);
     try {
       formatter.run();
@@ -171,7 +175,7 @@ final class BrokerStorage {
 
   /** Returns an error message if there is too little free disk space to start Kafka. */
   Optional<String> shortage() {
-    return roomToStart.shortage();
+    return startReserve.shortage();
   }
 
   /**
@@ -179,20 +183,20 @@ final class BrokerStorage {
    * aborted.
    */
   Optional<String> shortageInRecovery() {
-    return roomToRecover.shortage();
+    return recoveryReserve.shortage();
   }
 
   /** Makes the next start check all records, as after a crash. */
   void forceLogRecovery() throws IOException {
-    Files.deleteIfExists(data.resolve(CLEAN_STOP));
+    Files.deleteIfExists(data.resolve(CLEAN_SHUTDOWN_FILE));
   }
 
   static void setAside(Path directory) throws IOException {
     requireCurrentFormat(directory);
-    if (Files.exists(directory.resolve(DATA))) {
+    if (Files.exists(directory.resolve(DATA_DIRECTORY))) {
       Files.move(
-          directory.resolve(DATA),
-          directory.resolve(DATA + ".replaced-" + System.currentTimeMillis()));
+          directory.resolve(DATA_DIRECTORY),
+          directory.resolve(DATA_DIRECTORY + ".replaced-" + System.currentTimeMillis()));
     }
   }
 }

@@ -17,12 +17,13 @@ import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 public record BrokerTlsSettings(Path keyStore, Path authorities) {
   /**
    * Returns the TLS and authorization settings that override the broker's plaintext settings in
-   * {@code clear}.
+   * {@code plaintextSettings}.
    */
-  Map<String, String> settings(Map<String, String> clear) {
+  Map<String, String> settings(Map<String, String> plaintextSettings) {
     Map<String, String> settings = new LinkedHashMap<>();
     for (String listeners : new String[] {"listeners", "advertised.listeners"}) {
-      settings.put(listeners, clear.getOrDefault(listeners, "").replace("PLAINTEXT:", "SSL:"));
+      settings.put(
+          listeners, plaintextSettings.getOrDefault(listeners, "").replace("PLAINTEXT:", "SSL:"));
     }
     settings.put("listener.security.protocol.map", "SSL:SSL,CONTROLLER:SSL");
     settings.put("inter.broker.listener.name", "SSL");

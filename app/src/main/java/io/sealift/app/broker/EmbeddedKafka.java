@@ -36,22 +36,22 @@ public final class EmbeddedKafka implements AutoCloseable {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(EmbeddedKafka.class);
   private static final String PORT_FILE = "port";
-  private static final long LOOK_FOR_ROOM_MILLIS = 500;
-  private static final long GUARD_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long FREE_SPACE_POLL_MILLIS = 500;
+  private static final long START_GUARD_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
   // Give up restarting the broker after this many consecutive failures not caused by a full disk.
   private static final int MAX_FAILURES = 5;
-  private static final Duration SETTLED = Duration.ofMinutes(1);
+  private static final Duration STABLE_UPTIME = Duration.ofMinutes(1);
 
   /** The version of all record batches since Kafka 0.11. */
   private static final byte RECORD_FORMAT = 2;
 
   private final BrokerStorage storage;
-  private final BrokerConnectionLimiter connections;
+  private final BrokerConnectionLimiter connectionLimiter;
   private final Map<String, String> settings;
   private final String host;
   private final int port;
-  private final Runnable onFailure = this::failed;
-  private final ScheduledExecutorService keeper =
+  private final Runnable onFailure = this::handleFailure;
+  private final ScheduledExecutorService supervisor =
       Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "kafka-keeper"));
   private volatile boolean starting;
 
@@ -79,10 +79,10 @@ public final class EmbeddedKafka implements AutoCloseable {
     this.host = host;
     try {
       this.storage = BrokerStorage.open(directory);
-      this.connections =
+      this.connectionLimiter =
           new BrokerConnectionLimiter(
-              KnownClientAddresses.in(directory, BrokerConnectionLimiter.ADDRESSES_PER_USER));
-      this.port = port == 0 ? FreePortFinder.remembered(directory.resolve(PORT_FILE)) : port;
+              KnownClientAddresses.load(directory, BrokerConnectionLimiter.ADDRESSES_PER_USER));
+      this.port = port == 0 ? FreePortFinder.savedOrAny(directory.resolve(PORT_FILE)) : port;
       this.settings =
           KafkaServerProperties.of(
               storage.data(), host, this.port, FreePortFinder.anyBut(this.port));
@@ -90,13 +90,14 @@ public final class EmbeddedKafka implements AutoCloseable {
       throw new UncheckedIOException(
           "cannot start kafka in %s: %s".formatted(directory, e.getMessage()), e);
     }
-    security.ifPresent(secured -> settings.putAll(secured.settings(settings)));
+    security.ifPresent(tls -> settings.putAll(tls.settings(settings)));
     localPort.ifPresent(local -> KafkaServerProperties.addLocalListener(settings, local));
     KafkaExitInterceptor.addListener(onFailure);
     start();
     int period = BrokerConnectionLimiter.PERIOD_SECONDS;
     var unused =
-        keeper.scheduleWithFixedDelay(vital(connections::nextPeriod), 1, period, TimeUnit.SECONDS);
+        supervisor.scheduleWithFixedDelay(
+            haltOnFailure(connectionLimiter::nextPeriod), 1, period, TimeUnit.SECONDS);
   }
 
   /**
@@ -107,14 +108,10 @@ public final class EmbeddedKafka implements AutoCloseable {
    * @throws IOException with the reason, if the broker does not start
    */
   public static EmbeddedKafka startSecured(
-      Path directory,
-      String host,
-      int port,
-      Optional<Integer> localPort,
-      BrokerTlsSettings security)
+      Path directory, String host, int port, Optional<Integer> localPort, BrokerTlsSettings tls)
       throws IOException {
     try {
-      return new EmbeddedKafka(directory, host, port, localPort, Optional.of(security));
+      return new EmbeddedKafka(directory, host, port, localPort, Optional.of(tls));
     } catch (UncheckedIOException e) {
       throw e.getCause();
     } catch (KafkaException e) {
@@ -135,9 +132,9 @@ public final class EmbeddedKafka implements AutoCloseable {
   /** Preloads the native libraries that the broker needs for sockets and compression codecs. */
   public static void loadNativeCode() {
     TcpSocketTuning.loadNativeCode();
-    for (String kind : List.of("lz4", "snappy", "zstd")) {
+    for (String codec : List.of("lz4", "snappy", "zstd")) {
       try (OutputStream output =
-          Compression.of(kind)
+          Compression.of(codec)
               .build()
               .wrapForOutput(new ByteBufferOutputStream(1), RECORD_FORMAT)) {
         output.write(0);
@@ -158,13 +155,13 @@ public final class EmbeddedKafka implements AutoCloseable {
     guard.setDaemon(true);
     guard.start();
     try {
-      KafkaRaftServer fresh =
+      KafkaRaftServer newServer =
           new KafkaRaftServer(
               new KafkaConfig(settings, false), new MonotonicKafkaTime(storage.data()));
-      fresh.startup();
-      server = fresh;
+      newServer.startup();
+      server = newServer;
       TcpSocketTuning.clampSegmentSize(port);
-      LimitingChannelBuilder.install(fresh, connections);
+      LimitingChannelBuilder.install(newServer, connectionLimiter);
       startedAt = System.nanoTime();
     } finally {
       starting = false;
@@ -177,28 +174,28 @@ public final class EmbeddedKafka implements AutoCloseable {
    */
   private void guardStart() {
     while (starting) {
-      storage.shortageInRecovery().ifPresent(EmbeddedKafka::end);
-      LockSupport.parkNanos(GUARD_NANOS);
+      storage.shortageInRecovery().ifPresent(EmbeddedKafka::halt);
+      LockSupport.parkNanos(START_GUARD_INTERVAL_NANOS);
     }
   }
 
   /** Called on one of Kafka's threads when the broker cannot continue. */
-  private void failed() {
+  private void handleFailure() {
     if (starting) {
-      end(storage.shortage().orElse("it failed while it started"));
+      halt(storage.shortage().orElse("it failed while it started"));
     }
-    keeper.execute(vital(this::rest));
+    supervisor.execute(haltOnFailure(this::stopAndRestart));
   }
 
-  private void rest() {
+  private void stopAndRestart() {
     if (server == null) {
       return;
     }
     Optional<String> shortage = storage.shortage();
-    boolean settled = System.nanoTime() - startedAt > SETTLED.toNanos();
-    failures = settled || shortage.isPresent() ? 0 : failures + 1;
+    boolean wasStable = System.nanoTime() - startedAt > STABLE_UPTIME.toNanos();
+    failures = wasStable || shortage.isPresent() ? 0 : failures + 1;
     if (failures > MAX_FAILURES) {
-      end("it fails repeatedly, although its disk has free space");
+      halt("it fails repeatedly, although its disk has free space");
     }
     LOGGER
         .atError()
@@ -218,7 +215,8 @@ public final class EmbeddedKafka implements AutoCloseable {
   private void restart() {
     if (storage.shortage().isPresent()) {
       ScheduledFuture<?> unused =
-          keeper.schedule(vital(this::restart), LOOK_FOR_ROOM_MILLIS, TimeUnit.MILLISECONDS);
+          supervisor.schedule(
+              haltOnFailure(this::restart), FREE_SPACE_POLL_MILLIS, TimeUnit.MILLISECONDS);
       return;
     }
     try {
@@ -226,7 +224,7 @@ public final class EmbeddedKafka implements AutoCloseable {
       start();
       LOGGER.atWarn().log("kafka has started again");
     } catch (IOException | RuntimeException e) {
-      end("it does not start again: " + e.getMessage());
+      halt("it does not start again: " + e.getMessage());
     }
   }
 
@@ -244,12 +242,12 @@ public final class EmbeddedKafka implements AutoCloseable {
    * leave the process without a working broker.
    */
   @SuppressWarnings("checkstyle:IllegalCatch")
-  private static Runnable vital(Runnable work) {
+  private static Runnable haltOnFailure(Runnable task) {
     return () -> {
       try {
-        work.run();
+        task.run();
       } catch (RuntimeException | Error e) {
-        end(e.toString());
+        halt(e.toString());
       }
     };
   }
@@ -258,7 +256,7 @@ public final class EmbeddedKafka implements AutoCloseable {
    * Logs the reason, and halts the JVM with exit code 1, as a standalone Kafka does after a fatal
    * error.
    */
-  private static void end(String reason) {
+  private static void halt(String reason) {
     LOGGER.atError().addKeyValue("reason", reason).log("kafka ends this process");
     Runtime.getRuntime().halt(1);
   }
@@ -268,11 +266,11 @@ public final class EmbeddedKafka implements AutoCloseable {
   public void close() {
     KafkaExitInterceptor.removeListener(onFailure);
     Future<?> stopped =
-        keeper.submit(
+        supervisor.submit(
             () -> {
               stop();
               // This also cancels the restart of a broker that is waiting for free disk space.
-              keeper.shutdownNow();
+              supervisor.shutdownNow();
             });
     try {
       stopped.get();

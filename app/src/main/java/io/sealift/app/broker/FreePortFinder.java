@@ -20,9 +20,9 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class FreePortFinder {
   // Stay below the ephemeral port ranges of Linux, macOS and Windows. Otherwise an outgoing
   // connection could take the chosen port before the server binds it.
-  private static final int FIRST = 20_000;
-  private static final int LAST = 32_000;
-  private static final int MAX_TRIES = 100;
+  private static final int MIN_PORT = 20_000;
+  private static final int MAX_PORT = 32_000;
+  private static final int MAX_ATTEMPTS = 100;
 
   private FreePortFinder() {}
 
@@ -32,13 +32,13 @@ public final class FreePortFinder {
    * does.
    */
   public static int any() throws IOException {
-    for (int tries = 1; ; tries++) {
-      int port = ThreadLocalRandom.current().nextInt(FIRST, LAST);
+    for (int attempt = 1; ; attempt++) {
+      int port = ThreadLocalRandom.current().nextInt(MIN_PORT, MAX_PORT);
       try {
         reserve(port);
         return port;
       } catch (BindException e) {
-        if (tries == MAX_TRIES) {
+        if (attempt == MAX_ATTEMPTS) {
           throw e;
         }
       }
@@ -51,7 +51,7 @@ public final class FreePortFinder {
    */
   @SuppressWarnings("try") // The client only has to be open.
   static void reserve(int port) throws IOException {
-    try (ServerSocket server = bound(port, false)) {
+    try (ServerSocket server = bind(port, false)) {
       server.setReuseAddress(true);
       try (Socket client = new Socket(server.getInetAddress(), port)) {
         // Close the server's end first, so that TIME_WAIT blocks its port and not the client's.
@@ -61,12 +61,12 @@ public final class FreePortFinder {
   }
 
   /**
-   * Returns a free port other than {@code chosen}. That port is one that the caller has picked but
-   * not bound yet, so it still looks free.
+   * Returns a free port other than {@code excludedPort}. That port is one that the caller has
+   * picked but not bound yet, so it still looks free.
    */
-  public static int anyBut(int chosen) throws IOException {
+  public static int anyBut(int excludedPort) throws IOException {
     int port = any();
-    while (port == chosen) {
+    while (port == excludedPort) {
       port = any();
     }
     return port;
@@ -74,7 +74,7 @@ public final class FreePortFinder {
 
   /** Returns the port if it is free, otherwise any free port. 0 means any port. */
   public static int preferredOrAny(int port) throws IOException {
-    try (ServerSocket socket = bound(port, true)) {
+    try (ServerSocket socket = bind(port, true)) {
       return port == 0 ? any() : socket.getLocalPort();
     } catch (BindException e) {
       return any();
@@ -85,10 +85,11 @@ public final class FreePortFinder {
    * Returns the port saved in the file if it is free. Otherwise saves and returns another free
    * port.
    */
-  static int remembered(Path file) throws IOException {
-    String last = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
-    int port = preferredOrAny(parse(last));
-    if (port != parse(last)) {
+  static int savedOrAny(Path file) throws IOException {
+    String savedPort =
+        Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    int port = preferredOrAny(parse(savedPort));
+    if (port != parse(savedPort)) {
       AtomicFile.writePrivate(file, Integer.toString(port));
     }
     return port;
@@ -106,9 +107,9 @@ public final class FreePortFinder {
    *
    * @throws IOException if the port cannot be bound
    */
-  public static void require(int port) throws IOException {
+  public static void requireFree(int port) throws IOException {
     try {
-      bound(port, true).close();
+      bind(port, true).close();
     } catch (BindException e) {
       throw new IOException(
           "cannot listen on port %d: %s; choose another with --port"
@@ -117,7 +118,7 @@ public final class FreePortFinder {
     }
   }
 
-  private static ServerSocket bound(int port, boolean reuse) throws IOException {
+  private static ServerSocket bind(int port, boolean reuse) throws IOException {
     ServerSocket socket = new ServerSocket();
     try {
       socket.setReuseAddress(reuse);

@@ -42,19 +42,21 @@ public final class KafkaAdminOptions {
    * Returns a role's Kafka settings, with the broker address and the credentials overridden by
    * these command-line options.
    *
-   * @param rights the certificate directory to use without {@code --admin-config}; empty to keep
-   *     the role's credentials
+   * @param adminCertificateDirectory the certificate directory to use without {@code
+   *     --admin-config}; empty to keep the role's credentials
    * @throws CommandFailure with {@code USAGE} if a client property has a forbidden value
    */
-  public KafkaSettings applyTo(KafkaSettings role, Optional<Path> rights)
+  public KafkaSettings applyTo(KafkaSettings roleSettings, Optional<Path> adminCertificateDirectory)
       throws IOException, CommandFailure {
-    KafkaAdminOptions all = new KafkaAdminOptions();
-    all.config = config == null ? rights.orElse(null) : config;
-    all.servers =
+    KafkaAdminOptions merged = new KafkaAdminOptions();
+    merged.config = config == null ? adminCertificateDirectory.orElse(null) : config;
+    merged.servers =
         servers == null
-            ? all.properties().getOrDefault("bootstrap.servers", role.bootstrapServers())
+            ? merged.properties().getOrDefault("bootstrap.servers", roleSettings.bootstrapServers())
             : servers;
-    return all.config == null ? role.at(all.servers) : all.kafka();
+    return merged.config == null
+        ? roleSettings.withBootstrapServers(merged.servers)
+        : merged.kafka();
   }
 
   /**
@@ -66,8 +68,8 @@ public final class KafkaAdminOptions {
     try {
       Map<String, String> properties = properties();
       // As in Kafka's own tools, --bootstrap-servers overrides the address in the properties file.
-      @Nullable String inFile = properties.remove("bootstrap.servers");
-      @Nullable String addresses = servers == null ? inFile : servers;
+      @Nullable String serversInFile = properties.remove("bootstrap.servers");
+      @Nullable String addresses = servers == null ? serversInFile : servers;
       if (addresses == null) {
         throw new CommandFailure(
             ExitCode.USAGE,
@@ -88,11 +90,11 @@ public final class KafkaAdminOptions {
     if (config != null && Files.isDirectory(config)) {
       properties.putAll(RoleCertificateFiles.clientProperties(config));
     } else if (config != null) {
-      Properties read = new Properties();
+      Properties loaded = new Properties();
       try (Reader reader = Files.newBufferedReader(config)) {
-        read.load(reader);
+        loaded.load(reader);
       }
-      read.stringPropertyNames().forEach(name -> properties.put(name, read.getProperty(name)));
+      loaded.stringPropertyNames().forEach(name -> properties.put(name, loaded.getProperty(name)));
     }
     return properties;
   }

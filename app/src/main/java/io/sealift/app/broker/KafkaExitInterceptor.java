@@ -10,12 +10,12 @@ import org.apache.kafka.common.utils.internals.Exit;
  * thread ends, and the embedded brokers of this process are notified.
  */
 final class KafkaExitInterceptor {
-  private static final Set<Runnable> BROKERS = new CopyOnWriteArraySet<>();
+  private static final Set<Runnable> LISTENERS = new CopyOnWriteArraySet<>();
 
   static {
     // Kafka documents these two methods for tests only, but there is no other way.
-    Exit.setHaltProcedure((status, message) -> failed());
-    Exit.setExitProcedure((status, message) -> failed());
+    Exit.setHaltProcedure((status, message) -> onExitAttempt());
+    Exit.setExitProcedure((status, message) -> onExitAttempt());
   }
 
   private KafkaExitInterceptor() {}
@@ -24,18 +24,18 @@ final class KafkaExitInterceptor {
    * Registers a listener that runs whenever Kafka tries to exit the process. The listener must
    * return quickly.
    */
-  static void addListener(Runnable broker) {
-    BROKERS.add(broker);
+  static void addListener(Runnable listener) {
+    LISTENERS.add(listener);
   }
 
-  static void removeListener(Runnable broker) {
-    BROKERS.remove(broker);
+  static void removeListener(Runnable listener) {
+    LISTENERS.remove(listener);
   }
 
   // Called when Kafka tries to exit the JVM. Kafka does not say which broker has failed, so all
   // brokers in this process are notified and restart, even healthy ones.
-  private static void failed() {
-    BROKERS.forEach(Runnable::run);
+  private static void onExitAttempt() {
+    LISTENERS.forEach(Runnable::run);
     throw new KafkaException("the broker has failed");
   }
 }

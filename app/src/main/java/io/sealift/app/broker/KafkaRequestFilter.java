@@ -27,18 +27,18 @@ final class KafkaRequestFilter {
    * The maximum size in bytes of any request other than a produce request. It also limits the total
    * length of the partition names that one site fetches.
    */
-  private static final int SMALL = 4 << 10;
+  private static final int MAX_REQUEST_BYTES = 4 << 10;
 
   /**
    * The size limit of a produce request: the largest record, plus a small batch for a second topic.
    */
-  private static final int LARGE = (1 << 20) + (64 << 10);
+  private static final int MAX_PRODUCE_BYTES = (1 << 20) + (64 << 10);
 
   /**
    * The maximum total number of records and headers in one batch. An agent's batch has a few
    * hundred.
    */
-  private static final int MAX_PARTS = 4_000;
+  private static final int MAX_RECORDS_AND_HEADERS = 4_000;
 
   /**
    * The maximum wait time that a fetch request may ask for. A waiting fetch holds memory even after
@@ -47,7 +47,7 @@ final class KafkaRequestFilter {
   private static final int MAX_WAIT_MILLIS = 120_000;
 
   private final Set<Object> partitions = new HashSet<>();
-  private final Map<Object, String> members = new WeakHashMap<>();
+  private final Map<Object, String> memberByConnection = new WeakHashMap<>();
 
   private final boolean checksRecords;
 
@@ -73,20 +73,22 @@ final class KafkaRequestFilter {
     short version = header.apiVersion();
     var body = new ByteBufferAccessor(request);
     if (header.apiKey() == ApiKeys.PRODUCE && !checksRecords) {
-      return request.limit() <= LARGE;
+      return request.limit() <= MAX_PRODUCE_BYTES;
     }
     if (header.apiKey() == ApiKeys.PRODUCE) {
       // Before parsing, require no transactional id and at most 3 topics. Since protocol version 9,
       // byte 0 is zero without such an id, and byte 7 is the number of topics plus 1.
-      return request.limit() <= LARGE
+      return request.limit() <= MAX_PRODUCE_BYTES
           && version >= 9
           && request.get(request.position()) == 0
           && Byte.toUnsignedInt(request.get(request.position() + 7)) <= 4
           && ProduceRequest.parse(body, version).data().topicData().stream()
               .map(TopicProduceData::partitionData)
-              .allMatch(parts -> parts.size() == 1 && isPlain(parts.get(0).records()));
+              .allMatch(
+                  partitionData ->
+                      partitionData.size() == 1 && allowsRecords(partitionData.get(0).records()));
     }
-    if (request.limit() > SMALL) {
+    if (request.limit() > MAX_REQUEST_BYTES) {
       return false;
     }
     if (header.apiKey() == ApiKeys.SHARE_FETCH) {
@@ -94,37 +96,38 @@ final class KafkaRequestFilter {
       // session, and would leak the others.
       ShareFetchRequest fetch = ShareFetchRequest.parse(body, version);
       String member = fetch.data().memberId();
-      return member.equals(members.computeIfAbsent(connection, first -> member))
-          && reads(fetch.shareFetchData(Map.of()), fetch.maxWait());
+      return member.equals(memberByConnection.computeIfAbsent(connection, key -> member))
+          && allowsFetch(fetch.shareFetchData(Map.of()), fetch.maxWait());
     }
     if (header.apiKey() == ApiKeys.FETCH) {
       FetchRequest fetch = FetchRequest.parse(body, version);
-      return reads(fetch.fetchData(Map.of()).keySet(), fetch.maxWait());
+      return allowsFetch(fetch.fetchData(Map.of()).keySet(), fetch.maxWait());
     }
     return true;
   }
 
   // Refuse compressed batches here. The topics refuse them too, but only after Snappy has allocated
   // as much memory as the batch claims to need.
-  private static boolean isPlain(BaseRecords records) {
+  private static boolean allowsRecords(BaseRecords records) {
     if (!(records instanceof MemoryRecords batches)
         || StreamSupport.stream(batches.batches().spliterator(), false)
             .anyMatch(RecordBatch::isCompressed)) {
       return false;
     }
-    int parts = 0;
+    int count = 0;
     for (var record : batches.records()) {
-      parts += 1 + record.headers().length;
+      count += 1 + record.headers().length;
     }
-    return parts <= MAX_PARTS;
+    return count <= MAX_RECORDS_AND_HEADERS;
   }
 
   // Whether a fetch is allowed. Limits its wait time, and the total of partitions that the site has
   // named, because Kafka keeps each in its fetch session, even a nonexistent one.
-  private boolean reads(Collection<?> named, int waitMillis) {
-    if (!partitions.containsAll(named) && ("" + partitions + named).length() <= SMALL) {
-      partitions.addAll(named);
+  private boolean allowsFetch(Collection<?> requestedPartitions, int waitMillis) {
+    if (!partitions.containsAll(requestedPartitions)
+        && ("" + partitions + requestedPartitions).length() <= MAX_REQUEST_BYTES) {
+      partitions.addAll(requestedPartitions);
     }
-    return waitMillis <= MAX_WAIT_MILLIS && partitions.containsAll(named);
+    return waitMillis <= MAX_WAIT_MILLIS && partitions.containsAll(requestedPartitions);
   }
 }

@@ -25,19 +25,19 @@ final class KafkaServerProperties {
    */
   static Map<String, String> of(Path logDirectory, String host, int brokerPort, int controllerPort)
       throws IOException {
-    String bound = host.equals(LOOPBACK) ? LOOPBACK : "0.0.0.0";
-    Properties fixed = new Properties();
-    fixed.load(
+    String bindHost = host.equals(LOOPBACK) ? LOOPBACK : "0.0.0.0";
+    Properties defaults = new Properties();
+    defaults.load(
         new StringReader(
             ClasspathResources.text(KafkaServerProperties.class, "broker.properties")));
     Map<String, String> settings = new LinkedHashMap<>();
-    fixed.forEach((name, value) -> settings.put(name.toString(), value.toString()));
+    defaults.forEach((name, value) -> settings.put(name.toString(), value.toString()));
     settings.put("node.id", Integer.toString(NODE_ID));
     settings.put("log.dirs", logDirectory.toString());
     settings.put(
         "listeners",
         "PLAINTEXT://%s:%d,%s://%s:%d"
-            .formatted(bound, brokerPort, CONTROLLER_LISTENER, LOOPBACK, controllerPort));
+            .formatted(bindHost, brokerPort, CONTROLLER_LISTENER, LOOPBACK, controllerPort));
     settings.put("advertised.listeners", "PLAINTEXT://" + Endpoint.of(host, brokerPort));
     settings.put(
         "controller.quorum.voters", "%d@%s:%d".formatted(NODE_ID, LOOPBACK, controllerPort));
@@ -49,10 +49,10 @@ final class KafkaServerProperties {
    * With only the public listener, local clients and the broker itself would connect to its
    * advertised public address.
    */
-  static void addLocalListener(Map<String, String> secured, int port) {
-    secured.merge("listeners", ",LOCAL://" + LOOPBACK + ":" + port, String::concat);
-    secured.merge("advertised.listeners", ",LOCAL://localhost:" + port, String::concat);
-    secured.merge("listener.security.protocol.map", ",LOCAL:SSL", String::concat);
-    secured.put("inter.broker.listener.name", "LOCAL");
+  static void addLocalListener(Map<String, String> settings, int port) {
+    settings.merge("listeners", ",LOCAL://" + LOOPBACK + ":" + port, String::concat);
+    settings.merge("advertised.listeners", ",LOCAL://localhost:" + port, String::concat);
+    settings.merge("listener.security.protocol.map", ",LOCAL:SSL", String::concat);
+    settings.put("inter.broker.listener.name", "LOCAL");
   }
 }

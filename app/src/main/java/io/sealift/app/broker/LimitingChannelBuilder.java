@@ -21,15 +21,15 @@ import scala.Option;
  * reflection on Kafka's private fields, because the plug-in APIs cannot close an idle connection.
  * If a Kafka upgrade removes one of those fields, the broker fails to start.
  */
-record LimitingChannelBuilder(ChannelBuilder original, BrokerConnectionLimiter guard)
+record LimitingChannelBuilder(ChannelBuilder delegate, BrokerConnectionLimiter limiter)
     implements ChannelBuilder {
-  static void install(KafkaRaftServer server, BrokerConnectionLimiter guard) {
+  static void install(KafkaRaftServer server, BrokerConnectionLimiter limiter) {
     try {
       var broker = (BrokerServer) ((Option<?>) field(server, "broker").get(server)).get();
-      guard.useAclLookup(user -> hasRules(broker, user));
+      limiter.useAclLookup(user -> hasAcls(broker, user));
       for (var acceptor : broker.socketServer().dataPlaneAcceptors().values()) {
         for (int i = 0; i < acceptor.processors().length(); i++) {
-          install(acceptor.processors().apply(i).selector(), guard);
+          install(acceptor.processors().apply(i).selector(), limiter);
         }
       }
     } catch (ReflectiveOperationException e) {
@@ -37,24 +37,26 @@ record LimitingChannelBuilder(ChannelBuilder original, BrokerConnectionLimiter g
     }
   }
 
-  private static void install(Selector thread, BrokerConnectionLimiter guard)
+  private static void install(Selector selector, BrokerConnectionLimiter limiter)
       throws ReflectiveOperationException {
     var requests =
         new LinkedHashMap<String, NetworkReceive>() {
           @Override
           public NetworkReceive put(String id, NetworkReceive request) {
-            var channel = Objects.requireNonNullElse(thread.channel(id), thread.closingChannel(id));
-            guard.received(channel, request.payload().duplicate());
+            var channel =
+                Objects.requireNonNullElse(selector.channel(id), selector.closingChannel(id));
+            limiter.checkRequest(channel, request.payload().duplicate());
             return super.put(id, request);
           }
         };
-    field(thread, "completedReceives").set(thread, requests);
-    Field builder = field(thread, "channelBuilder");
-    builder.set(thread, new LimitingChannelBuilder((ChannelBuilder) builder.get(thread), guard));
+    field(selector, "completedReceives").set(selector, requests);
+    Field builder = field(selector, "channelBuilder");
+    builder.set(
+        selector, new LimitingChannelBuilder((ChannelBuilder) builder.get(selector), limiter));
     // Drop the connections that were accepted before the limiter was installed. Their clients
     // reconnect.
-    var sockets = (java.nio.channels.Selector) field(thread, "nioSelector").get(thread);
-    sockets.keys().forEach(BrokerConnectionLimiter::shutDown);
+    var nioSelector = (java.nio.channels.Selector) field(selector, "nioSelector").get(selector);
+    nioSelector.keys().forEach(BrokerConnectionLimiter::shutDown);
   }
 
   private static Field field(Object owner, String name) throws NoSuchFieldException {
@@ -63,15 +65,19 @@ record LimitingChannelBuilder(ChannelBuilder original, BrokerConnectionLimiter g
     return field;
   }
 
-  private static boolean hasRules(BrokerServer broker, String user) {
-    var rules = broker.metadataCache().currentImage().acls().acls().values();
-    return rules.stream().anyMatch(rule -> rule.principal().equals("User:" + user));
+  private static boolean hasAcls(BrokerServer broker, String user) {
+    var acls = broker.metadataCache().currentImage().acls().acls().values();
+    return acls.stream().anyMatch(acl -> acl.principal().equals("User:" + user));
   }
 
   @Override
   public KafkaChannel buildChannel(
-      String id, SelectionKey key, int maxBytes, MemoryPool pool, ChannelMetadataRegistry data) {
-    return original.buildChannel(id, key, maxBytes, guard.opened(key), data);
+      String id,
+      SelectionKey key,
+      int maxBytes,
+      MemoryPool pool,
+      ChannelMetadataRegistry metadataRegistry) {
+    return delegate.buildChannel(id, key, maxBytes, limiter.register(key), metadataRegistry);
   }
 
   @Override
@@ -79,6 +85,6 @@ record LimitingChannelBuilder(ChannelBuilder original, BrokerConnectionLimiter g
 
   @Override
   public void close() {
-    original.close();
+    delegate.close();
   }
 }

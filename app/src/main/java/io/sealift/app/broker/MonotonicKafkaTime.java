@@ -15,19 +15,19 @@ import org.apache.kafka.common.utils.Time;
  */
 final class MonotonicKafkaTime implements Time {
   private static final long CONFIRMATION_MILLIS = TimeUnit.HOURS.toMillis(1);
-  private static final long LONGEST_STOP_MILLIS = TimeUnit.DAYS.toMillis(7);
-  private static final long LEAST_JUMP_MILLIS = TimeUnit.MINUTES.toMillis(1);
+  private static final long MAX_DOWNTIME_MILLIS = TimeUnit.DAYS.toMillis(7);
+  private static final long MIN_JUMP_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
   /**
    * Kafka's {@code meta.properties}, which Kafka never rewrites. This clock regularly saves its
    * value as the file's modification time, so that the next start knows when the broker last ran,
    * even if the system clock is wrong.
    */
-  private final File note;
+  private final File timestampFile;
 
-  private long agreedAt = hiResClockMs();
-  private long lead;
-  private long notedAt = agreedAt - LEAST_JUMP_MILLIS - 1;
+  private long syncedAt = hiResClockMs();
+  private long offsetMillis;
+  private long savedAt = syncedAt - MIN_JUMP_MILLIS - 1;
 
   /**
    * Creates the clock, normally at the system time. A system time more than a week after the
@@ -35,25 +35,28 @@ final class MonotonicKafkaTime implements Time {
    * only after an hour.
    */
   MonotonicKafkaTime(Path logDirectory) {
-    note = logDirectory.resolve("meta.properties").toFile();
-    long lastRun = note.lastModified();
-    long wall = System.currentTimeMillis();
-    lead = (lastRun > 0 && wall - lastRun > LONGEST_STOP_MILLIS ? lastRun : wall) - agreedAt;
+    timestampFile = logDirectory.resolve("meta.properties").toFile();
+    long lastRun = timestampFile.lastModified();
+    long wallMillis = System.currentTimeMillis();
+    offsetMillis =
+        (lastRun > 0 && wallMillis - lastRun > MAX_DOWNTIME_MILLIS ? lastRun : wallMillis)
+            - syncedAt;
   }
 
   @Override
   public synchronized long milliseconds() {
-    long wall = System.currentTimeMillis();
-    long steady = hiResClockMs();
-    if (wall - steady - lead < LEAST_JUMP_MILLIS || steady - agreedAt > CONFIRMATION_MILLIS) {
-      lead = Math.max(lead, wall - steady);
-      agreedAt = steady;
+    long wallMillis = System.currentTimeMillis();
+    long monotonicMillis = hiResClockMs();
+    if (wallMillis - monotonicMillis - offsetMillis < MIN_JUMP_MILLIS
+        || monotonicMillis - syncedAt > CONFIRMATION_MILLIS) {
+      offsetMillis = Math.max(offsetMillis, wallMillis - monotonicMillis);
+      syncedAt = monotonicMillis;
     }
-    if (steady - notedAt > LEAST_JUMP_MILLIS) {
-      notedAt = steady;
-      boolean unused = note.setLastModified(steady + lead);
+    if (monotonicMillis - savedAt > MIN_JUMP_MILLIS) {
+      savedAt = monotonicMillis;
+      boolean unused = timestampFile.setLastModified(monotonicMillis + offsetMillis);
     }
-    return steady + lead;
+    return monotonicMillis + offsetMillis;
   }
 
   @Override

@@ -35,24 +35,25 @@ final class BugReport {
    * Matches the names of string settings that are safe to show. Other string settings may contain
    * secrets, such as a password command.
    */
-  private static final Pattern SHOWN_TEXTS = Pattern.compile(".*[.-](host|servers|id|region|url)");
+  private static final Pattern SAFE_SETTING_NAMES =
+      Pattern.compile(".*[.-](host|servers|id|region|url)");
 
-  private final SecretRedactor redaction = new SecretRedactor();
+  private final SecretRedactor redactor = new SecretRedactor();
   private final Map<String, List<String>> sections = new LinkedHashMap<>();
 
-  SecretRedactor redaction() {
-    return redaction;
+  SecretRedactor redactor() {
+    return redactor;
   }
 
   /**
    * Registers the secrets in the settings for redaction. A malformed line counts too, because it
    * may be a pasted secret that an error message would repeat.
    */
-  void learn(Properties settings) {
-    redaction.learn(settings);
+  void registerSecrets(Properties settings) {
+    redactor.register(settings);
     settings.stringPropertyNames().stream()
         .filter(name -> !name.matches("[a-z0-9]+(\\.[a-z0-9-]+)+|regions"))
-        .forEach(redaction::learn);
+        .forEach(redactor::register);
   }
 
   /** Adds a section that lists the settings, hiding values that may be secret. */
@@ -61,7 +62,7 @@ final class BugReport {
     for (ConfigKey<?> key : keys) {
       boolean isShown =
           !(key.type().equals(ConfigType.TEXT) || key.equals(HeadOfficeConfig.PROXY))
-              || SHOWN_TEXTS.matcher(key.name()).matches();
+              || SAFE_SETTING_NAMES.matcher(key.name()).matches();
       values
           .find(key)
           .ifPresent(
@@ -76,27 +77,27 @@ final class BugReport {
     sections.put("Settings in " + source, lines);
   }
 
-  void addNotes(AgentId agent, DiagnosticState notes) {
+  void addDiagnostics(AgentId agent, DiagnosticState state) {
     sections.put(
         "Absences of " + agent,
-        notes.absences().stream()
+        state.absences().stream()
             .map(
-                away ->
+                absence ->
                     "%s to %s: %s%s"
                         .formatted(
-                            away.from(),
-                            away.until(),
-                            away.cause().words(),
-                            away.detail().map(text -> ": " + text.text()).orElse("")))
+                            absence.from(),
+                            absence.until(),
+                            absence.cause().description(),
+                            absence.detail().map(text -> ": " + text.text()).orElse("")))
             .toList());
-    sections.put("Log of " + agent, notes.log().stream().map(UntrustedText::text).toList());
+    sections.put("Log of " + agent, state.log().stream().map(UntrustedText::text).toList());
   }
 
   /** Collects system information, and returns the whole report. */
   String text(
       List<String> checks, Map<String, String> environment, Optional<TrialClusterLayout> trial) {
-    Map<String, List<String>> all = new LinkedHashMap<>();
-    all.put(
+    Map<String, List<String>> allSections = new LinkedHashMap<>();
+    allSections.put(
         "Sealift " + VersionCommand.version(),
         List.of(
             "written at " + Instant.now(),
@@ -111,29 +112,29 @@ final class BugReport {
             SystemCommandRunner.output("getconf", "GNU_LIBC_VERSION"),
             Runtime.getRuntime().availableProcessors() + " processors",
             EffectiveUser.isRoot() ? "as root" : "not as root"));
-    all.put("Checks", checks);
-    all.put(
+    allSections.put("Checks", checks);
+    allSections.put(
         "Variables that are set",
         environment.keySet().stream()
             .filter(name -> name.matches("(?i)(SEALIFT|AWS|SSL_CERT)_.*|.*_PROXY"))
             .sorted()
             .toList());
-    all.put(
+    allSections.put(
         "Addresses and routes",
         List.of(
             String.join(" ", MachineAddresses.list()),
             SystemCommandRunner.output("ip", "address"),
             SystemCommandRunner.output("ip", "route")));
-    all.putAll(sections);
+    allSections.putAll(sections);
     trial.ifPresent(
-        own ->
-            all.put(
+        layout ->
+            allSections.put(
                 "Log of the trial",
                 List.of(
                     SystemCommandRunner.output(
-                        "tail", "-n", "200", own.logs().resolve("sealift.log").toString()))));
+                        "tail", "-n", "200", layout.logs().resolve("sealift.log").toString()))));
     if (SystemCommandRunner.hasSystemd()) {
-      all.put(
+      allSections.put(
           "Units",
           List.of(
               SystemCommandRunner.output(
@@ -143,17 +144,17 @@ final class BugReport {
               Stream.of("sealift-serve", "sealift-follow@*"))
           .forEach(
               unit ->
-                  all.put(
+                  allSections.put(
                       "Log of " + unit,
                       List.of(
                           SystemCommandRunner.output(
                               "journalctl", "-q", "-o", "short-iso", "-n", "200", "-u", unit))));
     }
     StringBuilder text = new StringBuilder();
-    all.forEach(
+    allSections.forEach(
         (title, lines) ->
             text.append(
-                redaction.redact(
+                redactor.redact(
                     "## %s%n%s%n%n".formatted(title, String.join("\n", lines).strip()))));
     return text.toString()
         .lines()

@@ -47,9 +47,9 @@ import picocli.CommandLine.Option;
     })
 @SuppressWarnings("try") // The try blocks never refer to their EffectiveUser.Scope.
 public final class DoctorCommand extends Subcommand {
-  private static final Path SERVE = MachineLayout.PACKAGE.settings().resolve("serve.env");
+  private static final Path SERVE_ENV_FILE = MachineLayout.PACKAGE.settings().resolve("serve.env");
 
-  private final CheckRunner list = new CheckRunner();
+  private final CheckRunner runner = new CheckRunner();
   private final BugReport report = new BugReport();
   private Optional<TrialClusterLayout> trial = Optional.empty();
 
@@ -75,9 +75,9 @@ public final class DoctorCommand extends Subcommand {
         && !Files.isRegularFile(reportFile, LinkOption.NOFOLLOW_LINKS)) {
       throw CommandFailure.usage("--report: %s is not a regular file".formatted(reportFile));
     }
-    report.redaction().learn(environment());
+    report.redactor().register(environment());
     startChecks();
-    List<CheckResult> results = new ArrayList<>(list.results());
+    List<CheckResult> results = new ArrayList<>(runner.results());
     if (results.isEmpty()) {
       results.add(
           CheckResult.failed(
@@ -90,22 +90,22 @@ public final class DoctorCommand extends Subcommand {
       results.add(
           CheckResult.failed("settings", "nothing could be checked", "run the doctor as root"));
     } else {
-      results.add(temporaryFiles());
+      results.add(checkTempDirectory());
       if (results.stream().noneMatch(result -> result.check().equals("clock"))) {
-        results.add(SystemCommandRunner.clock());
+        results.add(SystemCommandRunner.checkClock());
       }
     }
     List<CheckJson> checks =
         results.stream()
-            .map(result -> CheckJson.of(report.redaction().redact(result), UntrustedText::text))
+            .map(result -> CheckJson.of(report.redactor().redact(result), UntrustedText::text))
             .toList();
     long failed = results.stream().filter(CheckResult::hasFailed).count();
-    long good =
+    long passed =
         results.stream().filter(result -> result.verdict() == CheckResult.Verdict.OK).count();
-    DoctorCheckFormatter.brief(checks).forEach(printout::line);
-    printout.line(
+    DoctorCheckFormatter.brief(checks).forEach(commandOutput::line);
+    commandOutput.line(
         "%d ok, %d failed, %d not checked."
-            .formatted(good, failed, results.size() - good - failed));
+            .formatted(passed, failed, results.size() - passed - failed));
     if (reportFile != null) {
       try {
         AtomicFile.writePrivate(
@@ -114,55 +114,56 @@ public final class DoctorCommand extends Subcommand {
         throw CommandFailure.failed(
             "cannot write %s: %s".formatted(reportFile, Directories.reason(e)), e);
       }
-      printout.line(
+      commandOutput.line(
           "Wrote %s. It has no secrets, but it names your machines and images."
               .formatted(reportFile));
     }
-    printout.result(Map.of("failed", failed), Map.of("checks", checks));
+    commandOutput.result(Map.of("failed", failed), Map.of("checks", checks));
     exitWith(failed == 0 ? ExitCode.DONE : ExitCode.FAILED);
   }
 
   private void startChecks() throws IOException, InterruptedException {
-    RoleChecks roles = new RoleChecks(list, report, environment());
+    RoleChecks roleChecks = new RoleChecks(runner, report, environment());
     MachineLayout layout = directory == null ? MachineLayout.PACKAGE : MachineLayout.in(directory);
     try (EffectiveUser.Scope services = layout.actAsServices()) {
-      roles.startIn(layout);
+      roleChecks.startIn(layout);
     } catch (IOException e) {
-      list.add(
+      runner.add(
           CheckResult.failed(
               "service",
               Directories.reason(e),
               "runuser -u %s -- sealift doctor".formatted(ServiceUser.NAME)));
     }
     if (directory == null) {
-      startOnHost();
+      startHostChecks();
     } else {
-      TrialClusterLayout named = new TrialClusterLayout(directory);
-      trial = Files.isDirectory(named.sites()) ? Optional.of(named) : Optional.empty();
+      TrialClusterLayout clusterLayout = new TrialClusterLayout(directory);
+      trial =
+          Files.isDirectory(clusterLayout.sites()) ? Optional.of(clusterLayout) : Optional.empty();
     }
-    if (roles.isServerDown()) {
-      list.add(CheckResult.notChecked("login", "it needs the services above"));
+    if (roleChecks.isServerDown()) {
+      runner.add(CheckResult.notChecked("login", "it needs the services above"));
     } else if (directory == null ? hasLogin() : trial.isPresent()) {
-      startLogin(environment(), Optional.empty());
+      startLoginChecks(environment(), Optional.empty());
     }
     if (trial.isPresent()) {
-      roles.startInTrial(trial.get());
+      roleChecks.startInTrial(trial.get());
     }
   }
 
-  private static CheckResult temporaryFiles() {
-    Path place = Path.of(System.getProperty("java.io.tmpdir"));
+  private static CheckResult checkTempDirectory() {
+    Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
     try {
-      CheckResult disk = MachineChecks.disk(place, 0);
+      CheckResult disk = MachineChecks.checkDisk(tempDirectory, 0);
       return disk.verdict() != CheckResult.Verdict.OK
-              || NativeTempDirectoryCheck.allowsPrograms(place, 0)
+              || NativeTempDirectoryCheck.allowsPrograms(tempDirectory, 0)
           ? disk
           : CheckResult.failed(
               "disk",
-              "programs cannot run from %s (noexec)".formatted(place),
+              "programs cannot run from %s (noexec)".formatted(tempDirectory),
               "add -Djava.io.tmpdir=DIRECTORY to SEALIFT_JAVA_OPTS");
     } catch (IOException e) {
-      return CheckRunner.unfinished("disk", place.toString(), e);
+      return CheckRunner.resultOfFailure("disk", tempDirectory.toString(), e);
     }
   }
 
@@ -183,30 +184,30 @@ public final class DoctorCommand extends Subcommand {
    * Starts checking this host's image server and {@code image follow} timers, including the login
    * that each of them uses.
    */
-  private void startOnHost() throws InterruptedException {
+  private void startHostChecks() throws InterruptedException {
     try {
-      Optional<CheckResult> server = SystemCommandRunner.unit("sealift-serve");
+      Optional<CheckResult> server = SystemCommandRunner.checkUnit("sealift-serve");
       if (server.isPresent()) {
-        list.add(server.get());
+        runner.add(server.get());
         Map<String, String> variables =
-            ClusterFinder.read(Files.readString(SERVE).replaceAll("[\"']", ""));
+            ClusterFinder.parseVariables(Files.readString(SERVE_ENV_FILE).replaceAll("[\"']", ""));
         variables.putIfAbsent("XDG_CONFIG_HOME", "/var/lib/sealift-serve");
-        startLogin(
+        startLoginChecks(
             variables,
             Pattern.compile("--region[ =]([a-z0-9-]+)")
                 .matcher(variables.getOrDefault("SERVE_OPTIONS", ""))
                 .results()
                 .findFirst()
-                .map(found -> new RegionId(found.group(1))));
+                .map(match -> new RegionId(match.group(1))));
       }
-      for (SystemdFollowTimers.Saved saved : SystemdFollowTimers.all()) {
-        String unit = SystemdFollowTimers.unit(saved.entry());
-        Path cache = Path.of(saved.directory());
-        list.add(
-            SystemCommandRunner.unit(unit + ".timer")
-                .orElseGet(() -> SystemCommandRunner.stopped(unit + ".timer")));
+      for (SystemdFollowTimers.Saved timer : SystemdFollowTimers.list()) {
+        String unit = SystemdFollowTimers.unitName(timer.entry());
+        Path cache = Path.of(timer.directory());
+        runner.add(
+            SystemCommandRunner.checkUnit(unit + ".timer")
+                .orElseGet(() -> SystemCommandRunner.stoppedResult(unit + ".timer")));
         LastFollowResult.read(cache)
-            .flatMap(pass -> pass.report().error())
+            .flatMap(lastRun -> lastRun.report().error())
             .map(
                 error ->
                     CheckResult.failed(
@@ -215,28 +216,29 @@ public final class DoctorCommand extends Subcommand {
                         "fix this cause; the timer tries again, and 'image follow' does so at"
                             + " once"))
             // A run without a usable login, or a killed one, saves no result.
-            .or(() -> SystemCommandRunner.failure(unit + ".service"))
-            .ifPresent(list::add);
-        list.start("disk", cache, () -> MachineChecks.disk(cache, 0));
-        startLogin(SystemdFollowTimers.variables(saved), Optional.of(saved.entry().region()));
+            .or(() -> SystemCommandRunner.checkFailedUnit(unit + ".service"))
+            .ifPresent(runner::add);
+        runner.start("disk", cache, () -> MachineChecks.checkDisk(cache, 0));
+        startLoginChecks(SystemdFollowTimers.variables(timer), Optional.of(timer.entry().region()));
       }
     } catch (IOException | IllegalArgumentException e) {
-      list.add(
-          CheckRunner.unfinished("settings", "the settings of the timers and of sealift-serve", e));
+      runner.add(
+          CheckRunner.resultOfFailure(
+              "settings", "the settings of the timers and of sealift-serve", e));
     }
   }
 
-  private void startLogin(Map<String, String> variables, Optional<RegionId> region)
+  private void startLoginChecks(Map<String, String> variables, Optional<RegionId> region)
       throws InterruptedException {
-    report.redaction().learn(variables);
+    report.redactor().register(variables);
     try {
       ClusterFinder.Cluster cluster =
           new ClusterFinder(variables).find(Optional.ofNullable(directory), Optional.empty());
       ClientSettings settings = cluster.settings();
-      report.redaction().learn(settings.accessKey().secret());
+      report.redactor().register(settings.accessKey().secret());
       trial = trial.or(() -> cluster.trial().map(TrialClusterLayout::new));
       if (cluster.isStopped().getAsBoolean()) {
-        list.add(
+        runner.add(
             CheckResult.failed(
                 "service",
                 "the trial does not run",
@@ -245,12 +247,12 @@ public final class DoctorCommand extends Subcommand {
         return;
       }
 
-      list.startAll(
+      runner.startAll(
           "login",
-          settings.accessKey().id() + region.map(own -> " at " + own).orElse(""),
+          settings.accessKey().id() + region.map(id -> " at " + id).orElse(""),
           new LoginChecks(settings, variables, region)::run);
     } catch (CommandFailure e) {
-      list.add(
+      runner.add(
           CheckResult.failed(
               "login",
               e.reason().replace("\n", "; "),

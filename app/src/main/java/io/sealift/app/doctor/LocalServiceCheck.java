@@ -28,11 +28,11 @@ import java.util.stream.Stream;
  *
  * @param file its settings, unless they are all in the environment
  */
-record LocalServiceCheck(Role role, Optional<Path> file, List<NetworkPathProbe> ports) {
+record LocalServiceCheck(Role role, Optional<Path> file, List<NetworkPathProbe> probes) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final int MAX_ANSWER_BYTES = 1 << 20;
+  private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
-  private static Endpoint here(String bindHost, int port) {
+  private static Endpoint localEndpoint(String bindHost, int port) {
     return Endpoint.of(bindHost.matches("0\\.0\\.0\\.0|\\[?::]?") ? "127.0.0.1" : bindHost, port);
   }
 
@@ -40,12 +40,13 @@ record LocalServiceCheck(Role role, Optional<Path> file, List<NetworkPathProbe> 
    * Returns the probe for a port. Empty for port 0, because the role then chooses a new port at
    * each start.
    */
-  static Stream<NetworkPathProbe> port(String bindHost, int port, PortKind kind, boolean hasTls) {
+  static Stream<NetworkPathProbe> probeFor(
+      String bindHost, int port, PortKind kind, boolean hasTls) {
     return port == 0
         ? Stream.empty()
         : Stream.of(
             new NetworkPathProbe(
-                here(bindHost, port),
+                localEndpoint(bindHost, port),
                 kind,
                 hasTls ? Optional.of(NetworkChecks.anyCertificate()) : Optional.empty()));
   }
@@ -53,7 +54,7 @@ record LocalServiceCheck(Role role, Optional<Path> file, List<NetworkPathProbe> 
   /** Sends an unauthenticated HTTP GET to a service on this machine, trusting any certificate. */
   static BufferedResponse get(String bindHost, int port, boolean hasTls, String path)
       throws IOException, InterruptedException {
-    URI url = URI.create((hasTls ? "https://" : "http://") + here(bindHost, port) + path);
+    URI url = URI.create((hasTls ? "https://" : "http://") + localEndpoint(bindHost, port) + path);
     try (HttpCall call =
         new HttpCall(
             "GET",
@@ -61,7 +62,7 @@ record LocalServiceCheck(Role role, Optional<Path> file, List<NetworkPathProbe> 
             Map.of(),
             HttpTarget.of(url, Optional.of(NetworkChecks.anyCertificate()), ProxySettings.NONE),
             TIMEOUT)) {
-      return call.send(new byte[0], MAX_ANSWER_BYTES);
+      return call.send(new byte[0], MAX_RESPONSE_BYTES);
     }
   }
 
@@ -74,32 +75,36 @@ record LocalServiceCheck(Role role, Optional<Path> file, List<NetworkPathProbe> 
     boolean isUnit =
         SystemCommandRunner.hasSystemd()
             && file.equals(Optional.of(role.fileIn(MachineLayout.PACKAGE.settings())));
-    Optional<CheckResult> unit =
+    Optional<CheckResult> unitFailure =
         isUnit
-            ? SystemCommandRunner.unit(role.service()).filter(CheckResult::hasFailed)
+            ? SystemCommandRunner.checkUnit(role.service()).filter(CheckResult::hasFailed)
             : Optional.empty();
     boolean isClosed = false;
-    for (NetworkPathProbe port : ports) {
+    for (NetworkPathProbe probe : probes) {
       // NOT_ADMITTED is healthy: the server runs, and rejects a probe without client certificate.
       Optional<NetworkPathFault> fault =
-          port.fault().filter(found -> found.cause() != NetworkPathFault.Cause.NOT_ADMITTED);
-      if (fault.filter(found -> found.cause() != NetworkPathFault.Cause.REFUSED).isPresent()) {
+          probe
+              .findFault()
+              .filter(pathFault -> pathFault.cause() != NetworkPathFault.Cause.NOT_ADMITTED);
+      if (fault
+          .filter(pathFault -> pathFault.cause() != NetworkPathFault.Cause.REFUSED)
+          .isPresent()) {
         return CheckResult.failed(
             "service",
             "%s does not answer at its port %s: %s"
-                .formatted(role.service(), port.server(), fault.get().finding()),
+                .formatted(role.service(), probe.server(), fault.get().finding()),
             "stop any other program on this port, and restart the service; to find it: ss -ltnp"
                 + " sport = :"
-                + port.server().port());
+                + probe.server().port());
       }
       isClosed |= fault.isPresent();
     }
-    if (unit.isPresent()) {
-      return unit.get();
+    if (unitFailure.isPresent()) {
+      return unitFailure.get();
     }
     if (isClosed) {
       return isUnit
-          ? SystemCommandRunner.stopped(role.service())
+          ? SystemCommandRunner.stoppedResult(role.service())
           : CheckResult.failed(
               "service",
               role.service()
@@ -110,14 +115,14 @@ record LocalServiceCheck(Role role, Optional<Path> file, List<NetworkPathProbe> 
                   + file.map(path -> " --config " + ShellQuoting.quoted(path.toString()))
                       .orElse(""));
     }
-    return ports.isEmpty()
+    return probes.isEmpty()
         ? CheckResult.notChecked("service", role.service() + " has no fixed port")
         : CheckResult.ok(
             "service",
             role.service()
                 + " answers at port "
-                + ports.stream()
-                    .map(port -> String.valueOf(port.server().port()))
+                + probes.stream()
+                    .map(probe -> String.valueOf(probe.server().port()))
                     .collect(Collectors.joining(" and ")));
   }
 }

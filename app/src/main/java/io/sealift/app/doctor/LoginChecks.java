@@ -36,31 +36,33 @@ import java.util.TreeMap;
  * The {@code doctor} checks for one login: the API responds, accepts the access key, and the agents
  * of the key's regions are reachable.
  *
- * @param followed the region that this login must reach, if that is known
+ * @param requiredRegion the region that this login must reach, if that is known
  */
 record LoginChecks(
-    ClientSettings settings, Map<String, String> environment, Optional<RegionId> followed) {
+    ClientSettings settings, Map<String, String> environment, Optional<RegionId> requiredRegion) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   List<CheckResult> run() throws IOException, InterruptedException {
     ApiClient client = new ApiClient(settings, TIMEOUT).withProxyOf(environment);
     Map<RegionId, List<SiteAgentJson>> sites = new TreeMap<>();
     new KnownSitesCache(client, environment)
-        .known()
-        .ifPresent(known -> known.sites().forEach(site -> sites.put(site.region(), site.agents())));
-    List<CheckResult> results = new ArrayList<>(api(client));
+        .cached()
+        .ifPresent(
+            cached -> cached.sites().forEach(site -> sites.put(site.region(), site.agents())));
+    List<CheckResult> results = new ArrayList<>(checkApi(client));
 
-    String key = "access key " + settings.accessKey().id();
+    String keyLabel = "access key " + settings.accessKey().id();
     if (results.stream().anyMatch(CheckResult::hasFailed)) {
-      results.add(CheckResult.notChecked("login", key));
+      results.add(CheckResult.notChecked("login", keyLabel));
     } else {
       try {
-        SitesJson answer = client.callWithin(TIMEOUT.multipliedBy(2), RegionApi.LIST_SITES);
+        SitesJson response = client.callWithin(TIMEOUT.multipliedBy(2), RegionApi.LIST_SITES);
         sites.clear();
-        answer.sites().forEach(site -> sites.put(site.region(), site.agents()));
+        response.sites().forEach(site -> sites.put(site.region(), site.agents()));
         results.add(
             CheckResult.ok(
-                "login", "%s works for account %s".formatted(key, answer.session().accountId())));
+                "login",
+                "%s works for account %s".formatted(keyLabel, response.session().accountId())));
         results.add(CheckResult.ok("clock", "is close enough to the API's for signed requests"));
       } catch (IOException e) {
         results.add(
@@ -68,51 +70,51 @@ record LoginChecks(
                 ? CheckResult.failed("clock", refusal.reason(), "timedatectl set-ntp true")
                 : CheckResult.failed(
                     "login",
-                    key + ": " + e.getMessage(),
+                    keyLabel + ": " + e.getMessage(),
                     "check the address and the key, or run: sealift login"));
       }
     }
     boolean hasFailed = results.stream().anyMatch(CheckResult::hasFailed);
-    CheckRunner list = new CheckRunner();
-    followed.ifPresent(region -> sites.keySet().retainAll(Set.of(region)));
+    CheckRunner runner = new CheckRunner();
+    requiredRegion.ifPresent(region -> sites.keySet().retainAll(Set.of(region)));
     sites.forEach(
-        (region, ofRegion) ->
-            ofRegion.forEach(
+        (region, agents) ->
+            agents.forEach(
                 agent -> {
                   boolean isHeadOffice =
                       agent.tunnel().orElse(false)
                           || agent.endpoint().host().equals(settings.endpoint().getHost());
                   boolean isNeeded = isHeadOffice ? !hasFailed : sites.size() == 1;
-                  list.startAll(
+                  runner.startAll(
                       "port",
                       region + " at " + agent.endpoint(),
                       () -> {
-                        List<CheckResult> lines = site(client, region, agent);
-                        return isNeeded ? lines : optional(lines);
+                        List<CheckResult> siteResults = checkSite(client, region, agent);
+                        return isNeeded ? siteResults : markNotCheckedIfUnreachable(siteResults);
                       });
                 }));
-    results.addAll(list.results());
+    results.addAll(runner.results());
     return results;
   }
 
-  private List<CheckResult> api(ApiClient client) throws IOException {
-    HttpTarget server = client.server();
-    Dialer dialer = server.dialer();
-    DialRoute way;
-    try (DialedConnection dialed =
-        server.trust().isPresent()
-            ? dialer.openTls(server.trust().get(), TIMEOUT, TIMEOUT)
+  private List<CheckResult> checkApi(ApiClient client) throws IOException {
+    HttpTarget target = client.httpTarget();
+    Dialer dialer = target.dialer();
+    DialRoute route;
+    try (DialedConnection connection =
+        target.tlsFactory().isPresent()
+            ? dialer.openTls(target.tlsFactory().get(), TIMEOUT, TIMEOUT)
             : dialer.open(TIMEOUT)) {
-      way = dialed.way();
+      route = connection.route();
     } catch (IOException e) {
       try {
-        if (client.tunnels().switchesAfter(server, e)) {
-          return api(client);
+        if (client.tunnels().trySwitchToTunnel(target, e)) {
+          return checkApi(client);
         }
       } catch (TunnelException noTunnel) {
-        return List.of(NetworkChecks.refusedByProxy("the API", noTunnel));
+        return List.of(NetworkChecks.proxyFailure("the API", noTunnel));
       }
-      boolean hasProxy = !dialer.ways().get(0).isDirect();
+      boolean hasProxy = !dialer.routes().get(0).isDirect();
       boolean lacksName = TlsErrorClassifier.hasWrongName(e);
       if ((TlsErrorClassifier.isUntrusted(e) || lacksName)
           && (hasProxy || !settings.hasAuthorities())) {
@@ -128,20 +130,20 @@ record LoginChecks(
                     + " trust store"));
       }
       return hasProxy
-          ? List.of(NetworkChecks.refusedByProxy("the API", e))
-          : NetworkChecks.explain(
+          ? List.of(NetworkChecks.proxyFailure("the API", e))
+          : NetworkChecks.diagnoseFailure(
                   "the API",
-                  new NetworkPathProbe(dialer.endpoint(), PortKind.API, server.trust()),
+                  new NetworkPathProbe(dialer.endpoint(), PortKind.API, target.tlsFactory()),
                   e)
               .stream()
-              .map(LoginChecks::withRouter)
+              .map(LoginChecks::withRouterHint)
               .toList();
     }
     // Skip the network checks behind a plain HTTP proxy, which offers no tunnel to probe. The next
     // API request tests that proxy.
-    return server.forwarder().isPresent()
+    return target.forwardProxy().isPresent()
         ? List.of()
-        : NetworkChecks.along(way, "the API", PortKind.API, server.trust());
+        : NetworkChecks.checkRoute(route, "the API", PortKind.API, target.tlsFactory());
   }
 
   /**
@@ -149,32 +151,32 @@ record LoginChecks(
    * forward the public address (no hairpin NAT), so the user needs an entry in {@code /etc/hosts}.
    * Returns other results unchanged.
    */
-  private static CheckResult withRouter(CheckResult line) {
-    return line.hasFailed() && line.check().equals("port")
+  private static CheckResult withRouterHint(CheckResult result) {
+    return result.hasFailed() && result.check().equals("port")
         ? CheckResult.failed(
-            line.check(),
-            line.text().text(),
-            line.remedy().orElseThrow().text()
+            result.check(),
+            result.text().text(),
+            result.remedy().orElseThrow().text()
                 + ". Behind a proxy, set HTTPS_PROXY. In the head office's own LAN, the router may"
                 + " forward only from the outside: put the name with the LAN address into"
                 + " /etc/hosts")
-        : line;
+        : result;
   }
 
-  private List<CheckResult> site(ApiClient client, RegionId region, SiteAgentJson agent)
+  private List<CheckResult> checkSite(ApiClient client, RegionId region, SiteAgentJson agent)
       throws InterruptedException {
     HostApi.Greeting greeting;
     try {
       greeting = SiteClient.greet(region, agent, client);
     } catch (IOException e) {
-      return NetworkChecks.explain(
+      return NetworkChecks.diagnoseFailure(
           "the control port of " + region,
           new NetworkPathProbe(
               agent.endpoint(), PortKind.CONTROL, Optional.of(NetworkChecks.anyCertificate())),
           e);
     }
 
-    return NetworkChecks.agent(
+    return NetworkChecks.checkAgent(
         new NetworkChecks.AgentAddress(
             region,
             new NetworkChecks.ControlPort(agent.endpoint(), agent.others()),
@@ -183,7 +185,7 @@ record LoginChecks(
             Optional.empty()),
         client
             .tunnels()
-            .agent(agent.endpoint(), agent.others(), agent.tunnel(), agent.tunnelAgent()),
+            .agentDialers(agent.endpoint(), agent.others(), agent.tunnel(), agent.tunnelAgent()),
         client.proxies());
   }
 
@@ -191,19 +193,20 @@ record LoginChecks(
    * Reports an unreachable site as not checked. Most sites are behind NAT, which is a problem only
    * if this machine must transfer images to or from them.
    */
-  private static List<CheckResult> optional(List<CheckResult> lines) {
+  private static List<CheckResult> markNotCheckedIfUnreachable(List<CheckResult> results) {
     boolean isReached =
-        lines.stream()
+        results.stream()
             .anyMatch(
-                line -> line.check().equals("port") && line.verdict() == CheckResult.Verdict.OK);
+                result ->
+                    result.check().equals("port") && result.verdict() == CheckResult.Verdict.OK);
     return isReached
-        ? lines
-        : lines.stream()
+        ? results
+        : results.stream()
             .filter(CheckResult::hasFailed)
             .map(
-                line ->
+                result ->
                     CheckResult.notChecked(
-                        "port", "needed only to import or read there: " + line.text().text()))
+                        "port", "needed only to import or read there: " + result.text().text()))
             .toList();
   }
 }

@@ -50,7 +50,7 @@ final class RoleChecks {
   private static final Pattern CLOCK_OFFSET =
       Pattern.compile("(?m)^" + MetricNames.AGENT_CLOCK_OFFSET + "\\S* (-?\\d\\S*)$");
 
-  private final CheckRunner list;
+  private final CheckRunner runner;
   private final BugReport report;
   private final Map<String, String> environment;
 
@@ -60,8 +60,8 @@ final class RoleChecks {
   private boolean isTrial;
   private boolean isPackage;
 
-  RoleChecks(CheckRunner list, BugReport report, Map<String, String> environment) {
-    this.list = list;
+  RoleChecks(CheckRunner runner, BugReport report, Map<String, String> environment) {
+    this.runner = runner;
     this.report = report;
     this.environment = environment;
   }
@@ -92,67 +92,67 @@ final class RoleChecks {
       Optional<Path> file = Files.notExists(path) ? Optional.empty() : Optional.of(path);
       String source = file.map(Path::toString).orElse("the environment of " + role.service());
       try {
-        Properties given = file.isPresent() ? Role.read(file.get()) : new Properties();
-        report.learn(given);
+        Properties properties = file.isPresent() ? Role.read(file.get()) : new Properties();
+        report.registerSecrets(properties);
         // Skip a role that is not set up. The Debian package installs a settings file for every
         // role, but without a Kafka address.
-        if (!role.isSetIn(given)
+        if (!role.isSetIn(properties)
             && !role.isSetIn(environment)
-            && !given.containsKey("kafka.bootstrap-servers")) {
+            && !properties.containsKey("kafka.bootstrap-servers")) {
           continue;
         }
         ConfigValues values =
             role == Role.AGENT
                 ? RegionAgentConfig.readWithAnyCertificate(file, environment)
                 : role.settings(file, environment);
-        list.add(CheckResult.ok("settings", source));
+        runner.add(CheckResult.ok("settings", source));
         report.addSettings(source, role.keys(), values);
         switch (role) {
-          case KAFKA -> kafka(file, BrokerConfig.of(values));
-          case COORDINATOR -> coordinator(file, CoordinatorSettings.of(values));
+          case KAFKA -> checkKafka(file, BrokerConfig.of(values));
+          case COORDINATOR -> checkCoordinator(file, CoordinatorSettings.of(values));
           case AGENT ->
-              agent(
+              checkAgent(
                   file,
                   RegionAgentConfig.of(
                       values, isTrial ? Optional.empty() : HeadOfficeRoles.coordinatorUrl(file)));
         }
       } catch (AccessDeniedException e) {
-        list.add(CheckRunner.unfinished("settings", source, e));
-        SystemCommandRunner.unit(role.service()).ifPresent(list::add);
+        runner.add(CheckRunner.resultOfFailure("settings", source, e));
+        SystemCommandRunner.checkUnit(role.service()).ifPresent(runner::add);
       } catch (ConfigException e) {
-        invalid(role, source, e.problems());
+        reportInvalidSettings(role, source, e.problems());
       } catch (IOException | IllegalArgumentException e) {
-        invalid(role, source, List.of("cannot be read: " + e.getMessage()));
+        reportInvalidSettings(role, source, List.of("cannot be read: " + e.getMessage()));
       }
     }
   }
 
-  private void invalid(Role role, String source, List<String> problems) {
+  private void reportInvalidSettings(Role role, String source, List<String> problems) {
     problems.forEach(
         problem ->
-            list.add(
+            runner.add(
                 CheckResult.failed(
                     "settings",
                     source + ": " + problem,
                     "correct it, and restart " + role.service())));
-    list.add(
+    runner.add(
         CheckResult.notChecked(
             "service", role.service() + " with its disks, certificates and ports"));
   }
 
-  private boolean runs(LocalServiceCheck service, Optional<String> failure) {
+  private boolean checkRunning(LocalServiceCheck service, Optional<String> failure) {
     CheckResult result = service.check(failure);
-    list.add(result);
+    runner.add(result);
     return !result.hasFailed();
   }
 
-  private void disk(Role role, Path directory, long reserve) {
+  private void checkDisk(Role role, Path directory, long reserveBytes) {
     boolean isService = isPackage;
-    list.start(
+    runner.start(
         "disk",
         directory,
         () -> {
-          CheckResult result = MachineChecks.disk(directory, reserve);
+          CheckResult result = MachineChecks.checkDisk(directory, reserveBytes);
           return !result.hasFailed() && isService
               ? SystemCommandRunner.checkAsService(role.service(), directory, result)
               : result;
@@ -164,11 +164,11 @@ final class RoleChecks {
    * reported as "not checked", because many routers do not let a machine reach its own public
    * address (no hairpin NAT).
    */
-  private static CheckResult publicAddress(URI url) throws IOException {
+  private static CheckResult checkPublicAddress(URI url) throws IOException {
     Endpoint address = Urls.server(url);
     String text = "the address for sites, %s, ".formatted(address);
     return new NetworkPathProbe(address, PortKind.API, Optional.of(NetworkChecks.anyCertificate()))
-        .fault()
+        .findFault()
         .map(
             fault ->
                 CheckResult.notChecked(
@@ -179,53 +179,55 @@ final class RoleChecks {
         .orElseGet(() -> CheckResult.ok("name", text + "answers"));
   }
 
-  private void certificate(Path file) {
-    list.start("certificate", file, () -> MachineChecks.certificate(file, Instant.now()));
+  private void checkCertificate(Path file) {
+    runner.start("certificate", file, () -> MachineChecks.checkCertificate(file, Instant.now()));
   }
 
-  private void kafka(Optional<Path> file, BrokerConfig broker) {
-    disk(Role.KAFKA, broker.data(), 0);
-    certificate(broker.certificate().resolve(RoleCertificateFiles.BOTH));
+  private void checkKafka(Optional<Path> file, BrokerConfig broker) {
+    checkDisk(Role.KAFKA, broker.dataDirectory(), 0);
+    checkCertificate(
+        broker.certificateDirectory().resolve(RoleCertificateFiles.KEY_AND_CERTIFICATE));
     String host = broker.host().startsWith("127.") ? broker.host() : "localhost";
     isKafkaDown =
         !isTrial
-            && !runs(
+            && !checkRunning(
                 new LocalServiceCheck(
                     Role.KAFKA,
                     file,
-                    LocalServiceCheck.port(host, broker.port(), PortKind.KAFKA, true).toList()),
+                    LocalServiceCheck.probeFor(host, broker.port(), PortKind.KAFKA, true).toList()),
                 Optional.empty());
   }
 
-  private void coordinator(Optional<Path> file, CoordinatorSettings settings) {
+  private void checkCoordinator(Optional<Path> file, CoordinatorSettings settings) {
     isHeadOffice = true;
-    disk(Role.COORDINATOR, settings.dataDirectory(), settings.diskReserve().bytes());
-    settings.backupDirectory().ifPresent(directory -> disk(Role.COORDINATOR, directory, 0));
-    settings.certificate().map(CertificateFiles::certificate).ifPresent(this::certificate);
-    settings.kafka().clientCertificate().ifPresent(this::certificate);
+    checkDisk(Role.COORDINATOR, settings.dataDirectory(), settings.diskReserve().bytes());
+    settings.backupDirectory().ifPresent(directory -> checkDisk(Role.COORDINATOR, directory, 0));
+    settings.certificate().map(CertificateFiles::certificate).ifPresent(this::checkCertificate);
+    settings.kafka().clientCertificate().ifPresent(this::checkCertificate);
     if (isTrial) {
       return;
     }
     boolean hasTls = settings.certificate().isPresent();
     if (isKafkaDown) {
-      list.add(CheckResult.notChecked("service", "sealift-coordinator needs Kafka"));
+      runner.add(CheckResult.notChecked("service", "sealift-coordinator needs Kafka"));
       return;
     }
     isServerDown =
-        !runs(
+        !checkRunning(
             new LocalServiceCheck(
                 Role.COORDINATOR,
                 file,
-                LocalServiceCheck.port(settings.bindHost(), settings.port(), PortKind.API, hasTls)
+                LocalServiceCheck.probeFor(
+                        settings.bindHost(), settings.port(), PortKind.API, hasTls)
                     .toList()),
             Optional.empty());
-    list.startAll("port", "Kafka", () -> NetworkChecks.kafka(settings.kafka()));
+    runner.startAll("port", "Kafka", () -> NetworkChecks.checkKafka(settings.kafka()));
     if (!isServerDown && settings.port() != 0) {
       settings
           .authority()
           .flatMap(CertificateAuthoritySettings::joinUrl)
-          .ifPresent(url -> list.start("name", url, () -> publicAddress(URI.create(url))));
-      list.start(
+          .ifPresent(url -> runner.start("name", url, () -> checkPublicAddress(URI.create(url))));
+      runner.start(
           "ready",
           "the coordinator",
           () ->
@@ -239,65 +241,70 @@ final class RoleChecks {
     }
   }
 
-  private void agent(Optional<Path> file, RegionAgentSettings settings) {
+  private void checkAgent(Optional<Path> file, RegionAgentSettings settings) {
     AgentHealthChecks checks = new AgentHealthChecks(settings);
-    checks.registerSecrets(report.redaction());
-    Optional<DiagnosticState> notes = checks.notesFile().flatMap(DiagnosticState::read);
-    notes.ifPresent(own -> report.addNotes(settings.agentId(), own));
-    checks.directories().forEach((directory, reserve) -> disk(Role.AGENT, directory, reserve));
-    settings.kafka().clientCertificate().ifPresent(this::certificate);
+    checks.registerSecrets(report.redactor());
+    Optional<DiagnosticState> diagnostics = checks.stateFile().flatMap(DiagnosticState::read);
+    diagnostics.ifPresent(state -> report.addDiagnostics(settings.agentId(), state));
+    checks
+        .directories()
+        .forEach((directory, reserveBytes) -> checkDisk(Role.AGENT, directory, reserveBytes));
+    settings.kafka().clientCertificate().ifPresent(this::checkCertificate);
     if (isTrial) {
       return;
     }
     List<NetworkPathProbe> ports =
         Stream.concat(
-                LocalServiceCheck.port(
+                LocalServiceCheck.probeFor(
                     settings.bindHost(), settings.ports().control(), PortKind.CONTROL, true),
-                LocalServiceCheck.port(
+                LocalServiceCheck.probeFor(
                     settings.bindHost(), settings.ports().block(), PortKind.BLOCK, false))
             .toList();
-    boolean runs =
-        runs(
+    boolean isRunning =
+        checkRunning(
             new LocalServiceCheck(Role.AGENT, file, ports),
-            notes.flatMap(DiagnosticState::failure).map(UntrustedText::text));
-    if (runs && settings.ports().management() != 0) {
+            diagnostics.flatMap(DiagnosticState::failure).map(UntrustedText::text));
+    if (isRunning && settings.ports().management() != 0) {
       boolean comparesClock = !isHeadOffice;
-      list.startAll("ready", "the agent's management port", () -> ask(checks, comparesClock));
+      runner.startAll(
+          "ready",
+          "the agent's management port",
+          () -> checkReadinessAndClock(checks, comparesClock));
     } else {
-      list.add(CheckResult.notChecked("ready", "the agent's store and keys"));
+      runner.add(CheckResult.notChecked("ready", "the agent's store and keys"));
     }
     // Ignore a stopped agent's saved diagnostic state: it may name outdated certificates.
-    Optional<DiagnosticState> current = runs ? notes : Optional.empty();
-    var sources = current.map(DiagnosticState::sources).orElse(List.of());
+    Optional<DiagnosticState> currentDiagnostics = isRunning ? diagnostics : Optional.empty();
+    var sources = currentDiagnostics.map(DiagnosticState::sources).orElse(List.of());
     if (!isKafkaDown) {
-      checks.startNetworkChecks(list, sources);
+      checks.startNetworkChecks(runner, sources);
     }
     if (sources.isEmpty() && !isHeadOffice) {
-      list.add(
+      runner.add(
           CheckResult.notChecked(
               "port", "the agent knows no hub and no agent at the head office now"));
     }
   }
 
-  private static List<CheckResult> ask(AgentHealthChecks checks, boolean comparesClock)
-      throws IOException, InterruptedException {
-    String ready = page(checks.settings(), "/health/ready");
+  private static List<CheckResult> checkReadinessAndClock(
+      AgentHealthChecks checks, boolean comparesClock) throws IOException, InterruptedException {
+    String readyResponse = getManagementPage(checks.settings(), "/health/ready");
     List<CheckResult> results = new ArrayList<>();
     results.add(
         checks.readiness(
-            ready.equals("ready")
+            readyResponse.equals("ready")
                 ? Optional.empty()
-                : Optional.of(ready.replaceFirst("^not ready: ", ""))));
-    Matcher offset = CLOCK_OFFSET.matcher(page(checks.settings(), "/metrics"));
+                : Optional.of(readyResponse.replaceFirst("^not ready: ", ""))));
+    Matcher offset = CLOCK_OFFSET.matcher(getManagementPage(checks.settings(), "/metrics"));
     if (comparesClock && offset.find()) {
       results.add(
-          MachineChecks.clock(
+          MachineChecks.checkClock(
               Optional.of(Duration.ofSeconds((long) Double.parseDouble(offset.group(1))))));
     }
     return results;
   }
 
-  private static String page(RegionAgentSettings agent, String path)
+  private static String getManagementPage(RegionAgentSettings agent, String path)
       throws IOException, InterruptedException {
     var port = agent.management();
     return new String(

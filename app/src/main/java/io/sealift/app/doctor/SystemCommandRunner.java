@@ -25,9 +25,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class SystemCommandRunner {
   private static final int TIMEOUT_SECONDS = 10;
-  private static final int MAX_BYTES = 1 << 20;
+  private static final int MAX_OUTPUT_BYTES = 1 << 20;
 
-  private static final String ERROR = "sealift: ";
+  private static final String ERROR_PREFIX = "sealift: ";
 
   private SystemCommandRunner() {}
 
@@ -47,7 +47,7 @@ final class SystemCommandRunner {
       CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run)
           .execute(process::destroyForcibly);
       try (InputStream output = process.getInputStream()) {
-        return new String(output.readNBytes(MAX_BYTES), StandardCharsets.UTF_8).strip();
+        return new String(output.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8).strip();
       }
     } catch (IOException e) {
       return "";
@@ -57,9 +57,9 @@ final class SystemCommandRunner {
   /**
    * Checks a systemd unit. Empty if systemd does not know the unit, or neither runs nor enables it.
    */
-  static Optional<CheckResult> unit(String name) {
-    Map<String, String> unit =
-        ClusterFinder.read(
+  static Optional<CheckResult> checkUnit(String name) {
+    Map<String, String> properties =
+        ClusterFinder.parseVariables(
             hasSystemd()
                 ? output(
                     "systemctl",
@@ -68,12 +68,12 @@ final class SystemCommandRunner {
                     "ActiveState,SubState,UnitFileState,StatusText,InvocationID",
                     name)
                 : "");
-    if (hasSystemd() && !unit.containsKey("ActiveState")) {
+    if (hasSystemd() && !properties.containsKey("ActiveState")) {
       return Optional.of(
           CheckResult.notChecked("service", "systemd gives no answer about " + name));
     }
-    String state = unit.getOrDefault("ActiveState", "inactive");
-    String status = unit.getOrDefault("StatusText", "");
+    String state = properties.getOrDefault("ActiveState", "inactive");
+    String status = properties.getOrDefault("StatusText", "");
     if (state.equals("active") && status.startsWith(PackageUpgradeDetector.NEEDS_RESTART)) {
       return Optional.of(
           CheckResult.failed(
@@ -85,45 +85,54 @@ final class SystemCommandRunner {
     if (state.equals("active")) {
       return Optional.of(CheckResult.ok("service", name + " runs"));
     }
-    if ("start".equals(unit.get("SubState"))) {
+    if ("start".equals(properties.get("SubState"))) {
       return Optional.of(
           CheckResult.failed(
               "ready",
-              "%s is still starting: %s".formatted(name, unit.get("StatusText")),
+              "%s is still starting: %s".formatted(name, properties.get("StatusText")),
               "fix this cause; the service then continues by itself"));
     }
     if (state.equals("inactive")) {
-      return "enabled".equals(unit.get("UnitFileState"))
-          ? Optional.of(stopped(name))
+      return "enabled".equals(properties.get("UnitFileState"))
+          ? Optional.of(stoppedResult(name))
           : Optional.empty();
     }
     // Read only the log of the unit's last start, because earlier errors may be fixed by now.
-    String start = "INVOCATION_ID=" + unit.get("InvocationID");
+    String invocationFilter = "INVOCATION_ID=" + properties.get("InvocationID");
     String log =
-        output("journalctl", "-q", "-o", "cat", "-n", "50", start, "+", "_SYSTEMD_" + start);
+        output(
+            "journalctl",
+            "-q",
+            "-o",
+            "cat",
+            "-n",
+            "50",
+            invocationFilter,
+            "+",
+            "_SYSTEMD_" + invocationFilter);
     return Optional.of(
         CheckResult.failed(
             "service",
-            name + " has failed: " + cause(log),
+            name + " has failed: " + findFailureCause(log),
             "fix the cause, then run: systemctl restart " + name));
   }
 
   /** Returns the check of a unit only if it has failed. Suits a service that runs now and then. */
-  static Optional<CheckResult> failure(String name) {
+  static Optional<CheckResult> checkFailedUnit(String name) {
     return hasSystemd()
             && output("systemctl", "show", "-P", "ActiveState", name).strip().equals("failed")
-        ? unit(name)
+        ? checkUnit(name)
         : Optional.empty();
   }
 
   /**
    * Finds the cause of a failure in a unit's log: Sealift's last error, or else systemd's first.
    */
-  static String cause(String log) {
+  static String findFailureCause(String log) {
     return log.lines()
-        .filter(line -> line.startsWith(ERROR))
+        .filter(line -> line.startsWith(ERROR_PREFIX))
         .reduce((earlier, later) -> later)
-        .map(line -> line.substring(ERROR.length()))
+        .map(line -> line.substring(ERROR_PREFIX.length()))
         .or(
             () ->
                 log.lines()
@@ -142,13 +151,13 @@ final class SystemCommandRunner {
     if (!EffectiveUser.isSwitched() || !hasSystemd()) {
       return ifWritable;
     }
-    String process = output("systemctl", "show", "--value", "-p", "MainPID", unit);
+    String pid = output("systemctl", "show", "--value", "-p", "MainPID", unit);
     String user = ServiceUser.NAME;
-    String answer =
+    String output =
         output(
             "nsenter",
             "--mount",
-            "--target=" + (process.equals("0") ? "1" : process),
+            "--target=" + (pid.equals("0") ? "1" : pid),
             "setpriv",
             "--reuid=" + user,
             "--regid=" + user,
@@ -157,7 +166,7 @@ final class SystemCommandRunner {
             "-c",
             "test -w \"$0\" && echo writable || echo denied",
             directory.toString());
-    return switch (answer) {
+    return switch (output) {
       case "writable" -> ifWritable;
       case "denied" ->
           CheckResult.failed(
@@ -171,7 +180,7 @@ final class SystemCommandRunner {
     };
   }
 
-  static CheckResult stopped(String unit) {
+  static CheckResult stoppedResult(String unit) {
     return CheckResult.failed("service", unit + " does not run", "systemctl enable --now " + unit);
   }
 
@@ -179,7 +188,7 @@ final class SystemCommandRunner {
    * Checks that the system clock is synchronized by NTP. This is the fallback for a machine that
    * cannot compare its clock with the cluster's.
    */
-  static CheckResult clock() {
+  static CheckResult checkClock() {
     return hasSystemd()
             && output("timedatectl", "show", "--value", "-p", "NTPSynchronized").equals("yes")
         ? CheckResult.ok("clock", "follows a time server")

@@ -27,21 +27,21 @@ import java.util.stream.Stream;
 public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path> authority)
     implements HeadOfficeBackupSource.MachineFiles {
   /** The name of the backup part with an installed site's settings. */
-  public static final String SETTINGS = "settings";
+  public static final String SETTINGS_PART = "settings";
 
   /**
    * In the backup of a trial cluster, each site's section is named by this prefix plus the region.
    */
-  public static final String OF_TRIAL = SETTINGS + "-";
+  public static final String TRIAL_PART_PREFIX = SETTINGS_PART + "-";
 
   /**
    * The name of the backup's section for a certificate authority that is saved without a site's
    * settings, as for a coordinator in a container.
    */
-  public static final String AUTHORITY = "authority";
+  public static final String AUTHORITY_PART = "authority";
 
   /** The prefix of certificate files within a backup part. */
-  public static final String TLS = "tls/";
+  public static final String TLS_PREFIX = "tls/";
 
   /**
    * Selects the files that a coordinator backs up: its site's settings and certificates. If it has
@@ -51,7 +51,7 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
     return new BackedUpSiteFiles(
         config
             .flatMap(Role.COORDINATOR::siteOf)
-            .map(site -> Map.of(SETTINGS, site))
+            .map(layout -> Map.of(SETTINGS_PART, layout))
             .orElse(Map.of()),
         coordinator.authority().map(CertificateAuthoritySettings::directory));
   }
@@ -63,7 +63,7 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
   public static BackedUpSiteFiles of(CoordinatorSettings coordinator, TrialClusterLayout trial) {
     return new BackedUpSiteFiles(
         coordinator.regions().stream()
-            .collect(Collectors.toMap(region -> OF_TRIAL + region, trial::site)),
+            .collect(Collectors.toMap(region -> TRIAL_PART_PREFIX + region, trial::site)),
         coordinator.authority().map(CertificateAuthoritySettings::directory));
   }
 
@@ -84,26 +84,27 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
     if (authority.isPresent()) {
       var unused =
           new CertificateDirectory(authority.get(), Instant.now(), Duration.ZERO).authority();
-      if (sites.values().stream().noneMatch(site -> site.certificates().equals(authority.get()))) {
-        parts.put(AUTHORITY, new BackupContents(certificatesIn(authority.get())));
+      if (sites.values().stream()
+          .noneMatch(layout -> layout.certificates().equals(authority.get()))) {
+        parts.put(AUTHORITY_PART, new BackupContents(certificatesIn(authority.get())));
       }
     }
     return parts;
   }
 
-  public static BackupContents contentsOf(MachineLayout site) throws IOException {
-    Map<String, byte[]> files = certificatesIn(site.certificates());
-    for (Path file : settingsOf(site)) {
+  public static BackupContents contentsOf(MachineLayout layout) throws IOException {
+    Map<String, byte[]> files = certificatesIn(layout.certificates());
+    for (Path file : settingsOf(layout)) {
       files.put(String.valueOf(file.getFileName()), Files.readAllBytes(file));
     }
     return new BackupContents(files);
   }
 
   /** Returns the paths of the configured roles' settings files, and of the S3 credentials file. */
-  public static List<Path> settingsOf(MachineLayout site) throws IOException {
+  public static List<Path> settingsOf(MachineLayout layout) throws IOException {
     return Stream.concat(
-            Role.configuredIn(site.settings()).values().stream(),
-            Stream.of(site.s3Credentials()).filter(Files::exists))
+            Role.configuredIn(layout.settings()).values().stream(),
+            Stream.of(layout.s3Credentials()).filter(Files::exists))
         .toList();
   }
 
@@ -114,10 +115,10 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
   public static Map<String, byte[]> certificatesIn(Path directory) throws IOException {
     Map<String, byte[]> files = new HashMap<>();
     if (Files.isDirectory(directory)) {
-      try (Stream<Path> all = Files.walk(directory)) {
-        for (Path file : all.filter(Files::isRegularFile).toList()) {
+      try (Stream<Path> paths = Files.walk(directory)) {
+        for (Path file : paths.filter(Files::isRegularFile).toList()) {
           if (!String.valueOf(file.getFileName()).matches("\\..*|.*\\.new")) {
-            files.put(TLS + directory.relativize(file), Files.readAllBytes(file));
+            files.put(TLS_PREFIX + directory.relativize(file), Files.readAllBytes(file));
           }
         }
       } catch (UncheckedIOException e) {

@@ -26,7 +26,7 @@ public record HeadOfficeRoles(SettingsFile kafka, SettingsFile coordinator, Sett
    * @return empty if the file has no standard name, as in a container, or if the machine has no
    *     coordinator that sites can join
    */
-  private static Optional<HeadOfficeRoles> beside(Role role, Optional<Path> config) {
+  private static Optional<HeadOfficeRoles> readBeside(Role role, Optional<Path> config) {
     Optional<MachineLayout> site = config.flatMap(role::siteOf);
     if (site.isEmpty()) {
       return Optional.empty();
@@ -49,9 +49,9 @@ public record HeadOfficeRoles(SettingsFile kafka, SettingsFile coordinator, Sett
 
   /** Returns the ports to which the coordinator with this settings file opens tunnels. */
   public static LocalTargets targets(Optional<Path> config) throws IOException {
-    Optional<HeadOfficeRoles> roles = beside(Role.COORDINATOR, config);
+    Optional<HeadOfficeRoles> roles = readBeside(Role.COORDINATOR, config);
     return roles.isPresent()
-        ? new LocalTargets(roles.get().broker(), roles.get().agentPorts())
+        ? new LocalTargets(roles.get().brokerEndpoints(), roles.get().agentPorts())
         : LocalTargets.NONE;
   }
 
@@ -59,20 +59,22 @@ public record HeadOfficeRoles(SettingsFile kafka, SettingsFile coordinator, Sett
    * Returns the API's address for the agent with this settings file, if it is the head office's.
    */
   public static Optional<URI> coordinatorUrl(Optional<Path> config) throws IOException {
-    Optional<SettingsFile> own = beside(Role.AGENT, config).map(HeadOfficeRoles::coordinator);
-    return own.isEmpty() || own.get().get("coordinator.tls-certificate").isEmpty()
+    Optional<SettingsFile> coordinatorSettings =
+        readBeside(Role.AGENT, config).map(HeadOfficeRoles::coordinator);
+    return coordinatorSettings.isEmpty()
+            || coordinatorSettings.get().get("coordinator.tls-certificate").isEmpty()
         ? Optional.empty()
-        : listener(own.get(), "coordinator.bind-host", "coordinator.port")
+        : listener(coordinatorSettings.get(), "coordinator.bind-host", "coordinator.port")
             .map(api -> URI.create("https://" + api));
   }
 
   /** Returns the broker's local listener, unless the coordinator uses another Kafka. */
-  private List<Endpoint> broker() throws IOException {
+  private List<Endpoint> brokerEndpoints() throws IOException {
     int port = FreePortFinder.parse(kafka.get(BrokerConfig.LOCAL_PORT.name()));
     List<String> addresses =
         List.of(
             "localhost:" + port,
-            Endpoint.inUrl(kafka.get(BrokerConfig.HOST.name()))
+            Endpoint.toUrlHost(kafka.get(BrokerConfig.HOST.name()))
                 + ":"
                 + kafka.get(BrokerConfig.PORT.name()));
     return port != 0 && addresses.contains(coordinator.get(SettingsFile.KAFKA))
@@ -89,23 +91,26 @@ public record HeadOfficeRoles(SettingsFile kafka, SettingsFile coordinator, Sett
               new RegionId(agent.get(SettingsFile.REGION)),
               new AgentId(agent.get(SettingsFile.AGENT_ID)));
       return control.flatMap(
-          first -> block.map(second -> new LocalTargets.Agent(id, first, second)));
+          controlEndpoint ->
+              block.map(
+                  blockEndpoint -> new LocalTargets.Agent(id, controlEndpoint, blockEndpoint)));
     } catch (IllegalArgumentException notSetUp) {
       return Optional.empty();
     }
   }
 
   /** Returns a port's address for this machine. Empty for port 0, which changes at each start. */
-  private static Optional<Endpoint> listener(SettingsFile role, String host, String port)
-      throws IOException {
+  private static Optional<Endpoint> listener(
+      SettingsFile settings, String hostSetting, String portSetting) throws IOException {
     // The coordinator's certificate has the name localhost, but not its address.
     String name =
-        role.get(host)
+        settings
+            .get(hostSetting)
             .replaceFirst(
                 "^(0\\.0\\.0\\.0|127\\.0\\.0\\.1|\\[?::]?)$",
-                role.role() == Role.COORDINATOR ? "localhost" : "127.0.0.1");
+                settings.role() == Role.COORDINATOR ? "localhost" : "127.0.0.1");
     try {
-      return Optional.of(Endpoint.of(name, FreePortFinder.parse(role.get(port))));
+      return Optional.of(Endpoint.of(name, FreePortFinder.parse(settings.get(portSetting))));
     } catch (IllegalArgumentException noFixedAddress) {
       return Optional.empty();
     }

@@ -18,9 +18,9 @@ public final class KafkaIpVersion {
   private KafkaIpVersion() {}
 
   /** Creates or deletes the marker, for this machine's own address on a connection to Kafka. */
-  public static void save(MachineLayout layout, String ownAddress) throws IOException {
+  public static void save(MachineLayout layout, String localAddress) throws IOException {
     Path marker = layout.settings().resolve(MARKER);
-    if (ownAddress.contains(":")) {
+    if (localAddress.contains(":")) {
       layout.writeSettings(marker, "# While this file exists, the agent may prefer IPv6.\n");
     } else {
       layout.deleteSettings(marker);
@@ -42,15 +42,15 @@ public final class KafkaIpVersion {
       return false;
     }
     Path marker = MachineLayout.PACKAGE.settings().resolve(MARKER);
-    List<String> words =
+    List<String> tokens =
         arguments.stream()
-            .flatMap(word -> Stream.of(word.split("(?<=^--config|^--dir)=", 2)))
+            .flatMap(argument -> Stream.of(argument.split("(?<=^--config|^--dir)=", 2)))
             .toList();
-    for (int i = 1; i < words.size(); i++) {
-      if (words.get(i - 1).equals("--config")) {
-        marker = Path.of(words.get(i)).resolveSibling(MARKER);
-      } else if (words.get(i - 1).equals("--dir")) {
-        marker = Path.of(words.get(i), MARKER);
+    for (int i = 1; i < tokens.size(); i++) {
+      if (tokens.get(i - 1).equals("--config")) {
+        marker = Path.of(tokens.get(i)).resolveSibling(MARKER);
+      } else if (tokens.get(i - 1).equals("--dir")) {
+        marker = Path.of(tokens.get(i), MARKER);
       }
     }
     return Files.exists(marker);

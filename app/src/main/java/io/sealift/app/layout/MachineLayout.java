@@ -41,18 +41,19 @@ public record MachineLayout(Path settings, Path data) {
   public static final String AGENT = "agent";
 
   /** The subdirectory of the settings directory that holds the key ring's password. */
-  private static final String KEY_RING = "key-ring";
+  private static final String KEY_RING_DIRECTORY = "key-ring";
 
   /**
    * Matches the agent's certificate path, {@code DIR/tls/agent/FILE}. Group 1 is DIR, the directory
    * in which the site was set up.
    */
-  private static final Pattern OWN_CERTIFICATE = Pattern.compile("(/.+)/tls/" + AGENT + "/[^/]+");
+  private static final Pattern AGENT_CERTIFICATE_PATH =
+      Pattern.compile("(/.+)/tls/" + AGENT + "/[^/]+");
 
   /** Returns the layout that keeps settings and data in one directory. */
   public static MachineLayout in(Path directory) {
-    Path whole = directory.toAbsolutePath().normalize();
-    return new MachineLayout(whole, whole);
+    Path absolute = directory.toAbsolutePath().normalize();
+    return new MachineLayout(absolute, absolute);
   }
 
   public boolean isPackage() {
@@ -84,8 +85,8 @@ public record MachineLayout(Path settings, Path data) {
    * result is closed. Does nothing for a custom directory, or if the process is not root.
    */
   public EffectiveUser.Scope actAsServices() throws IOException {
-    Optional<ServiceUser> services = serviceUser();
-    return services.isPresent() ? services.get().user().enter() : () -> {};
+    Optional<ServiceUser> serviceUser = serviceUser();
+    return serviceUser.isPresent() ? serviceUser.get().user().enter() : () -> {};
   }
 
   /**
@@ -93,39 +94,41 @@ public record MachineLayout(Path settings, Path data) {
    * makes this thread access files as that user, until the result is closed.
    */
   public EffectiveUser.Scope handOverToServices() throws IOException {
-    Optional<ServiceUser> services = serviceUser();
-    if (services.isPresent()) {
-      Directories.list(certificates()).forEach(services.get()::chownAll);
-      services.get().chownAll(settings.resolve(KEY_RING));
+    Optional<ServiceUser> serviceUser = serviceUser();
+    if (serviceUser.isPresent()) {
+      Directories.list(certificates()).forEach(serviceUser.get()::chownAll);
+      serviceUser.get().chownAll(settings.resolve(KEY_RING_DIRECTORY));
       Stream.of("keys", "coordinator", "kafka")
           .map(data::resolve)
-          .forEach(services.get()::chownAll);
+          .forEach(serviceUser.get()::chownAll);
     }
     return actAsServices();
   }
 
   /**
    * Creates the missing directories for settings, certificates, the key ring's password and audit
-   * logs, and the roles' data directories in {@code ofRoles}. The services' Unix user becomes the
-   * owner of empty role directories.
+   * logs, and the roles' data directories in {@code roleDirectories}. The services' Unix user
+   * becomes the owner of empty role directories.
    */
-  public void createDirectories(Collection<Path> ofRoles) throws IOException {
+  public void createDirectories(Collection<Path> roleDirectories) throws IOException {
     try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
       Directories.createMissingPublic(settings);
       Directories.createMissingPublic(certificates());
-      Optional<ServiceUser> services = serviceUser();
+      Optional<ServiceUser> serviceUser = serviceUser();
       for (Path directory :
           Stream.concat(
-                  Stream.of(settings.resolve(KEY_RING), data.resolve("audit")), ofRoles.stream())
+                  Stream.of(settings.resolve(KEY_RING_DIRECTORY), data.resolve("audit")),
+                  roleDirectories.stream())
               .toList()) {
         boolean isExposed =
-            services.isPresent() && RootPathChecks.whyUntrusted(directory).isPresent();
-        try (EffectiveUser.Scope creator = isExposed ? services.get().user().enter() : () -> {}) {
-          Directories.createMissingPublic(Directories.of(directory));
+            serviceUser.isPresent() && RootPathChecks.whyUntrusted(directory).isPresent();
+        try (EffectiveUser.Scope creator =
+            isExposed ? serviceUser.get().user().enter() : () -> {}) {
+          Directories.createMissingPublic(Directories.parentOf(directory));
           Directories.createMissingPrivate(directory);
         }
-        if (services.isPresent()) {
-          services.get().chownIfEmpty(directory);
+        if (serviceUser.isPresent()) {
+          serviceUser.get().chownIfEmpty(directory);
         }
       }
     }
@@ -150,9 +153,9 @@ public record MachineLayout(Path settings, Path data) {
   public void writeSettings(Path file, byte[] content) throws IOException {
     try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
       writeIfChanged(file, content);
-      Optional<ServiceUser> services = serviceUser();
-      if (services.isPresent()) {
-        services.get().grantRead(file);
+      Optional<ServiceUser> serviceUser = serviceUser();
+      if (serviceUser.isPresent()) {
+        serviceUser.get().grantRead(file);
       }
     }
   }
@@ -189,7 +192,7 @@ public record MachineLayout(Path settings, Path data) {
       JournalHighWaterMark.open(
           new CoordinatorDataDirectory(data.resolve("coordinator")).journalMark());
     } catch (IOException e) {
-      DataFormat.rethrowRefusal(e);
+      DataFormat.rethrowFormatException(e);
     }
   }
 
@@ -199,16 +202,16 @@ public record MachineLayout(Path settings, Path data) {
    * @throws CommandFailure with {@code REFUSED} if the directory was copied or moved
    */
   public void requireNotMoved() throws IOException, CommandFailure {
-    Path agent = Role.configuredIn(settings).get(Role.AGENT);
-    if (agent == null) {
+    Path agentFile = Role.configuredIn(settings).get(Role.AGENT);
+    if (agentFile == null) {
       return;
     }
-    String text = Files.readString(agent);
-    Optional<Path> moved = otherHome(text).filter(Files::notExists);
-    if (moved.isPresent()) {
+    String text = Files.readString(agentFile);
+    Optional<Path> originalDirectory = originalDirectoryIfMoved(text).filter(Files::notExists);
+    if (originalDirectory.isPresent()) {
       throw CommandFailure.refused(
           "the settings in %s name the files of %s: move the directory back there"
-              .formatted(settings, moved.get()));
+              .formatted(settings, originalDirectory.get()));
     }
     requireOwnPaths(text, "the settings in " + settings);
   }
@@ -223,28 +226,29 @@ public record MachineLayout(Path settings, Path data) {
    */
   public void requireOwnPaths(String agentSettings, String subject)
       throws IOException, CommandFailure {
-    Optional<Path> home = otherHome(agentSettings);
-    if (home.isPresent()) {
+    Optional<Path> originalDirectory = originalDirectoryIfMoved(agentSettings);
+    if (originalDirectory.isPresent()) {
       throw CommandFailure.refused(
           "%s name the files of %s: run this %s"
               .formatted(
                   subject,
-                  home.get(),
-                  home.get().equals(PACKAGE.settings())
+                  originalDirectory.get(),
+                  originalDirectory.get().equals(PACKAGE.settings())
                       ? "without --dir"
-                      : "with --dir " + ShellQuoting.quoted(home.get().toString())));
+                      : "with --dir " + ShellQuoting.quoted(originalDirectory.get().toString())));
     }
   }
 
   /** Updates the paths in a site's settings files after its directory was moved or copied. */
   public void updatePathsAfterMove() throws IOException {
     Map<Role, Path> files = Role.configuredIn(settings);
-    String agent = files.containsKey(Role.AGENT) ? Files.readString(files.get(Role.AGENT)) : "";
-    if (otherHome(agent).isPresent()) {
+    String agentSettings =
+        files.containsKey(Role.AGENT) ? Files.readString(files.get(Role.AGENT)) : "";
+    if (originalDirectoryIfMoved(agentSettings).isPresent()) {
       // The map lists the agent's file last. Its old paths are what reveals the move, so after an
       // interruption the next run still detects the move, and rewrites all files.
       for (Path file : files.values()) {
-        writeSettings(file, rewritePaths(agent, Files.readString(file)));
+        writeSettings(file, rewritePaths(agentSettings, Files.readString(file)));
       }
     }
   }
@@ -256,26 +260,30 @@ public record MachineLayout(Path settings, Path data) {
    *     derived
    */
   public String rewritePaths(String agentSettings, String text) throws IOException {
-    return otherHome(agentSettings)
+    return originalDirectoryIfMoved(agentSettings)
         .map(
-            home ->
+            originalDirectory ->
                 text.replace(
-                    SettingsFile.escaped(" " + home + "/"),
-                    SettingsFile.escaped(" " + settings + "/")))
+                    SettingsFile.escape(" " + originalDirectory + "/"),
+                    SettingsFile.escape(" " + settings + "/")))
         .orElse(text);
   }
 
-  private Optional<Path> otherHome(String agentSettings) throws IOException {
-    Properties agent = new Properties();
-    agent.load(new StringReader(agentSettings));
+  private Optional<Path> originalDirectoryIfMoved(String agentSettings) throws IOException {
+    Properties properties = new Properties();
+    properties.load(new StringReader(agentSettings));
     Matcher certificate =
-        OWN_CERTIFICATE.matcher(agent.getProperty("kafka.client.ssl.keystore.location", ""));
+        AGENT_CERTIFICATE_PATH.matcher(
+            properties.getProperty("kafka.client.ssl.keystore.location", ""));
     if (!certificate.matches()) {
       return Optional.empty();
     }
-    Path home = Path.of(certificate.group(1));
-    boolean bothExist = Files.exists(home) && Files.exists(settings);
-    boolean isHere = bothExist ? Files.isSameFile(home, settings) : home.equals(settings);
-    return isHere ? Optional.empty() : Optional.of(home);
+    Path originalDirectory = Path.of(certificate.group(1));
+    boolean bothExist = Files.exists(originalDirectory) && Files.exists(settings);
+    boolean isSameDirectory =
+        bothExist
+            ? Files.isSameFile(originalDirectory, settings)
+            : originalDirectory.equals(settings);
+    return isSameDirectory ? Optional.empty() : Optional.of(originalDirectory);
   }
 }

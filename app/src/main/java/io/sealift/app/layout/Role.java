@@ -33,11 +33,11 @@ public enum Role {
    * The name of a setting whose presence marks the role as configured. The Debian package's
    * template leaves it unset.
    */
-  private final String setting;
+  private final String markerSetting;
 
-  Role(String command, String setting) {
+  Role(String command, String markerSetting) {
     this.command = command;
-    this.setting = setting;
+    this.markerSetting = markerSetting;
   }
 
   public String service() {
@@ -50,7 +50,7 @@ public enum Role {
 
   /** Returns the site that has this settings file, if the file has the role's standard name. */
   Optional<MachineLayout> siteOf(Path config) {
-    Path directory = Directories.of(config);
+    Path directory = Directories.parentOf(config);
     return fileIn(directory).equals(config.toAbsolutePath())
         ? Optional.of(MachineLayout.in(directory))
         : Optional.empty();
@@ -62,14 +62,14 @@ public enum Role {
 
   /** Returns the roles that are configured in the directory, each with its settings file. */
   public static Map<Role, Path> configuredIn(Path directory) throws IOException {
-    Map<Role, Path> found = new EnumMap<>(Role.class);
+    Map<Role, Path> files = new EnumMap<>(Role.class);
     for (Role role : values()) {
       Path file = role.fileIn(directory);
       if (Files.exists(file) && role.isSetIn(read(file))) {
-        found.put(role, file);
+        files.put(role, file);
       }
     }
-    return found;
+    return files;
   }
 
   public static Properties read(Path file) throws IOException {
@@ -81,12 +81,12 @@ public enum Role {
   }
 
   public boolean isSetIn(Properties settings) {
-    return settings.containsKey(setting) || settings.containsKey(setting + ".file");
+    return settings.containsKey(markerSetting) || settings.containsKey(markerSetting + ".file");
   }
 
   public boolean isSetIn(Map<String, String> environment) {
-    return environment.containsKey(ConfigKey.variable(setting))
-        || environment.containsKey(ConfigKey.variable(setting + ".file"));
+    return environment.containsKey(ConfigKey.variable(markerSetting))
+        || environment.containsKey(ConfigKey.variable(markerSetting + ".file"));
   }
 
   public String command() {
@@ -120,7 +120,7 @@ public enum Role {
    * Converts invalid settings to a usage error. Each problem is prefixed with the file's name, if
    * any.
    */
-  public static CommandFailure invalid(Optional<Path> file, ConfigException cause) {
+  public static CommandFailure usageError(Optional<Path> file, ConfigException cause) {
     String prefix = file.map(name -> name + ": ").orElse("");
     return CommandFailure.usage(
         cause.problems().stream()

@@ -51,16 +51,17 @@ public final class SettingsFile {
   }
 
   private String template() {
-    Map<String, Path> places =
+    Map<String, Path> replacements =
         Map.of(
             MachineLayout.PACKAGE.settings().toString(),
             layout.settings(),
             MachineLayout.PACKAGE.data().toString(),
             layout.data());
-    return Pattern.compile(String.join("|", places.keySet()))
+    return Pattern.compile(String.join("|", replacements.keySet()))
         .matcher(ClasspathResources.text(SettingsFile.class, String.valueOf(path().getFileName())))
         .replaceAll(
-            place -> Matcher.quoteReplacement(escaped(String.valueOf(places.get(place.group())))));
+            match ->
+                Matcher.quoteReplacement(escape(String.valueOf(replacements.get(match.group())))));
   }
 
   Role role() {
@@ -77,9 +78,9 @@ public final class SettingsFile {
   }
 
   private Properties properties() throws IOException {
-    Properties all = new Properties();
-    all.load(new StringReader(text));
-    return all;
+    Properties properties = new Properties();
+    properties.load(new StringReader(text));
+    return properties;
   }
 
   /** Returns the value of a setting, else its default, else an empty text. */
@@ -99,14 +100,17 @@ public final class SettingsFile {
    * if neither exists.
    */
   public void set(String name, Object value) {
-    String line = name + " = " + escaped(value.toString());
-    for (String start : List.of("[ \\t]*", "#")) {
-      Matcher old =
-          Pattern.compile("(?m)^" + start + Pattern.quote(name) + "[ \\t=:].*$").matcher(text);
-      if (old.find()) {
+    String line = name + " = " + escape(value.toString());
+    for (String linePrefix : List.of("[ \\t]*", "#")) {
+      Matcher matcher =
+          Pattern.compile("(?m)^" + linePrefix + Pattern.quote(name) + "[ \\t=:].*$").matcher(text);
+      if (matcher.find()) {
         // Replace every active line of the setting, because a later duplicate would win.
         String replacement = Matcher.quoteReplacement(line);
-        text = start.equals("#") ? old.replaceFirst(replacement) : old.replaceAll(replacement);
+        text =
+            linePrefix.equals("#")
+                ? matcher.replaceFirst(replacement)
+                : matcher.replaceAll(replacement);
         return;
       }
     }
@@ -114,7 +118,7 @@ public final class SettingsFile {
   }
 
   /** Escapes a value for use in a properties file. */
-  public static String escaped(String value) {
+  public static String escape(String value) {
     return value.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
   }
 
@@ -124,14 +128,14 @@ public final class SettingsFile {
 
   /** Returns the file's {@code s3.*} and {@code keys.*} settings, keyed by setting name. */
   public Map<String, String> storeAndKeys() throws IOException {
-    Map<String, String> found = new HashMap<>();
-    Properties all = properties();
+    Map<String, String> settings = new HashMap<>();
+    Properties properties = properties();
     for (ConfigKey<?> key : StoreAndKeySettings.KEYS) {
-      if (all.containsKey(key.name())) {
-        found.put(key.name(), get(key.name()));
+      if (properties.containsKey(key.name())) {
+        settings.put(key.name(), get(key.name()));
       }
     }
-    return found;
+    return settings;
   }
 
   /** Returns the directories that the role writes to, excluding certificate directories. */
@@ -154,7 +158,7 @@ public final class SettingsFile {
   }
 
   /** Returns the names of the settings that configure the role's listening ports. */
-  public List<String> ports() throws IOException {
+  public List<String> portSettingNames() throws IOException {
     return properties().stringPropertyNames().stream()
         .filter(name -> name.matches("(?!.*advertised).*[.-]port"))
         .sorted()
@@ -168,7 +172,7 @@ public final class SettingsFile {
    */
   public void requireFreePorts() throws IOException, CommandFailure {
     List<String> problems = new ArrayList<>();
-    for (String name : ports()) {
+    for (String name : portSettingNames()) {
       int port = Integer.parseInt(get(name));
       // This user may be unable to bind a privileged port, although the coordinator's unit can.
       boolean isPrivileged = port > 0 && port < FIRST_UNPRIVILEGED_PORT;
@@ -195,7 +199,7 @@ public final class SettingsFile {
     }
     requireVisible(directories());
     requireVisible(backupDirectory().stream().toList());
-    for (String name : ports()) {
+    for (String name : portSettingNames()) {
       int port = Integer.parseInt(get(name));
       if (port > 0 && port < FIRST_UNPRIVILEGED_PORT && role != Role.COORDINATOR) {
         throw CommandFailure.usage(
@@ -221,7 +225,7 @@ public final class SettingsFile {
   }
 
   /** Sets the agent's region and id if they are missing, so that a repeated set-up keeps the id. */
-  public void nameAgent(RegionId region, AgentId id) throws IOException {
+  public void setAgentIdentityIfMissing(RegionId region, AgentId id) throws IOException {
     for (Map.Entry<String, String> setting :
         Map.of(REGION, region.value(), AGENT_ID, id.value()).entrySet()) {
       if (get(setting.getKey()).isEmpty()) {
@@ -232,17 +236,17 @@ public final class SettingsFile {
 
   /**
    * Parses the saved file in the same way as the service does at startup, applying the overrides in
-   * {@code replaced}.
+   * {@code overrides}.
    *
    * @throws CommandFailure with {@code USAGE} if a setting is missing or invalid
    */
-  public ConfigValues read(Map<String, String> replaced) throws CommandFailure {
+  public ConfigValues read(Map<String, String> overrides) throws CommandFailure {
     Map<String, String> environment = new HashMap<>();
-    replaced.forEach((name, value) -> environment.put(ConfigKey.variable(name), value));
+    overrides.forEach((name, value) -> environment.put(ConfigKey.variable(name), value));
     try {
       return role.settings(Optional.of(path()), environment);
     } catch (ConfigException e) {
-      throw Role.invalid(Optional.of(path()), e);
+      throw Role.usageError(Optional.of(path()), e);
     }
   }
 

@@ -38,7 +38,7 @@ public final class StoreAndKeySettings {
   /**
    * The names of the S3 settings, which are removed when a region's store changes to a directory.
    */
-  public static final List<String> OF_BUCKET =
+  public static final List<String> BUCKET_SETTING_NAMES =
       BucketConfig.KEYS.stream().map(ConfigKey::name).toList();
 
   /** The declarations of all {@code s3.*} and {@code keys.*} settings. */
@@ -52,10 +52,10 @@ public final class StoreAndKeySettings {
    *
    * @throws ConfigException if a setting is unknown, invalid, or conflicts with another
    */
-  public StoreAndKeySettings(Map<String, String> texts) throws ConfigException {
+  public StoreAndKeySettings(Map<String, String> settings) throws ConfigException {
     Map<String, String> variables = new HashMap<>();
-    for (Map.Entry<String, String> text : texts.entrySet()) {
-      variables.put(key(text.getKey()).variable(), text.getValue());
+    for (Map.Entry<String, String> setting : settings.entrySet()) {
+      variables.put(key(setting.getKey()).variable(), setting.getValue());
     }
     values =
         ConfigReader.read(
@@ -108,10 +108,10 @@ public final class StoreAndKeySettings {
    * Tests access to the region's S3 bucket and Vault, if configured. Leaves no test data behind,
    * and fails instead of waiting if one is unreachable.
    *
-   * @param agents how many agents will run
+   * @param agentCount how many agents will run
    * @throws IOException with one line for the user
    */
-  public void check(RegionId region, int agents) throws IOException {
+  public void check(RegionId region, int agentCount) throws IOException {
     KeyRingSettings keys = keys(Path.of(""));
     try {
       if (keys.vault().isPresent()) {
@@ -124,9 +124,9 @@ public final class StoreAndKeySettings {
         location.check(AgentId.of(region, 1));
         StoreIdentityFile.requireEmptyOrOf(location, region);
         Optional<String> reason =
-            KeyRingLocator.whyNotShared(
+            KeyRingLocator.sharingProblem(
                 location.sharedFiles().isPresent(), keys.vault().isPresent());
-        if (agents > 1 && reason.isPresent()) {
+        if (agentCount > 1 && reason.isPresent()) {
           throw new IOException(
               "region %s can have only one agent: %s".formatted(region, reason.get()));
         }
@@ -144,7 +144,7 @@ public final class StoreAndKeySettings {
     try (StoreLocation location = RegionAgentSettings.storeLocation(store, Optional.empty())) {
       StoreIdentityFile.requireCurrentFormat(location);
     } catch (StoreException e) {
-      DataFormat.rethrowRefusal(e);
+      DataFormat.rethrowFormatException(e);
     }
   }
 
@@ -158,26 +158,27 @@ public final class StoreAndKeySettings {
     if (bucket().equals(old.bucket())) {
       return;
     }
-    Optional<StoreId> wanted;
-    String from;
+    Optional<StoreId> expectedStoreId;
+    String oldLocation;
     try (StoreLocation before = RegionAgentSettings.storeLocation(oldDirectory, old.bucket())) {
       // Ignore an old store that never belonged to a cluster, because it has no images to lose.
-      wanted =
+      expectedStoreId =
           before
               .identity()
               .filter(store -> store.clusterId().isPresent())
               .map(StoreIdentity::storeId);
-      from = before.toString();
+      oldLocation = before.toString();
     } catch (StoreException e) {
       // The old store is unreadable, perhaps gone for good, so the ids cannot be compared. That is
       // safe, because the agent itself refuses a store that is not its region's.
       return;
     }
     try (StoreLocation after = RegionAgentSettings.storeLocation(directory, bucket())) {
-      if (wanted.isPresent() && !wanted.equals(after.identity().map(StoreIdentity::storeId))) {
+      if (expectedStoreId.isPresent()
+          && !expectedStoreId.equals(after.identity().map(StoreIdentity::storeId))) {
         throw new IOException(
             "the region's store is in %s, not in %s: move it first, as docs/reference/s3.md describes"
-                .formatted(from, after));
+                .formatted(oldLocation, after));
       }
     } catch (StoreException e) {
       throw new IOException(e.getMessage(), e);

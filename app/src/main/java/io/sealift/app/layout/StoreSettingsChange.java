@@ -28,8 +28,8 @@ public record StoreSettingsChange(
   /** The name of the file for {@link #credentials}. */
   public static final String CREDENTIALS_FILE = "s3-credentials";
 
-  private static final String KEY = "AWS_ACCESS_KEY_ID";
-  private static final String SECRET = "AWS_SECRET_ACCESS_KEY";
+  private static final String ACCESS_KEY_VARIABLE = "AWS_ACCESS_KEY_ID";
+  private static final String SECRET_KEY_VARIABLE = "AWS_SECRET_ACCESS_KEY";
 
   /**
    * Checks new settings before they are saved. New credentials are in a temporary file, which is
@@ -41,24 +41,24 @@ public record StoreSettingsChange(
   }
 
   /**
-   * Merges the settings in this order of precedence: {@code given}, the environment, {@code saved}.
-   * Ignores temporary AWS credentials.
+   * Merges the settings in this order of precedence: {@code overrides}, the environment, {@code
+   * saved}. Ignores temporary AWS credentials.
    *
    * @param saved the saved settings, with the given ones already applied
    * @throws ConfigException if the merged settings are invalid, or {@code s3.*} lacks a bucket
    */
   public static StoreSettingsChange of(
       Map<String, String> saved,
-      Map<String, String> given,
+      Map<String, String> overrides,
       Map<String, String> environment,
       Path credentialsFile)
       throws ConfigException {
-    Map<String, String> all = new TreeMap<>(saved);
+    Map<String, String> merged = new TreeMap<>(saved);
 
-    List<String> taken = new ArrayList<>();
+    List<String> usedVariables = new ArrayList<>();
     Predicate<String> isSet =
         name ->
-            given.containsKey(StoreAndKeySettings.URL)
+            overrides.containsKey(StoreAndKeySettings.URL)
                 && !environment.getOrDefault(name, "").isBlank();
     Map.of(
             BucketConfig.ENDPOINT.name(),
@@ -68,32 +68,35 @@ public record StoreSettingsChange(
         .forEach(
             (setting, names) ->
                 names.stream()
-                    .filter(name -> isSet.test(name) && !given.containsKey(setting))
+                    .filter(name -> isSet.test(name) && !overrides.containsKey(setting))
                     .findFirst()
                     .ifPresent(
                         name -> {
-                          all.put(setting, environment.getOrDefault(name, ""));
-                          taken.add(name);
+                          merged.put(setting, environment.getOrDefault(name, ""));
+                          usedVariables.add(name);
                         }));
     Optional<String> credentials = Optional.empty();
-    if (isSet.test(KEY)
-        && isSet.test(SECRET)
+    if (isSet.test(ACCESS_KEY_VARIABLE)
+        && isSet.test(SECRET_KEY_VARIABLE)
         && !isSet.test("AWS_SESSION_TOKEN")
-        && !given.containsKey(StoreAndKeySettings.CREDENTIALS)) {
+        && !overrides.containsKey(StoreAndKeySettings.CREDENTIALS)) {
       credentials =
           Optional.of(
               "[default]%naws_access_key_id = %s%naws_secret_access_key = %s%n"
-                  .formatted(environment.get(KEY), environment.get(SECRET)));
-      all.put(StoreAndKeySettings.CREDENTIALS, credentialsFile.toString());
-      taken.addAll(List.of(KEY, SECRET));
+                  .formatted(
+                      environment.get(ACCESS_KEY_VARIABLE), environment.get(SECRET_KEY_VARIABLE)));
+      merged.put(StoreAndKeySettings.CREDENTIALS, credentialsFile.toString());
+      usedVariables.addAll(List.of(ACCESS_KEY_VARIABLE, SECRET_KEY_VARIABLE));
     }
-    if (!all.containsKey(StoreAndKeySettings.URL)
-        && given.keySet().stream().anyMatch(name -> name.startsWith("s3."))) {
+    if (!merged.containsKey(StoreAndKeySettings.URL)
+        && overrides.keySet().stream().anyMatch(name -> name.startsWith("s3."))) {
 
       throw new ConfigException(List.of("the s3.* settings need a bucket: name it with --store"));
     }
-    new StoreAndKeySettings(all).files().forEach((name, path) -> all.put(name, path.toString()));
-    return new StoreSettingsChange(all, credentials, taken.stream().sorted().toList());
+    new StoreAndKeySettings(merged)
+        .files()
+        .forEach((name, path) -> merged.put(name, path.toString()));
+    return new StoreSettingsChange(merged, credentials, usedVariables.stream().sorted().toList());
   }
 
   /**
@@ -112,10 +115,10 @@ public record StoreSettingsChange(
    * @throws ConfigException if the new settings are invalid
    * @throws E if the check rejects the settings
    */
-  public <T, E extends Exception> T tryOut(SettingsCheck<T, E> trial)
+  public <T, E extends Exception> T runCheck(SettingsCheck<T, E> check)
       throws IOException, ConfigException, E {
     if (credentials.isEmpty()) {
-      return trial.run(new StoreAndKeySettings(settings));
+      return check.run(new StoreAndKeySettings(settings));
     }
     // Use /tmp while acting as the service user, who cannot write root's temporary directory.
     Path file =
@@ -123,10 +126,10 @@ public record StoreSettingsChange(
             ? Files.createTempFile(Path.of("/tmp"), "sealift-", "")
             : Files.createTempFile("sealift-", "");
     try {
-      Map<String, String> all = new HashMap<>(settings);
-      all.put(
+      Map<String, String> merged = new HashMap<>(settings);
+      merged.put(
           StoreAndKeySettings.CREDENTIALS, Files.writeString(file, credentials.get()).toString());
-      return trial.run(new StoreAndKeySettings(all));
+      return check.run(new StoreAndKeySettings(merged));
     } finally {
       Files.delete(file);
     }

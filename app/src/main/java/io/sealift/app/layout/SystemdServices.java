@@ -25,9 +25,9 @@ import java.util.stream.Stream;
  * by hand.
  */
 public record SystemdServices(MachineLayout layout) {
-  private static final Path RUNNING = Path.of("/run/systemd/system");
-  private static final Path UNITS = Path.of("/usr/lib/systemd/system");
-  private static final Path OVERRIDES = Path.of("/etc/systemd/system");
+  private static final Path RUNTIME_DIRECTORY = Path.of("/run/systemd/system");
+  private static final Path UNIT_DIRECTORY = Path.of("/usr/lib/systemd/system");
+  private static final Path DROP_IN_DIRECTORY = Path.of("/etc/systemd/system");
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /** A readiness probe for a role. An {@link IOException} counts as not ready yet. */
@@ -37,11 +37,12 @@ public record SystemdServices(MachineLayout layout) {
   }
 
   private boolean hasUnits() {
-    return layout.isPackage() && Files.exists(UNITS.resolve(Role.AGENT.service() + ".service"));
+    return layout.isPackage()
+        && Files.exists(UNIT_DIRECTORY.resolve(Role.AGENT.service() + ".service"));
   }
 
   public boolean canStart() {
-    return hasUnits() && Files.isDirectory(RUNNING);
+    return hasUnits() && Files.isDirectory(RUNTIME_DIRECTORY);
   }
 
   /** The command line that runs the role in the foreground. */
@@ -64,7 +65,7 @@ public record SystemdServices(MachineLayout layout) {
     if (canStart()) {
       // Stop in reverse order, Kafka last, because the other roles stop faster while it runs.
       for (int i = roles.size() - 1; i >= 0; i--) {
-        require("stop", roles.get(i).role().service());
+        systemctlOrFail("stop", roles.get(i).role().service());
       }
     }
   }
@@ -77,7 +78,7 @@ public record SystemdServices(MachineLayout layout) {
    */
   public void restartInBackground(SettingsFile settings)
       throws IOException, InterruptedException, CommandFailure {
-    require("--no-block", "restart", enable(settings));
+    systemctlOrFail("--no-block", "restart", enable(settings));
   }
 
   /**
@@ -115,7 +116,7 @@ public record SystemdServices(MachineLayout layout) {
         reason = String.valueOf(e.getMessage());
       }
       boolean isAlive = state.equals("running") || state.equals("start");
-      if (!isAlive || retries.isOver()) {
+      if (!isAlive || retries.isTimedOut()) {
         throw CommandFailure.failed(
             "%1$s %2$s; see why with 'sealift doctor', then repeat this command"
                 .formatted(
@@ -133,16 +134,16 @@ public record SystemdServices(MachineLayout layout) {
       throws IOException, InterruptedException, CommandFailure {
     String service = settings.role().service();
     allowDirectories(settings);
-    require("daemon-reload");
-    require("enable", service);
+    systemctlOrFail("daemon-reload");
+    systemctlOrFail("enable", service);
     return service;
   }
 
   private static String property(String service, String name) throws IOException {
-    Process show =
+    Process process =
         Subprocesses.systemTool(List.of("systemctl", "show", "--value", "-p", name, service))
             .start();
-    return new String(show.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
   }
 
   /**
@@ -161,21 +162,22 @@ public record SystemdServices(MachineLayout layout) {
   }
 
   private void allowDirectories(SettingsFile settings) throws IOException {
-    allowDirectories(settings, OVERRIDES);
+    allowDirectories(settings, DROP_IN_DIRECTORY);
   }
 
   /**
    * Writes a systemd drop-in that lets the role's service write to its configured directories. By
    * default, the service can write only below the Debian package's directory.
    */
-  void allowDirectories(SettingsFile settings, Path overrides) throws IOException {
-    List<String> needed = quoted("", settings.directories());
+  void allowDirectories(SettingsFile settings, Path dropInDirectory) throws IOException {
+    List<String> requiredMounts = quoteExternalPaths("", settings.directories());
     // The prefix "-" lets the coordinator start even if its backup drive is not mounted.
     List<String> writable =
         Stream.concat(
-                needed.stream(), quoted("-", settings.backupDirectory().stream().toList()).stream())
+                requiredMounts.stream(),
+                quoteExternalPaths("-", settings.backupDirectory().stream().toList()).stream())
             .toList();
-    Path file = overrides.resolve(settings.role().service() + ".service.d/directories.conf");
+    Path file = dropInDirectory.resolve(settings.role().service() + ".service.d/directories.conf");
     if (writable.isEmpty()) {
       Files.deleteIfExists(file);
     } else {
@@ -183,11 +185,12 @@ public record SystemdServices(MachineLayout layout) {
       AtomicFile.writePublic(
           file,
           "[Unit]%nRequiresMountsFor=%s%n[Service]%nReadWritePaths=%s%n"
-              .formatted(String.join(" ", needed), String.join(" ", writable)));
+              .formatted(String.join(" ", requiredMounts), String.join(" ", writable)));
     }
   }
 
-  private List<String> quoted(String prefix, List<Path> directories) throws IOException {
+  private List<String> quoteExternalPaths(String prefix, List<Path> directories)
+      throws IOException {
     // Reject line breaks in paths, which could inject commands from a backup into the unit file.
     for (Path directory : directories) {
       if (!TextSanitizer.isPrintable(directory.toString())) {
@@ -207,7 +210,7 @@ public record SystemdServices(MachineLayout layout) {
         .toList();
   }
 
-  private static void require(String... arguments)
+  private static void systemctlOrFail(String... arguments)
       throws IOException, InterruptedException, CommandFailure {
     if (!systemctl(arguments)) {
       throw CommandFailure.failed(
@@ -217,23 +220,23 @@ public record SystemdServices(MachineLayout layout) {
   }
 
   private static boolean systemctl(String... arguments) throws IOException, InterruptedException {
-    ProcessBuilder program =
+    ProcessBuilder builder =
         Subprocesses.systemTool(
                 Stream.concat(Stream.of("systemctl", "--quiet"), Stream.of(arguments)).toList())
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.INHERIT);
-    return EffectiveUser.asRoot(program::start).waitFor() == 0;
+    return EffectiveUser.asRoot(builder::start).waitFor() == 0;
   }
 
   /** Prints how to start the roles, and returns the commands. */
   public List<String> printCommands(
-      String program, List<SettingsFile> roles, CommandOutput printout) {
-    printout.line(
+      String program, List<SettingsFile> roles, CommandOutput commandOutput) {
+    commandOutput.line(
         roles.size() == 1
             ? "Start the agent, or restart it if it runs:"
             : "Start these processes, and keep them running:");
     List<String> commands = roles.stream().map(role -> command(program, role)).toList();
-    commands.forEach(command -> printout.line("  " + command));
+    commands.forEach(command -> commandOutput.line("  " + command));
     return commands;
   }
 }

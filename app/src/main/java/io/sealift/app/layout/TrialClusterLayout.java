@@ -48,7 +48,7 @@ public record TrialClusterLayout(Path root) {
   /** The regions that have a directory, sorted. */
   public List<RegionId> regions() throws IOException {
     try {
-      return directories().stream()
+      return siteDirectories().stream()
           .map(site -> new RegionId(String.valueOf(site.getFileName())))
           .toList();
     } catch (IllegalArgumentException e) {
@@ -57,7 +57,7 @@ public record TrialClusterLayout(Path root) {
     }
   }
 
-  private List<Path> directories() throws IOException {
+  private List<Path> siteDirectories() throws IOException {
     return Directories.list(sites()).stream().filter(site -> !site.endsWith("lost+found")).toList();
   }
 
@@ -66,7 +66,7 @@ public record TrialClusterLayout(Path root) {
    * before the first start.
    */
   public boolean hasSites() throws IOException {
-    return directories().stream()
+    return siteDirectories().stream()
         .flatMap(site -> Stream.of(site.resolve("store"), Role.AGENT.fileIn(site)))
         .anyMatch(Files::exists);
   }
@@ -76,19 +76,19 @@ public record TrialClusterLayout(Path root) {
    *
    * @throws IOException if several sites have a coordinator
    */
-  public Optional<RegionId> server() throws IOException {
-    List<RegionId> servers = new ArrayList<>();
+  public Optional<RegionId> headOfficeRegion() throws IOException {
+    List<RegionId> headOffices = new ArrayList<>();
     for (RegionId region : regions()) {
       if (Role.configuredIn(site(region).settings()).containsKey(Role.COORDINATOR)) {
-        servers.add(region);
+        headOffices.add(region);
       }
     }
-    if (servers.size() > 1) {
+    if (headOffices.size() > 1) {
       throw new IOException(
           "%s has the servers of several clusters, %s: move all but one away"
-              .formatted(sites(), servers));
+              .formatted(sites(), headOffices));
     }
-    return servers.stream().findFirst();
+    return headOffices.stream().findFirst();
   }
 
   /**
@@ -97,7 +97,7 @@ public record TrialClusterLayout(Path root) {
    * @throws IOException if this Sealift version cannot read a site's format
    */
   public void requireCurrentFormat() throws IOException {
-    for (Path site : directories()) {
+    for (Path site : siteDirectories()) {
       MachineLayout.in(site).requireCurrentFormat();
     }
   }

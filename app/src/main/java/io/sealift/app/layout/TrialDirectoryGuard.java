@@ -30,9 +30,9 @@ import java.util.Optional;
  * must never be trusted.
  */
 public record TrialDirectoryGuard(TrialClusterLayout trial) {
-  private static final String LOCK = "lock";
-  private static final String MARK = "mark";
-  private static final int MAX_MARK_BYTES = 256;
+  private static final String LOCK_FILE = "lock";
+  private static final String MARKER_FILE = "mark";
+  private static final int MAX_MARKER_BYTES = 256;
 
   /**
    * Checks that the trial's directory belongs to this user.
@@ -41,7 +41,7 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
    */
   public void requireOwner() throws IOException {
     Path directory = trial.root();
-    if ((isForeign(directory) && !isOfRoot(directory))
+    if ((isForeign(directory) && !isOwnedByRoot(directory))
         || (Files.exists(directory) && isForeign(directory.toRealPath()))) {
       throw new IOException(
           "cannot use %s: it belongs to another user; run this as that user, or name a new directory"
@@ -59,9 +59,9 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
    * the owner of a newly created file also counts as the current user.
    */
   private static boolean isForeign(Path directory) throws IOException {
-    Path parent = Directories.of(directory);
-    return Directories.isForeign(directory)
-        && !(Files.isWritable(parent) && Directories.isOwn(directory, parent));
+    Path parent = Directories.parentOf(directory);
+    return Directories.isOwnedByOtherUser(directory)
+        && !(Files.isWritable(parent) && Directories.isOwnedByCurrentUser(directory, parent));
   }
 
   /**
@@ -70,19 +70,19 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
    */
   private static void requireWritable(Path file) throws IOException {
     // Refuse only root's files. Other read-only files are normal: Kafka creates some itself.
-    if (Files.isRegularFile(file) && !Files.isWritable(file) && isOfRoot(file)) {
+    if (Files.isRegularFile(file) && !Files.isWritable(file) && isOwnedByRoot(file)) {
       throw new IOException(
           "cannot write %s: it belongs to root; run chown -R on the cluster's directory"
               .formatted(file));
     }
     if (Files.isReadable(file)) {
-      for (Path below : entries(file)) {
-        requireWritable(below);
+      for (Path child : entries(file)) {
+        requireWritable(child);
       }
     }
   }
 
-  private static boolean isOfRoot(Path file) throws IOException {
+  private static boolean isOwnedByRoot(Path file) throws IOException {
     return Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName().equals("root");
   }
 
@@ -99,7 +99,7 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
     Path root = trial.root();
     // Never trust another user's directory: its owner could change it after this check.
     boolean isTrusted =
-        !Directories.isForeign(root)
+        !Directories.isOwnedByOtherUser(root)
             && (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)
                 || receipt(environment).filter(Files::exists).isPresent()
                 || hasOnlyStores(root));
@@ -116,14 +116,14 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
    *
    * @return a warning if the choice cannot be saved
    */
-  public Optional<String> mark(Map<String, String> environment) {
+  public Optional<String> markTrusted(Map<String, String> environment) {
     Path root = trial.root();
     try {
       if (root.endsWith(TrialClusterLayout.DEFAULT)
           && receipt(environment).filter(Files::exists).isEmpty()) {
-        AtomicFile.writePrivate(root.resolve(MARK), new RandomIdSource().next());
+        AtomicFile.writePrivate(root.resolve(MARKER_FILE), new RandomIdSource().next());
         Path receipt = receipt(environment).orElseThrow(() -> new IOException("HOME is not set"));
-        Directories.createPrivate(Directories.of(receipt));
+        Directories.createPrivate(Directories.parentOf(receipt));
         AtomicFile.writePrivate(receipt, "");
       }
       return Optional.empty();
@@ -141,15 +141,17 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
    * parent, and so has no receipt. Empty if there is no marker file.
    */
   private Optional<Path> receipt(Map<String, String> environment) throws IOException {
-    Path mark = trial.root().resolve(MARK);
-    if (!Files.isRegularFile(mark) || Files.size(mark) > MAX_MARK_BYTES) {
+    Path markerFile = trial.root().resolve(MARKER_FILE);
+    if (!Files.isRegularFile(markerFile) || Files.size(markerFile) > MAX_MARKER_BYTES) {
       return Optional.empty();
     }
-    String place = Directories.of(trial.root()).toRealPath().toString();
+    String parentPath = Directories.parentOf(trial.root()).toRealPath().toString();
     String name =
         Hashes.sha256Hex(
-            (Hashes.sha256Hex(Files.readAllBytes(mark)) + place).getBytes(StandardCharsets.UTF_8));
-    return SavedContexts.directory(environment).map(own -> own.resolve("directories/" + name));
+            (Hashes.sha256Hex(Files.readAllBytes(markerFile)) + parentPath)
+                .getBytes(StandardCharsets.UTF_8));
+    return SavedContexts.directory(environment)
+        .map(configDirectory -> configDirectory.resolve("directories/" + name));
   }
 
   /**
@@ -186,7 +188,8 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
     Path root = trial.root().toAbsolutePath().normalize();
     if (Files.isDirectory(root) && Directories.isOpenToOthers(root)) {
       List<Path> files = entries(root.toRealPath());
-      boolean wasUsed = Files.exists(root.resolve(LOCK)) && !isPlanted(root.resolve(LOCK));
+      boolean wasUsed =
+          Files.exists(root.resolve(LOCK_FILE)) && !isPlanted(root.resolve(LOCK_FILE));
       if (!wasUsed && !files.stream().allMatch(file -> file.endsWith("regions"))) {
         throw new IOException(
             "cannot use %s: other users can read it; run 'chmod 700 %s' or name a new directory"
@@ -210,7 +213,7 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
   /** Whether the file belongs to neither root nor the owner of the trial's directory. */
   private boolean isPlanted(Path file) throws IOException {
     try {
-      return !isOfRoot(file)
+      return !isOwnedByRoot(file)
           && !Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(trial.root()));
     } catch (NoSuchFileException e) {
       return false; // A running cluster has just renamed the file.
@@ -240,7 +243,7 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
    */
   public Optional<Closeable> tryLock() throws IOException {
     makePrivate();
-    Path file = trial.root().resolve(LOCK);
+    Path file = trial.root().resolve(LOCK_FILE);
     FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {

@@ -13,14 +13,16 @@ import java.nio.file.Path;
 record CertificateAuthorityRestorer(Path directory) implements BackupPartRestorer {
   @Override
   public String name() {
-    return BackedUpSiteFiles.AUTHORITY;
+    return BackedUpSiteFiles.AUTHORITY_PART;
   }
 
   @Override
-  public void restore(RestoreContext run) throws IOException {
+  public void restore(RestoreContext context) throws IOException {
     // If the backup has no separate section for the authority, it is in the settings section.
-    String part = run.chosen().has(name()) ? name() : BackedUpSiteFiles.SETTINGS;
-    run.report()
-        .restoredFiles(name(), new CertificateRestorer(directory).restore(part, run), directory);
+    String part = context.backup().has(name()) ? name() : BackedUpSiteFiles.SETTINGS_PART;
+    context
+        .report()
+        .restoredFiles(
+            name(), new CertificateRestorer(directory).restore(part, context), directory);
   }
 }

@@ -31,14 +31,14 @@ import java.util.TreeMap;
  * saved. In the backup, the files' names begin with {@code tls/}.
  */
 record CertificateRestorer(Path directory) {
-  private static final String PREFIX = BackedUpSiteFiles.TLS;
-  private static final String AUTHORITIES =
+  private static final String PREFIX = BackedUpSiteFiles.TLS_PREFIX;
+  private static final String AUTHORITIES_FILE =
       PREFIX + CertificateDirectory.AUTHORITY + "/" + RoleCertificateFiles.AUTHORITIES;
 
   /**
    * The lifetime of reissued certificates: enough to start the processes, which then renew them.
    */
-  private static final Duration UNTIL_RENEWAL = Duration.ofDays(1);
+  private static final Duration REISSUED_LIFETIME = Duration.ofDays(1);
 
   /**
    * Returns the names of the certificate directories in a backup, such as {@code ca} and {@code
@@ -54,11 +54,11 @@ record CertificateRestorer(Path directory) {
 
   /** Whether both this directory and the backup have an authority, and the two differ. */
   boolean hasOtherAuthority(BackupContents saved, Instant now) throws IOException {
-    CertificateDirectory present = new CertificateDirectory(directory, now, UNTIL_RENEWAL);
-    return present.hasAuthority()
-        && saved.files().containsKey(AUTHORITIES)
+    CertificateDirectory existing = new CertificateDirectory(directory, now, REISSUED_LIFETIME);
+    return existing.hasAuthority()
+        && saved.files().containsKey(AUTHORITIES_FILE)
         && Collections.disjoint(
-            present.authorities(), Pem.certificates("the backup", saved.text(AUTHORITIES)));
+            existing.authorities(), Pem.certificates("the backup", saved.text(AUTHORITIES_FILE)));
   }
 
   /**
@@ -70,32 +70,34 @@ record CertificateRestorer(Path directory) {
    *     settings}
    * @throws IOException if, for example, files are missing and the newest backup is unreadable
    */
-  int restore(String part, RestoreContext run) throws IOException {
-    BackupContents saved = withNewestAuthorities(part, run);
-    CertificateDirectory present = new CertificateDirectory(directory, run.now(), UNTIL_RENEWAL);
-    if (hasOtherAuthority(saved, run.now())) {
-      run.report()
+  int restore(String part, RestoreContext context) throws IOException {
+    BackupContents saved = withNewestAuthorities(part, context);
+    CertificateDirectory existing =
+        new CertificateDirectory(directory, context.now(), REISSUED_LIFETIME);
+    if (hasOtherAuthority(saved, context.now())) {
+      context
+          .report()
           .unchanged(
               part,
               "%s has another authority than the backup, and was kept; if sites use the saved one, empty this directory and restore again"
                   .formatted(directory));
       return 0;
     }
-    int restored = 0;
+    int restoredCount = 0;
     for (Map.Entry<String, byte[]> entry : new TreeMap<>(saved.files()).entrySet()) {
       Path file = directory.resolve(entry.getKey().replaceFirst("^" + PREFIX, "")).normalize();
       if (entry.getKey().startsWith(PREFIX)
           && file.startsWith(directory.normalize())
           && !Files.exists(file)) {
         write(file, entry.getValue());
-        restored++;
+        restoredCount++;
       }
     }
     // Renew expired certificates, restored or not: the journal's restore needs them for Kafka.
-    if (present.hasAuthority()) {
-      present.renewAll();
+    if (existing.hasAuthority()) {
+      existing.renewAll();
     }
-    return restored;
+    return restoredCount;
   }
 
   /**
@@ -103,10 +105,10 @@ record CertificateRestorer(Path directory) {
    * certificate, is written as root, because only root can write there.
    */
   private void write(Path file, byte[] content) throws IOException {
-    if (Directories.of(file).equals(MachineLayout.PACKAGE.certificates())) {
+    if (Directories.parentOf(file).equals(MachineLayout.PACKAGE.certificates())) {
       MachineLayout.PACKAGE.writeSettings(file, content);
     } else {
-      Directories.createMissingPrivate(Directories.of(file));
+      Directories.createMissingPrivate(Directories.parentOf(file));
       // Other users, such as that of Prometheus, read the trusted authorities.
       if (file.endsWith(RoleCertificateFiles.AUTHORITIES)) {
         AtomicFile.writePublic(file, new String(content, StandardCharsets.UTF_8));
@@ -121,12 +123,13 @@ record CertificateRestorer(Path directory) {
    * certificate authorities, returns its section instead, so that a replaced authority is not
    * restored.
    */
-  private BackupContents withNewestAuthorities(String part, RestoreContext run) throws IOException {
-    BackupContents saved = run.chosen().part(part);
-    for (Path file : run.newerFiles()) {
+  private BackupContents withNewestAuthorities(String part, RestoreContext context)
+      throws IOException {
+    BackupContents saved = context.backup().part(part);
+    for (Path file : context.newerFiles()) {
       Optional<VerifiedHeadOfficeBackup> newer;
       try {
-        newer = run.openNewer(file);
+        newer = context.openNewer(file);
       } catch (IOException e) {
         if (BackedUpSiteFiles.certificatesIn(directory)
             .keySet()
@@ -137,25 +140,26 @@ record CertificateRestorer(Path directory) {
         throw new IOException(
             ("%s cannot be read, and may have a newer authority: move it away, and restore again."
                     + " If you have replaced the authority since %s, replace it again afterwards")
-                .formatted(file, ReadableTime.withSeconds(run.chosen().at())),
+                .formatted(file, ReadableTime.withSeconds(context.backup().createdAt())),
             e);
       }
-      BackupContents later =
+      BackupContents newerContents =
           newer.map(backup -> backup.part(part)).orElse(new BackupContents(Map.of()));
-      Set<X509Certificate> trusted = trustedIn(later);
+      Set<X509Certificate> trusted = trustedAuthoritiesIn(newerContents);
       if (trusted.isEmpty()) {
         // Skip this backup: it has no certificates, or belongs to another cluster.
         continue;
       }
-      if (trusted.equals(trustedIn(saved))) {
+      if (trusted.equals(trustedAuthoritiesIn(saved))) {
         return saved;
       }
-      run.report()
+      context
+          .report()
           .unchanged(
               part,
               "the authority was replaced, so missing certificates come from the backup of "
-                  + ReadableTime.withSeconds(newer.orElseThrow().at()));
-      return later;
+                  + ReadableTime.withSeconds(newer.orElseThrow().createdAt()));
+      return newerContents;
     }
     return saved;
   }
@@ -164,7 +168,8 @@ record CertificateRestorer(Path directory) {
    * Collects the CA certificates from every role's trust file in the backup. This also works for
    * sites that have no certificate authority directory.
    */
-  private static Set<X509Certificate> trustedIn(BackupContents saved) throws IOException {
+  private static Set<X509Certificate> trustedAuthoritiesIn(BackupContents saved)
+      throws IOException {
     Set<X509Certificate> trusted = new HashSet<>();
     for (String name : saved.files().keySet()) {
       if (name.endsWith("/" + RoleCertificateFiles.AUTHORITIES) && !saved.text(name).isBlank()) {

@@ -39,7 +39,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Restores the journal, and the coordinator's secrets that belong to it. */
-public record JournalRestorer(CoordinatorDataDirectory files, short replicas, Connector kafka)
+public record JournalRestorer(
+    CoordinatorDataDirectory dataDirectory, short replicas, Connector kafka)
     implements BackupPartRestorer {
   private static final String NAME = HeadOfficeBackupSource.PART;
   private static final String SECRETS = HeadOfficeBackupSource.SECRETS;
@@ -51,14 +52,14 @@ public record JournalRestorer(CoordinatorDataDirectory files, short replicas, Co
   }
 
   /** A connection to the journal. Closing stops the broker if the restore has started it. */
-  public record Connection(JournalTopicClient journal, Closeable end) implements Closeable {
-    Connection(KafkaSettings settings, Closeable end) {
-      this(new JournalTopicClient(new BrokerClients(settings), SystemRuntime.INSTANCE), end);
+  public record Connection(JournalTopicClient journal, Closeable onClose) implements Closeable {
+    Connection(KafkaSettings settings, Closeable onClose) {
+      this(new JournalTopicClient(new BrokerClients(settings), SystemRuntime.INSTANCE), onClose);
     }
 
     @Override
     public void close() throws IOException {
-      end.close();
+      onClose.close();
     }
   }
 
@@ -68,28 +69,29 @@ public record JournalRestorer(CoordinatorDataDirectory files, short replicas, Co
   }
 
   @Override
-  public void restore(RestoreContext run) throws IOException, InterruptedException, CommandFailure {
-    VerifiedHeadOfficeBackup backup = run.chosen();
+  public void restore(RestoreContext context)
+      throws IOException, InterruptedException, CommandFailure {
+    VerifiedHeadOfficeBackup backup = context.backup();
     BackupContents contents = backup.part(NAME);
     // Read the input files first, so that a damaged one fails before Kafka's data is touched.
-    EngineGeneration seen = seen();
-    JournalRestore records = new JournalRestore(backup.file().toString(), backup::journal);
-    try (Connection connection = kafka.open(run.replaceJournal())) {
+    EngineGeneration lastSeenGeneration = lastSeenGeneration();
+    JournalRestore restore = new JournalRestore(backup.file().toString(), backup::openJournal);
+    try (Connection connection = kafka.open(context.replaceJournal())) {
       JournalTopicClient journal = connection.journal();
-      Optional<JournalTopicClient.OffsetRange> extent = journal.extent();
-      Optional<JournalSummary> present =
-          !run.replaceJournal() && extent.isPresent() && extent.get().first() == 0
+      Optional<JournalTopicClient.OffsetRange> offsetRange = journal.offsetRange();
+      Optional<JournalSummary> existing =
+          !context.replaceJournal() && offsetRange.isPresent() && offsetRange.get().first() == 0
               ? Optional.of(journal.summary())
               : Optional.empty();
       boolean isEmpty =
-          present.isPresent() && present.get().generation().equals(EngineGeneration.NONE);
-      if (present.isPresent()
+          existing.isPresent() && existing.get().generation().equals(EngineGeneration.NONE);
+      if (existing.isPresent()
           && !isEmpty
-          && isWhole(extent.orElseThrow(), present.get(), contents, records.summary())) {
-        if (!present.get().opensWith(sealer(secrets()))) {
-          replaceSecrets(fitting(present.get(), run), run);
+          && isIntact(offsetRange.orElseThrow(), existing.get(), contents, restore.summary())) {
+        if (!existing.get().canDecryptWith(sealer(readSecretKeys()))) {
+          replaceSecrets(findBackupWithMatchingSecrets(existing.get(), context), context);
         }
-        keep(present.get(), contents, run);
+        keepJournal(existing.get(), contents, context);
         return;
       }
       if (journal.hasCoordinators()) {
@@ -98,34 +100,38 @@ public record JournalRestorer(CoordinatorDataDirectory files, short replicas, Co
       }
       // Recreate the topic, unless it is new and empty. An empty topic with the same id as in the
       // backup is not new: its log file was truncated, and accepts no records.
-      if (!isEmpty || savedExtent(contents).topicId().equals(extent.orElseThrow().topicId())) {
-        recreate(journal, records.summary());
+      if (!isEmpty
+          || savedOffsetRange(contents).topicId().equals(offsetRange.orElseThrow().topicId())) {
+        recreateTopics(journal, restore.summary());
       }
-      restoreSecrets(contents, run);
-      restoreBackups(run, true);
+      restoreSecrets(contents, context);
+      restoreBackups(context, true);
       // First record that the journal must have a higher generation, which only a complete restore
       // gives it. Coordinators and backups then refuse a half-restored journal.
-      JournalHighWaterMark.open(files.journalMark())
-          .recordGeneration(Collections.max(List.of(seen, records.summary().generation())).next());
+      JournalHighWaterMark.open(dataDirectory.journalMark())
+          .recordGeneration(
+              Collections.max(List.of(lastSeenGeneration, restore.summary().generation())).next());
       // Save the administrator's new access key before writing the journal. Otherwise a crash could
       // lose the key, because a rerun skips a journal that is already restored.
       Account.StoredAccessKey key = newAdministratorKey(journal.runtime().ids());
       try {
-        records.writeTo(journal, seen(), key, run.now());
+        restore.writeTo(journal, lastSeenGeneration(), key, context.now());
       } catch (IOException e) {
         throw new IOException(
             "%s; start no coordinator before a restore has succeeded%s"
                 .formatted(
                     String.valueOf(e.getMessage()).replaceFirst("\\.$", ""),
-                    run.replaceJournal()
+                    context.replaceJournal()
                         ? ""
                         : "; if Kafka's files are damaged, add --replace-journal"),
             e);
       }
-      run.report()
+      context
+          .report()
           .changed(
-              NAME, "restored (backup of %s)".formatted(ReadableTime.withSeconds(backup.at())));
-      run.report().awaitsConfirmation();
+              NAME,
+              "restored (backup of %s)".formatted(ReadableTime.withSeconds(backup.createdAt())));
+      context.report().markNeedsConfirmation();
     }
   }
 
@@ -134,9 +140,9 @@ public record JournalRestorer(CoordinatorDataDirectory files, short replicas, Co
    * list. Regions added with {@code region add} get ACLs once an administrator confirms the
    * restore; removed regions get none.
    */
-  private void recreate(JournalTopicClient journal, JournalSummary saved)
+  private void recreateTopics(JournalTopicClient journal, JournalSummary saved)
       throws IOException, InterruptedException {
-    List<Region> removed = new RegionRemovalMarkers(files.removedRegions()).read();
+    List<Region> removed = new RegionRemovalMarkers(dataDirectory.removedRegions()).read();
     journal.recreate(
         saved.regions().stream().map(Region::region).toList(),
         saved.regions().stream()
@@ -151,46 +157,47 @@ public record JournalRestorer(CoordinatorDataDirectory files, short replicas, Co
 
   /**
    * Whether the journal in Kafka needs no restore: it is not older than the backup, and has reached
-   * the last engine generation that this coordinator has seen. {@code extent} and {@code present}
-   * describe Kafka's journal; {@code contents} and {@code saved} describe the backup.
+   * the last engine generation that this coordinator has seen. {@code offsetRange} and {@code
+   * existing} describe Kafka's journal; {@code contents} and {@code saved} describe the backup.
    */
-  private boolean isWhole(
-      JournalTopicClient.OffsetRange extent,
-      JournalSummary present,
+  private boolean isIntact(
+      JournalTopicClient.OffsetRange offsetRange,
+      JournalSummary existing,
       BackupContents contents,
       JournalSummary saved)
       throws IOException, CommandFailure {
-    if (!present.createdAt().equals(saved.createdAt())) {
+    if (!existing.createdAt().equals(saved.createdAt())) {
       throw CommandFailure.refused(
           "Kafka holds another journal than the backup%s; to replace it, stop all coordinators and add --replace-journal"
               .formatted(
-                  present
+                  existing
                       .createdAt()
                       .map(at -> ", begun at " + ReadableTime.withSeconds(at))
                       .orElse("")));
     }
-    boolean isCut =
-        savedExtent(contents).topicId().equals(extent.topicId())
-            && extent.end() < savedExtent(contents).end();
-    return !isCut
-        && present.generation().compareTo(seen()) >= 0
-        && present.generation().compareTo(saved.generation()) >= 0;
+    boolean isTruncated =
+        savedOffsetRange(contents).topicId().equals(offsetRange.topicId())
+            && offsetRange.end() < savedOffsetRange(contents).end();
+    return !isTruncated
+        && existing.generation().compareTo(lastSeenGeneration()) >= 0
+        && existing.generation().compareTo(saved.generation()) >= 0;
   }
 
-  private void keep(JournalSummary present, BackupContents contents, RestoreContext run)
+  private void keepJournal(JournalSummary existing, BackupContents contents, RestoreContext context)
       throws IOException {
-    restoreBackups(run, false);
+    restoreBackups(context, false);
     // Restore secrets.key only if it has no keys: merging would bring back keys removed on purpose.
-    if (secrets().isEmpty()) {
-      restoreSecrets(contents, run);
+    if (readSecretKeys().isEmpty()) {
+      restoreSecrets(contents, context);
     }
-    if (!Files.exists(files.administrator())) {
-      restoreAdministrator(contents, run);
+    if (!Files.exists(dataDirectory.administratorFile())) {
+      restoreAdministrator(contents, context);
     }
-    run.report()
+    context
+        .report()
         .unchanged(NAME, "is intact and was kept; --replace-journal goes back to the backup");
-    if (present.isUnconfirmed()) {
-      run.report().awaitsConfirmation();
+    if (existing.isUnconfirmed()) {
+      context.report().markNeedsConfirmation();
     }
   }
 
@@ -198,10 +205,10 @@ public record JournalRestorer(CoordinatorDataDirectory files, short replicas, Co
    * Finds a backup whose {@code secrets.key} can decrypt the journal's secrets, and returns its
    * journal part. Tries the newest backup first, then the backup that the user chose.
    */
-  private BackupContents fitting(JournalSummary journal, RestoreContext run)
-      throws IOException, CommandFailure {
-    for (VerifiedHeadOfficeBackup backup : List.of(run.newest(NAME), run.chosen())) {
-      if (journal.opensWith(
+  private BackupContents findBackupWithMatchingSecrets(
+      JournalSummary journal, RestoreContext context) throws IOException, CommandFailure {
+    for (VerifiedHeadOfficeBackup backup : List.of(context.newest(NAME), context.backup())) {
+      if (journal.canDecryptWith(
           sealer(HeadOfficeBackupSource.keysIn(backup.part(NAME).text(SECRETS))))) {
         return backup.part(NAME);
       }
@@ -216,43 +223,44 @@ public record JournalRestorer(CoordinatorDataDirectory files, short replicas, Co
    * the journal. Needed if a coordinator lost its data directory and generated new keys, which
    * cannot decrypt those secrets. The new keys stay at the end of the file.
    */
-  private void replaceSecrets(BackupContents contents, RestoreContext run) throws IOException {
-    Directories.createMissingPrivate(files.directory());
+  private void replaceSecrets(BackupContents contents, RestoreContext context) throws IOException {
+    Directories.createMissingPrivate(dataDirectory.directory());
     // Restore the administrator's access key first, because a repeated restore skips this method
     // once secrets.key is correct.
-    restoreAdministrator(contents, run);
-    List<String> all =
+    restoreAdministrator(contents, context);
+    List<String> mergedKeys =
         Stream.concat(
-                HeadOfficeBackupSource.keysIn(contents.text(SECRETS)).stream(), secrets().stream())
+                HeadOfficeBackupSource.keysIn(contents.text(SECRETS)).stream(),
+                readSecretKeys().stream())
             .distinct()
             .toList();
-    AtomicFile.writePrivate(files.secrets(), String.join("\n", all) + "\n");
-    run.report().changed(NAME, "restored " + files.secrets());
+    AtomicFile.writePrivate(dataDirectory.secretsFile(), String.join("\n", mergedKeys) + "\n");
+    context.report().changed(NAME, "restored " + dataDirectory.secretsFile());
   }
 
-  private void restoreAdministrator(BackupContents contents, RestoreContext run)
+  private void restoreAdministrator(BackupContents contents, RestoreContext context)
       throws IOException {
     if (contents.files().containsKey(ADMINISTRATOR)) {
-      AtomicFile.writePrivate(files.administrator(), contents.text(ADMINISTRATOR));
-      run.report().changed(NAME, "restored " + files.administrator());
+      AtomicFile.writePrivate(dataDirectory.administratorFile(), contents.text(ADMINISTRATOR));
+      context.report().changed(NAME, "restored " + dataDirectory.administratorFile());
     }
   }
 
   private SecretSealer sealer(List<String> lines) throws IOException {
-    return SecretSealer.of(files.secrets(), lines);
+    return SecretSealer.of(dataDirectory.secretsFile(), lines);
   }
 
-  private EngineGeneration seen() throws IOException {
-    return JournalHighWaterMark.open(files.journalMark()).newest();
+  private EngineGeneration lastSeenGeneration() throws IOException {
+    return JournalHighWaterMark.open(dataDirectory.journalMark()).newest();
   }
 
   /**
    * Returns the valid keys in the coordinator's {@code secrets.key}; none if the file is missing.
    */
-  private List<String> secrets() throws IOException {
-    return Files.exists(files.secrets())
+  private List<String> readSecretKeys() throws IOException {
+    return Files.exists(dataDirectory.secretsFile())
         ? HeadOfficeBackupSource.keysIn(
-            Files.readString(files.secrets(), StandardCharsets.ISO_8859_1))
+            Files.readString(dataDirectory.secretsFile(), StandardCharsets.ISO_8859_1))
         : List.of();
   }
 
@@ -261,34 +269,36 @@ public record JournalRestorer(CoordinatorDataDirectory files, short replicas, Co
    * journal. That key must stay first, because other coordinators may have no other key to decrypt
    * with.
    */
-  private void restoreSecrets(BackupContents contents, RestoreContext run) throws IOException {
-    List<String> present = secrets();
-    List<String> all =
+  private void restoreSecrets(BackupContents contents, RestoreContext context) throws IOException {
+    List<String> existingKeys = readSecretKeys();
+    List<String> mergedKeys =
         Stream.concat(
-                present.stream(), HeadOfficeBackupSource.keysIn(contents.text(SECRETS)).stream())
+                existingKeys.stream(),
+                HeadOfficeBackupSource.keysIn(contents.text(SECRETS)).stream())
             .distinct()
             .toList();
-    if (!all.equals(present)) {
-      Directories.createMissingPrivate(files.directory());
-      AtomicFile.writePrivate(files.secrets(), String.join("\n", all) + "\n");
-      run.report()
+    if (!mergedKeys.equals(existingKeys)) {
+      Directories.createMissingPrivate(dataDirectory.directory());
+      AtomicFile.writePrivate(dataDirectory.secretsFile(), String.join("\n", mergedKeys) + "\n");
+      context
+          .report()
           .changed(
               NAME,
-              present.isEmpty()
-                  ? "restored " + files.secrets()
+              existingKeys.isEmpty()
+                  ? "restored " + dataDirectory.secretsFile()
                   : "added the saved keys to %s; copy this file to all other coordinators"
-                      .formatted(files.secrets()));
+                      .formatted(dataDirectory.secretsFile()));
     }
   }
 
   private Account.StoredAccessKey newAdministratorKey(IdSource ids) throws IOException {
     AccessKey key = AccessKey.random(ids, Account.FIRST_ADMINISTRATOR.value());
-    String sealed = SecretSealer.open(files.secrets()).seal(key.id(), key.secret());
-    AtomicFile.writePrivate(files.administrator(), AccessKeyFile.lines(key));
+    String sealed = SecretSealer.open(dataDirectory.secretsFile()).seal(key.id(), key.secret());
+    AtomicFile.writePrivate(dataDirectory.administratorFile(), AccessKeyFile.format(key));
     return new Account.StoredAccessKey(key.id(), sealed, true);
   }
 
-  private static JournalTopicClient.OffsetRange savedExtent(BackupContents contents)
+  private static JournalTopicClient.OffsetRange savedOffsetRange(BackupContents contents)
       throws IOException {
     return ForwardCompatibleJson.read(
         contents.bytes(HeadOfficeBackupSource.EXTENT), JournalTopicClient.OffsetRange.class);
@@ -301,23 +311,23 @@ public record JournalRestorer(CoordinatorDataDirectory files, short replicas, Co
    * backup's key; going back would be unsafe, because the old key may have been replaced after a
    * theft. Or the two keys are unrelated, and {@code replacesJournal} is false.
    */
-  private void restoreBackups(RestoreContext run, boolean replacesJournal) throws IOException {
-    PublicRecoveryKeyFile saved = run.chosen().recovery();
-    if (presentKeys()
+  private void restoreBackups(RestoreContext context, boolean replacesJournal) throws IOException {
+    PublicRecoveryKeyFile saved = context.backup().recovery();
+    if (existingRecoveryKeys()
         .filter(
-            own ->
-                (!replacesJournal && !saved.keys().includes(own.current().fingerprint()))
-                    || own.includes(saved.keys().current().fingerprint()))
+            existingKeys ->
+                (!replacesJournal && !saved.keys().includes(existingKeys.current().fingerprint()))
+                    || existingKeys.includes(saved.keys().current().fingerprint()))
         .isEmpty()) {
-      saved.withCheckedAt(Optional.of(run.now())).write(files);
-      run.report().changed(NAME, "restored " + files.recovery());
+      saved.withCheckedAt(Optional.of(context.now())).write(dataDirectory);
+      context.report().changed(NAME, "restored " + dataDirectory.recoveryFile());
     }
-    KeyRingBackupBundler.restore(run.chosen().parts(), files, run.now());
+    KeyRingBackupBundler.restore(context.backup().parts(), dataDirectory, context.now());
   }
 
-  private Optional<RecoveryKeys> presentKeys() {
+  private Optional<RecoveryKeys> existingRecoveryKeys() {
     try {
-      return PublicRecoveryKeyFile.read(files).map(PublicRecoveryKeyFile::keys);
+      return PublicRecoveryKeyFile.read(dataDirectory).map(PublicRecoveryKeyFile::keys);
     } catch (IOException e) {
       // Treat a damaged recovery key file as missing, so that the restore replaces it.
       return Optional.empty();

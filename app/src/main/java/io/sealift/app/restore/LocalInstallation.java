@@ -45,7 +45,8 @@ record LocalInstallation(
     Map<String, String> environment,
     KafkaAdminOptions options) {
   /** The variable with the directory of the certificate authority. */
-  static final String AUTHORITY = ConfigKey.variable(CertificateAuthoritySettings.DIRECTORY.name());
+  static final String AUTHORITY_VARIABLE =
+      ConfigKey.variable(CertificateAuthoritySettings.DIRECTORY.name());
 
   /** Describes a trial cluster. Its roles ignore environment variables. */
   static LocalInstallation ofTrial(
@@ -56,7 +57,7 @@ record LocalInstallation(
   }
 
   private boolean isPackage() {
-    return sites.stream().anyMatch(site -> site.layout().isPackage());
+    return sites.stream().anyMatch(restorer -> restorer.layout().isPackage());
   }
 
   /**
@@ -75,28 +76,31 @@ record LocalInstallation(
   /**
    * Returns the restorers of everything but the settings: the journal, the authority and key rings.
    */
-  List<BackupPartRestorer> parts() throws IOException, CommandFailure {
-    List<BackupPartRestorer> parts = new ArrayList<>();
+  List<BackupPartRestorer> partRestorers() throws IOException, CommandFailure {
+    List<BackupPartRestorer> restorers = new ArrayList<>();
     Optional<CoordinatorSettings> coordinator = coordinator();
     if (coordinator.isPresent()) {
-      parts.add(journal(coordinator.get()));
-      List<Path> saved = sites.stream().map(site -> site.layout().certificates()).toList();
+      restorers.add(journalRestorer(coordinator.get()));
+      List<Path> siteCertificateDirectories =
+          sites.stream().map(restorer -> restorer.layout().certificates()).toList();
       coordinator
           .get()
           .authority()
           .map(CertificateAuthoritySettings::directory)
-          .filter(directory -> !saved.contains(directory))
-          .ifPresent(directory -> parts.add(new CertificateAuthorityRestorer(directory)));
+          .filter(directory -> !siteCertificateDirectories.contains(directory))
+          .ifPresent(directory -> restorers.add(new CertificateAuthorityRestorer(directory)));
     } else if (isAuthorityOnly()) {
-      parts.add(new CertificateAuthorityRestorer(Path.of(environment.getOrDefault(AUTHORITY, ""))));
+      restorers.add(
+          new CertificateAuthorityRestorer(
+              Path.of(environment.getOrDefault(AUTHORITY_VARIABLE, ""))));
     }
-    for (Optional<Path> file : sources(Role.AGENT)) {
-      BackupPartRestorer ring = keyRing(file);
-      if (!parts.contains(ring)) {
-        parts.add(ring);
+    for (Optional<Path> file : settingsSources(Role.AGENT)) {
+      BackupPartRestorer keyRingRestorer = keyRingRestorer(file);
+      if (!restorers.contains(keyRingRestorer)) {
+        restorers.add(keyRingRestorer);
       }
     }
-    return parts;
+    return restorers;
   }
 
   /**
@@ -106,29 +110,29 @@ record LocalInstallation(
   private boolean isAuthorityOnly() {
     return sites.isEmpty()
         && files.isEmpty()
-        && environment.containsKey(AUTHORITY)
+        && environment.containsKey(AUTHORITY_VARIABLE)
         && !Role.COORDINATOR.isSetIn(environment);
   }
 
-  private BackupPartRestorer journal(CoordinatorSettings coordinator)
+  private BackupPartRestorer journalRestorer(CoordinatorSettings coordinator)
       throws IOException, CommandFailure {
     return new JournalRestorer(
         new CoordinatorDataDirectory(coordinator.dataDirectory()),
         (short) coordinator.replicationFactor(),
         new RestoreKafkaConnector(
-                coordinator.kafka(), read(Role.KAFKA).map(BrokerConfig::of), trial, options)
+                coordinator.kafka(), readSettings(Role.KAFKA).map(BrokerConfig::of), trial, options)
             ::open);
   }
 
   /** Returns the settings of the first process with the role. */
-  private Optional<ConfigValues> read(Role role) throws IOException, CommandFailure {
-    List<Optional<Path>> sources = sources(role);
+  private Optional<ConfigValues> readSettings(Role role) throws IOException, CommandFailure {
+    List<Optional<Path>> sources = settingsSources(role);
     try {
       return sources.isEmpty()
           ? Optional.empty()
           : Optional.of(role.settings(sources.get(0), environment));
     } catch (ConfigException e) {
-      throw Role.invalid(sources.get(0), e);
+      throw Role.usageError(sources.get(0), e);
     }
   }
 
@@ -136,32 +140,32 @@ record LocalInstallation(
    * Returns the settings file of each process that has this role. An empty element means a process
    * that is configured only by environment variables.
    */
-  private List<Optional<Path>> sources(Role role) throws IOException {
+  private List<Optional<Path>> settingsSources(Role role) throws IOException {
     if (sites.isEmpty() && files.isEmpty()) {
       return role.isSetIn(environment) ? List.of(Optional.empty()) : List.of();
     }
-    List<Optional<Path>> found = new ArrayList<>();
-    List<Path> all = new ArrayList<>(files);
-    for (SettingsRestorer site : sites) {
-      all.addAll(Role.configuredIn(site.directory()).values());
+    List<Optional<Path>> sources = new ArrayList<>();
+    List<Path> candidates = new ArrayList<>(files);
+    for (SettingsRestorer restorer : sites) {
+      candidates.addAll(Role.configuredIn(restorer.directory()).values());
     }
-    for (Path file : all) {
+    for (Path file : candidates) {
       if (role.isSetIn(Role.read(file))) {
-        found.add(Optional.of(file));
+        sources.add(Optional.of(file));
       }
     }
-    return found;
+    return sources;
   }
 
   private Optional<CoordinatorSettings> coordinator() throws IOException, CommandFailure {
-    return read(Role.COORDINATOR).map(CoordinatorSettings::of);
+    return readSettings(Role.COORDINATOR).map(CoordinatorSettings::of);
   }
 
-  private BackupPartRestorer keyRing(Optional<Path> file) throws CommandFailure {
+  private BackupPartRestorer keyRingRestorer(Optional<Path> file) throws CommandFailure {
     try {
       return KeyRingRestorer.ofAgent(file, environment);
     } catch (ConfigException e) {
-      throw Role.invalid(file, e);
+      throw Role.usageError(file, e);
     }
   }
 
@@ -169,15 +173,17 @@ record LocalInstallation(
    * Returns the shell commands that the user should run after a restore.
    *
    * @param program the name or path by which the user runs {@code sealift}
-   * @param confirm whether the journal was restored, so that the user must confirm the restore
+   * @param needsConfirmation whether the journal was restored, so that the user must confirm the
+   *     restore
    */
-  List<String> nextSteps(String program, boolean confirm) throws IOException, CommandFailure {
+  List<String> nextSteps(String program, boolean needsConfirmation)
+      throws IOException, CommandFailure {
     String directory =
-        trial.map(own -> " --dir " + ShellQuoting.quoted(own.root().toString())).orElse("");
+        trial.map(layout -> " --dir " + ShellQuoting.quoted(layout.root().toString())).orElse("");
     List<String> steps = new ArrayList<>();
     if (trial.isPresent()) {
       steps.add(program + " up" + directory);
-      if (!confirm) {
+      if (!needsConfirmation) {
         steps.add("# If it runs, and a region has no agent, stop it first.");
       }
     } else if (isPackage()) {
@@ -191,17 +197,17 @@ record LocalInstallation(
       steps.add("# Start Kafka, the coordinators and the agents, if they do not run.");
     }
     Optional<CoordinatorSettings> coordinator = coordinator();
-    if (confirm && coordinator.isPresent()) {
-      String key =
+    if (needsConfirmation && coordinator.isPresent()) {
+      String keyFile =
           ShellQuoting.quoted(
               new CoordinatorDataDirectory(coordinator.get().dataDirectory())
-                  .administrator()
+                  .administratorFile()
                   .toString());
       if (trial.isEmpty()) {
-        steps.add("%s login %s <%s".formatted(program, loginArguments(coordinator.get()), key));
+        steps.add("%s login %s <%s".formatted(program, loginArguments(coordinator.get()), keyFile));
       }
       steps.add(program + " confirm-restore" + directory);
-      steps.add("# Until then, only the new access key in %s works.".formatted(key));
+      steps.add("# Until then, only the new access key in %s works.".formatted(keyFile));
     }
     return steps;
   }
@@ -211,7 +217,9 @@ record LocalInstallation(
     Optional<String> authorities =
         coordinator
             .certificate()
-            .map(own -> own.certificate().resolveSibling(RoleCertificateFiles.AUTHORITIES))
+            .map(
+                certificateFiles ->
+                    certificateFiles.certificate().resolveSibling(RoleCertificateFiles.AUTHORITIES))
             .map(file -> Files.exists(file) ? file.toString() : RoleCertificateFiles.AUTHORITIES);
     String url =
         coordinator

@@ -78,31 +78,31 @@ public final class RestoreCommand extends Subcommand {
   @SuppressWarnings("try") // The try block never refers to its resources.
   protected void run() throws IOException, InterruptedException, CommandFailure {
 
-    host = host == null ? null : HostOptionParser.ofServer(host, printout::line);
-    RestoreReport report = new RestoreReport(printout, err());
+    host = host == null ? null : HostOptionParser.parseServerHost(host, commandOutput::line);
+    RestoreReport report = new RestoreReport(commandOutput, err());
     RecoveryKey key = recoveryKey.require(input());
-    VerifiedHeadOfficeBackup backup = VerifiedHeadOfficeBackup.of(file(), key);
+    VerifiedHeadOfficeBackup backup = VerifiedHeadOfficeBackup.of(resolveBackupFile(), key);
     report.unchanged(
         "backup",
         "the head office made it at %s (%s)"
             .formatted(
-                ReadableTime.withSeconds(backup.at()),
-                QuantityFormat.age(backup.at(), Instant.now())));
-    RestoreContext run = new RestoreContext(backup, replaceJournal, Instant.now(), report);
-    LocalInstallation found =
-        options.installation(environment(), backup.has(BackedUpSiteFiles.SETTINGS));
+                ReadableTime.withSeconds(backup.createdAt()),
+                QuantityFormat.age(backup.createdAt(), Instant.now())));
+    RestoreContext context = new RestoreContext(backup, replaceJournal, Instant.now(), report);
+    LocalInstallation localInstallation =
+        options.installation(environment(), backup.has(BackedUpSiteFiles.SETTINGS_PART));
     try (GracefulStop stop = GracefulStop.ofThisThread();
-        EffectiveUser.Scope services = found.actAsServices()) {
-      LocalInstallation installation = withSettings(found, run);
+        EffectiveUser.Scope services = localInstallation.actAsServices()) {
+      LocalInstallation installation = restoreSettings(localInstallation, context);
       if (host != null) {
-        move(installation, host);
+        changeHost(installation, host);
       }
-      for (BackupPartRestorer part : installation.parts()) {
-        report.attempt(part.name(), () -> part.restore(run));
+      for (BackupPartRestorer part : installation.partRestorers()) {
+        report.attempt(part.name(), () -> part.restore(context));
       }
       boolean hasSteps = report.needsConfirmation() || (!report.hasFailed() && report.hasChanged());
       exitWith(
-          report.end(
+          report.finish(
               hasSteps
                   ? installation.nextSteps(spec().root().name(), report.needsConfirmation())
                   : List.of()));
@@ -113,7 +113,7 @@ public final class RestoreCommand extends Subcommand {
    * Changes the head office's host name in the restored settings and certificates to the value of
    * {@code --host}. Must run before the journal's restore, which connects to Kafka at that host.
    */
-  private void move(LocalInstallation installation, String host)
+  private void changeHost(LocalInstallation installation, String host)
       throws IOException, InterruptedException, CommandFailure {
     Optional<MachineLayout> site =
         installation.sites().stream().map(SettingsRestorer::layout).findFirst();
@@ -124,31 +124,33 @@ public final class RestoreCommand extends Subcommand {
     }
     RegionId region = ServerSetup.regionOf(site.get()).orElseThrow();
     ServerSetup.of(site.get(), host, region)
-        .move(region, spec().root().name())
-        .forEach(printout::line);
+        .changeHost(region, spec().root().name())
+        .forEach(commandOutput::line);
   }
 
   /**
    * Restores the sites' settings, and returns the installation that they describe. On a new
    * machine, only these settings tell which roles to restore.
    */
-  private LocalInstallation withSettings(LocalInstallation found, RestoreContext run)
+  private LocalInstallation restoreSettings(
+      LocalInstallation localInstallation, RestoreContext context)
       throws IOException, InterruptedException, CommandFailure {
-    LocalInstallation installation = found;
+    LocalInstallation installation = localInstallation;
     if (installation.trial().isPresent()) {
-      installation = withSavedSites(installation.trial().get(), installation.options(), run);
+      installation = withSavedSites(installation.trial().get(), installation.options(), context);
     }
-    for (SettingsRestorer site : installation.sites()) {
-      if (run.chosen().has(site.name())) {
-        site.restore(run);
-      } else if (Role.configuredIn(site.directory()).isEmpty()) {
+    for (SettingsRestorer restorer : installation.sites()) {
+      if (context.backup().has(restorer.name())) {
+        restorer.restore(context);
+      } else if (Role.configuredIn(restorer.directory()).isEmpty()) {
 
         // Record the failure and continue, because the other regions can still be restored.
-        run.report()
-            .failed(site.name(), ExitCode.NOT_FOUND, "the backup does not have these settings");
+        context
+            .report()
+            .failed(restorer.name(), ExitCode.NOT_FOUND, "the backup does not have these settings");
       }
     }
-    if (installation.sites().isEmpty() && installation.parts().isEmpty()) {
+    if (installation.sites().isEmpty() && installation.partRestorers().isEmpty()) {
       throw CommandFailure.usage(
           "nothing to restore: the settings name no coordinator and no agent");
     }
@@ -160,20 +162,22 @@ public final class RestoreCommand extends Subcommand {
    * Omits regions that were removed before the backup was made.
    */
   private LocalInstallation withSavedSites(
-      TrialClusterLayout trial, KafkaAdminOptions kafka, RestoreContext run)
+      TrialClusterLayout trial, KafkaAdminOptions kafka, RestoreContext context)
       throws IOException, CommandFailure {
     Set<RegionId> regions = new TreeSet<>(trial.regions());
-    run.chosen().parts().parts().keySet().stream()
-        .filter(part -> part.startsWith(BackedUpSiteFiles.OF_TRIAL))
+    context.backup().parts().parts().keySet().stream()
+        .filter(part -> part.startsWith(BackedUpSiteFiles.TRIAL_PART_PREFIX))
         .forEach(
-            part -> regions.add(new RegionId(part.substring(BackedUpSiteFiles.OF_TRIAL.length()))));
-    if (trial.server().isPresent() && !trial.regions().containsAll(regions)) {
-      requireSameCluster(trial, regions, run);
-    } else if (!regions.isEmpty() && trial.server().isEmpty()) {
-      TrialDirectoryGuard access = new TrialDirectoryGuard(trial);
-      access.makePrivate();
+            part ->
+                regions.add(
+                    new RegionId(part.substring(BackedUpSiteFiles.TRIAL_PART_PREFIX.length()))));
+    if (trial.headOfficeRegion().isPresent() && !trial.regions().containsAll(regions)) {
+      requireSameCluster(trial, regions, context);
+    } else if (!regions.isEmpty() && trial.headOfficeRegion().isEmpty()) {
+      TrialDirectoryGuard guard = new TrialDirectoryGuard(trial);
+      guard.makePrivate();
       Directories.createMissingPrivate(trial.sites());
-      access.mark(environment()).ifPresent(line -> CommandErrorHandler.print(err(), line));
+      guard.markTrusted(environment()).ifPresent(line -> CommandErrorHandler.print(err(), line));
     }
     return LocalInstallation.ofTrial(trial, regions, kafka);
   }
@@ -183,13 +187,13 @@ public final class RestoreCommand extends Subcommand {
    * second head office would keep the cluster from starting.
    */
   private void requireSameCluster(
-      TrialClusterLayout trial, Set<RegionId> regions, RestoreContext run)
+      TrialClusterLayout trial, Set<RegionId> regions, RestoreContext context)
       throws IOException, CommandFailure {
-    CertificateRestorer own =
-        new CertificateRestorer(trial.site(trial.server().orElseThrow()).certificates());
+    CertificateRestorer restorer =
+        new CertificateRestorer(trial.site(trial.headOfficeRegion().orElseThrow()).certificates());
     for (RegionId region : regions) {
-      if (own.hasOtherAuthority(
-          run.chosen().part(BackedUpSiteFiles.OF_TRIAL + region), run.now())) {
+      if (restorer.hasOtherAuthority(
+          context.backup().part(BackedUpSiteFiles.TRIAL_PART_PREFIX + region), context.now())) {
         throw CommandFailure.refused(
             "the backup is of another cluster than the one in %s: name a new directory with --dir"
                 .formatted(trial.root()));
@@ -197,7 +201,7 @@ public final class RestoreCommand extends Subcommand {
     }
   }
 
-  private Path file() throws IOException, CommandFailure {
+  private Path resolveBackupFile() throws IOException, CommandFailure {
     if (Files.exists(source) && !Files.isDirectory(source)) {
       return source;
     }

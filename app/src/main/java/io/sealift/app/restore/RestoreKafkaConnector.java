@@ -36,28 +36,33 @@ record RestoreKafkaConnector(
    */
   Connection open(boolean replace) throws IOException, CommandFailure {
 
-    KafkaSettings settings = options.applyTo(coordinator, broker.map(BrokerConfig::certificate));
+    KafkaSettings settings =
+        options.applyTo(coordinator, broker.map(BrokerConfig::certificateDirectory));
     if (trial.isPresent() && broker.isPresent()) {
       Optional<Closeable> lock = new TrialDirectoryGuard(trial.get()).tryLock();
       if (lock.isPresent()) {
         // Use any free port, because another program may have taken the stopped cluster's port.
-        BrokerConfig own = broker.get().onPort(FreePortFinder.any());
-        return run(own, replace, settings.at(own.host() + ":" + own.port()), lock.get());
+        BrokerConfig config = broker.get().withPort(FreePortFinder.any());
+        return startBroker(
+            config,
+            replace,
+            settings.withBootstrapServers(config.host() + ":" + config.port()),
+            lock.get());
       }
     } else if (broker.isPresent() && FreePortFinder.isFree(broker.get().port())) {
-      return reachable(run(broker.get(), replace, settings, () -> {}));
+      return requireReachable(startBroker(broker.get(), replace, settings, () -> {}));
     }
     return new Connection(settings, () -> {});
   }
 
   /** Checks that the newly started broker is reachable at its configured address. */
-  private static Connection reachable(Connection own) throws IOException {
-    String servers = own.journal().kafka().settings().bootstrapServers();
+  private static Connection requireReachable(Connection connection) throws IOException {
+    String servers = connection.journal().kafka().settings().bootstrapServers();
     try {
-      String unused = KafkaReachability.ownAddress(servers);
-      return own;
+      String unused = KafkaReachability.localAddress(servers);
+      return connection;
     } catch (IOException e) {
-      own.close();
+      connection.close();
       throw new FailureWithRemedy.IoFailure(
           "%s does not lead to this machine".formatted(servers),
           Remedy.restore("if the server has another name or address now", "--host", "NEW"),
@@ -66,28 +71,28 @@ record RestoreKafkaConnector(
   }
 
   @SuppressWarnings("checkstyle:IllegalCatch") // Kafka declares no narrower type.
-  private static Connection run(
-      BrokerConfig own, boolean replace, KafkaSettings settings, Closeable lock)
+  private static Connection startBroker(
+      BrokerConfig config, boolean replace, KafkaSettings settings, Closeable lock)
       throws IOException, CommandFailure {
     boolean started = false;
     try {
-      Directories.createMissingPrivate(own.data());
+      Directories.createMissingPrivate(config.dataDirectory());
       if (replace) {
-        EmbeddedKafka.setAside(own.data());
+        EmbeddedKafka.setAside(config.dataDirectory());
       }
-      EmbeddedKafka kafka = own.start();
+      EmbeddedKafka kafka = config.start();
       started = true;
       return new Connection(
           settings,
           () -> {
             try (lock) {
               kafka.close();
-              Directories.syncAll(own.data());
+              Directories.syncAll(config.dataDirectory());
             }
           });
     } catch (RuntimeException e) {
       throw new FailureWithRemedy.IoFailure(
-          "cannot start Kafka in %s (%s)".formatted(own.data(), e.getMessage()),
+          "cannot start Kafka in %s (%s)".formatted(config.dataDirectory(), e.getMessage()),
           Remedy.restore("if its files are damaged", "--replace-journal"),
           e);
     } finally {

@@ -59,30 +59,32 @@ final class RestoreOptions implements CommandHintFormatter.SiteOption {
     if (directory != null && !configs.isEmpty()) {
       throw CommandFailure.usage("--dir and --config: use only one of them");
     }
-    Optional<Path> named =
+    Optional<Path> requestedDirectory =
         Optional.ofNullable(directory).or(() -> ClusterFinder.namedDirectory(environment));
-    if (named.isPresent() && configs.isEmpty()) {
-      Path root = named.get();
+    if (requestedDirectory.isPresent() && configs.isEmpty()) {
+      Path root = requestedDirectory.get();
       RootPathChecks.requireSafeLocation(root);
       isSite =
           !Role.configuredIn(root).isEmpty()
               || (hasSiteBackup && !new TrialClusterLayout(root).hasSites());
-      return isSite ? site(MachineLayout.in(root), environment) : trial(root);
+      return isSite
+          ? siteInstallation(MachineLayout.in(root), environment)
+          : trialInstallation(root);
     }
     if (!configs.isEmpty()
         || Role.AGENT.isSetIn(environment)
         || Role.COORDINATOR.isSetIn(environment)
-        || environment.containsKey(LocalInstallation.AUTHORITY)) {
+        || environment.containsKey(LocalInstallation.AUTHORITY_VARIABLE)) {
       return new LocalInstallation(List.of(), Optional.empty(), configs, environment, kafka);
     }
-    boolean isHere = Files.exists(TrialClusterLayout.DEFAULT, LinkOption.NOFOLLOW_LINKS);
+    boolean hasDefaultTrial = Files.exists(TrialClusterLayout.DEFAULT, LinkOption.NOFOLLOW_LINKS);
     boolean isInstalled = !Role.configuredIn(MachineLayout.PACKAGE.settings()).isEmpty();
-    if (hasSiteBackup || (isInstalled && !isHere)) {
-      return site(MachineLayout.PACKAGE, environment);
+    if (hasSiteBackup || (isInstalled && !hasDefaultTrial)) {
+      return siteInstallation(MachineLayout.PACKAGE, environment);
     }
     new TrialDirectoryGuard(new TrialClusterLayout(TrialClusterLayout.DEFAULT))
         .requireMarkedOrNew(environment);
-    return trial(TrialClusterLayout.DEFAULT);
+    return trialInstallation(TrialClusterLayout.DEFAULT);
   }
 
   @Override
@@ -90,10 +92,10 @@ final class RestoreOptions implements CommandHintFormatter.SiteOption {
     return isSite;
   }
 
-  private LocalInstallation site(MachineLayout layout, Map<String, String> environment)
+  private LocalInstallation siteInstallation(MachineLayout layout, Map<String, String> environment)
       throws IOException, CommandFailure {
     layout.requireCurrentFormat();
-    SettingsRestorer settings = new SettingsRestorer(layout, BackedUpSiteFiles.SETTINGS);
+    SettingsRestorer settings = new SettingsRestorer(layout, BackedUpSiteFiles.SETTINGS_PART);
     if (!layout.isPackage()) {
       layout.requireNotMoved();
     }
@@ -101,7 +103,7 @@ final class RestoreOptions implements CommandHintFormatter.SiteOption {
         List.of(settings), Optional.empty(), List.of(), environment, kafka);
   }
 
-  private LocalInstallation trial(Path root) throws IOException, CommandFailure {
+  private LocalInstallation trialInstallation(Path root) throws IOException, CommandFailure {
     TrialClusterLayout trial = new TrialClusterLayout(root);
     trial.requireCurrentFormat();
     for (RegionId region : trial.regions()) {

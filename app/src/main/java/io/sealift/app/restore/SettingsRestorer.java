@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 record SettingsRestorer(MachineLayout layout, String name) implements BackupPartRestorer {
   static SettingsRestorer of(TrialClusterLayout trial, RegionId region) {
-    return new SettingsRestorer(trial.site(region), BackedUpSiteFiles.OF_TRIAL + region);
+    return new SettingsRestorer(trial.site(region), BackedUpSiteFiles.TRIAL_PART_PREFIX + region);
   }
 
   /**
@@ -33,13 +33,13 @@ record SettingsRestorer(MachineLayout layout, String name) implements BackupPart
    * package's unconfigured template counts as missing.
    */
   @Override
-  public void restore(RestoreContext run) throws IOException, CommandFailure {
-    BackupContents saved = run.chosen().part(name);
-    requireOwn(saved);
+  public void restore(RestoreContext context) throws IOException, CommandFailure {
+    BackupContents saved = context.backup().part(name);
+    requireSameMachine(saved);
     Collection<Path> configured = BackedUpSiteFiles.settingsOf(layout);
     layout.createDirectories(List.of());
     layout.createCertificateDirectories(CertificateRestorer.rolesIn(saved));
-    int restored = new CertificateRestorer(layout.certificates()).restore(name, run);
+    int restoredCount = new CertificateRestorer(layout.certificates()).restore(name, context);
 
     for (Path file :
         Stream.concat(Stream.of(layout.s3Credentials()), Role.filesIn(directory()).stream())
@@ -48,11 +48,11 @@ record SettingsRestorer(MachineLayout layout, String name) implements BackupPart
       if (!text.isEmpty() && !configured.contains(file)) {
         layout.writeSettings(
             file, canMove() ? layout.rewritePaths(agentSettings(saved), text) : text);
-        restored++;
+        restoredCount++;
       }
     }
     new SystemdServices(layout).allowDirectories();
-    run.report().restoredFiles(name(), restored, directory());
+    context.report().restoredFiles(name(), restoredCount, directory());
   }
 
   /**
@@ -60,16 +60,16 @@ record SettingsRestorer(MachineLayout layout, String name) implements BackupPart
    * which must not receive the certificate authority's private key. The check passes if the restore
    * would add no file, for example on a reinstalled head office.
    */
-  private void requireOwn(BackupContents saved) throws IOException, CommandFailure {
+  private void requireSameMachine(BackupContents saved) throws IOException, CommandFailure {
     if (Role.configuredIn(directory()).isEmpty()) {
       if (!canMove()) {
         layout.requireOwnPaths(agentSettings(saved), "the settings of the backup");
       }
       return;
     }
-    BackupContents own = BackedUpSiteFiles.contentsOf(layout);
-    if (Collections.disjoint(marks(saved), marks(own))
-        && !own.files().keySet().containsAll(saved.files().keySet())) {
+    BackupContents existing = BackedUpSiteFiles.contentsOf(layout);
+    if (Collections.disjoint(fileHashes(saved), fileHashes(existing))
+        && !existing.files().keySet().containsAll(saved.files().keySet())) {
       throw CommandFailure.refused(
           "the backup is of the head office, but %s seems to be of another machine; to make this machine the head office, first move its settings and certificates away"
               .formatted(directory()));
@@ -81,7 +81,7 @@ record SettingsRestorer(MachineLayout layout, String name) implements BackupPart
    * because it has no systemd services.
    */
   private boolean canMove() {
-    return name.startsWith(BackedUpSiteFiles.OF_TRIAL);
+    return name.startsWith(BackedUpSiteFiles.TRIAL_PART_PREFIX);
   }
 
   private String agentSettings(BackupContents saved) {
@@ -93,7 +93,7 @@ record SettingsRestorer(MachineLayout layout, String name) implements BackupPart
    * this machine. Omits CA certificates and S3 credentials, which different machines have in
    * common.
    */
-  private List<String> marks(BackupContents contents) {
+  private List<String> fileHashes(BackupContents contents) {
     return contents.files().keySet().stream()
         .filter(
             file ->

@@ -27,10 +27,10 @@ public final class ForegroundRunner {
     AeadEngine.registerShutdownHook();
     // Log uncaught exceptions, so that they appear in 'region logs' and 'doctor --report'.
     Thread.setDefaultUncaughtExceptionHandler(
-        (thread, defect) ->
+        (thread, exception) ->
             LoggerFactory.getLogger(ForegroundRunner.class)
                 .atError()
-                .setCause(defect)
+                .setCause(exception)
                 .log("a thread ended by a defect"));
     if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null) {
       return;
@@ -69,8 +69,8 @@ public final class ForegroundRunner {
   // Ends with Runtime.halt, because otherwise the exit code would be that of the signal, even after
   // a clean stop.
   @SuppressWarnings("IllegalCatch") // AutoCloseable declares no narrower type.
-  private static void stop(AutoCloseable service, int wanted, PrintWriter err) {
-    int exitCode = wanted;
+  private static void stop(AutoCloseable service, int requestedExitCode, PrintWriter err) {
+    int exitCode = requestedExitCode;
     try {
       service.close();
     } catch (Exception e) {

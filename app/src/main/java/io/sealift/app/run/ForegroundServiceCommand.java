@@ -61,18 +61,18 @@ abstract class ForegroundServiceCommand extends Subcommand {
     System.setProperty(
         "sealift.log.format", values.get(LogFormat.SETTING).name().toLowerCase(Locale.ROOT));
     ForegroundRunner.prepare("logback-role.xml");
-    RunningRole started = start(values);
-    printout.result(Map.of("ready", true), new TreeMap<>(started.result()));
-    printout.line(started.line());
+    RunningRole running = start(values);
+    commandOutput.result(Map.of("ready", true), new TreeMap<>(running.result()));
+    commandOutput.line(running.line());
 
-    ForegroundRunner.run(started.role(), started.failure(), err());
+    ForegroundRunner.run(running.role(), running.failure(), err());
   }
 
   final Optional<Path> config() {
     return Optional.ofNullable(config);
   }
 
-  static CommandFailure cannotStart(Exception problem) {
-    return CommandFailure.failed("cannot start: " + problem.getMessage(), problem);
+  static CommandFailure cannotStart(Exception cause) {
+    return CommandFailure.failed("cannot start: " + cause.getMessage(), cause);
   }
 }

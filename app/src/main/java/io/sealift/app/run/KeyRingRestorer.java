@@ -46,7 +46,7 @@ import java.util.stream.Stream;
 public record KeyRingRestorer(
     RegionId region, KeyRingSettings keys, Path store, Optional<BucketSettings> bucket)
     implements BackupPartRestorer {
-  private static final long STORE_SECONDS = 10;
+  private static final long STORE_TIMEOUT_SECONDS = 10;
 
   /**
    * Creates the restorer for the key ring of the agent that has these settings.
@@ -63,11 +63,11 @@ public record KeyRingRestorer(
 
   /** Creates the restorer for the key ring of an agent with these settings and directories. */
   public static KeyRingRestorer of(
-      RegionId region, StoreAndKeySettings settings, Path ring, Path store) {
-    return new KeyRingRestorer(region, settings.keys(ring), store, settings.bucket());
+      RegionId region, StoreAndKeySettings settings, Path ringDirectory, Path store) {
+    return new KeyRingRestorer(region, settings.keys(ringDirectory), store, settings.bucket());
   }
 
-  private StoreLocation location() throws IOException {
+  private StoreLocation openStoreLocation() throws IOException {
     try {
       return RegionAgentSettings.storeLocation(store, bucket);
     } catch (StoreException e) {
@@ -75,7 +75,7 @@ public record KeyRingRestorer(
     }
   }
 
-  private KeyRingLocator place(StoreLocation location) {
+  private KeyRingLocator locator(StoreLocation location) {
     return KeyRingLocator.of(keys, location::sharedFiles);
   }
 
@@ -89,13 +89,13 @@ public record KeyRingRestorer(
    */
   public static boolean isOutage(IOException failure) {
     return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
-        .anyMatch(cause -> cause instanceof KmsException keys && keys.isOutage());
+        .anyMatch(cause -> cause instanceof KmsException kmsFailure && kmsFailure.isOutage());
   }
 
   /** Whether the region has a readable key ring. Throws only if Vault or S3 is unavailable. */
-  public boolean opens() throws IOException {
+  public boolean hasReadableRing() throws IOException {
     try {
-      return ring().isPresent();
+      return findRing().isPresent();
     } catch (IOException e) {
       if (isOutage(e)) {
         throw e;
@@ -110,22 +110,24 @@ public record KeyRingRestorer(
    * @throws IOException if the key ring cannot be decrypted, or its bucket is unreachable
    */
   public boolean hasRing(String ringId) throws IOException {
-    return ring().filter(ring -> ring.ringId().value().equals(ringId)).isPresent();
+    return findRing().filter(ring -> ring.ringId().value().equals(ringId)).isPresent();
   }
 
-  private Optional<KeyRingBackupCopy> ring() throws IOException {
-    try (StoreLocation location = location()) {
-      return KeyRingBackupCopy.find(place(location)).filter(ring -> ring.region().equals(region));
+  private Optional<KeyRingBackupCopy> findRing() throws IOException {
+    try (StoreLocation location = openStoreLocation()) {
+      return KeyRingBackupCopy.find(locator(location)).filter(ring -> ring.region().equals(region));
     }
   }
 
   /** Whether the store has this id. */
   public boolean hasStore(String storeId) throws IOException {
-    return identity().filter(found -> found.storeId().value().equals(storeId)).isPresent();
+    return readStoreIdentity()
+        .filter(identity -> identity.storeId().value().equals(storeId))
+        .isPresent();
   }
 
-  private Optional<StoreIdentity> identity() throws IOException {
-    try (StoreLocation location = location()) {
+  private Optional<StoreIdentity> readStoreIdentity() throws IOException {
+    try (StoreLocation location = openStoreLocation()) {
       return location.identity();
     } catch (StoreException e) {
       throw new IOException(e.getMessage(), e);
@@ -137,18 +139,19 @@ public record KeyRingRestorer(
    * cluster id, is damaged, or does not respond. A broken store therefore cannot block the restore
    * of the keys.
    */
-  public Set<String> cluster() throws IOException, InterruptedException {
-    FutureTask<Optional<ClusterId>> read =
-        new FutureTask<>(() -> identity().flatMap(StoreIdentity::clusterId));
-    Thread reader = new Thread(read, "store-marker");
+  public Set<String> readClusterIds() throws IOException, InterruptedException {
+    FutureTask<Optional<ClusterId>> readTask =
+        new FutureTask<>(() -> readStoreIdentity().flatMap(StoreIdentity::clusterId));
+    Thread reader = new Thread(readTask, "store-marker");
     reader.setDaemon(true);
     reader.start();
     try {
-      return read.get(STORE_SECONDS, TimeUnit.SECONDS)
+      return readTask
+          .get(STORE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
           .map(id -> Set.of(id.value()))
           .orElse(Set.of());
     } catch (ExecutionException | TimeoutException e) {
-      DataFormat.rethrowRefusal(e);
+      DataFormat.rethrowFormatException(e);
       return Set.of();
     }
   }
@@ -158,22 +161,27 @@ public record KeyRingRestorer(
    * backup, because newer images in the store may need them.
    */
   @Override
-  public void restore(RestoreContext run) throws IOException, InterruptedException, CommandFailure {
-    String saved = run.chosen().part(name()).text(KeyRingBackupBundler.CLUSTER);
-    if (!saved.isEmpty() && cluster().stream().anyMatch(own -> !own.equals(saved))) {
+  public void restore(RestoreContext context)
+      throws IOException, InterruptedException, CommandFailure {
+    String backupClusterId = context.backup().part(name()).text(KeyRingBackupBundler.CLUSTER);
+    if (!backupClusterId.isEmpty()
+        && readClusterIds().stream()
+            .anyMatch(storeClusterId -> !storeClusterId.equals(backupClusterId))) {
       throw CommandFailure.refused(
           "%s belongs to another cluster than the store of region %s"
-              .formatted(run.chosen().file(), region));
+              .formatted(context.backup().file(), region));
     }
     List<BackupContents> rings =
         Stream.concat(
-                run.newest(name()).keyRing(name()).stream(), run.chosen().keyRing(name()).stream())
+                context.newest(name()).keyRing(name()).stream(),
+                context.backup().keyRing(name()).stream())
             .toList();
-    if (rings.isEmpty() && !opens()) {
+    if (rings.isEmpty() && !hasReadableRing()) {
       throw CommandFailure.notFound("the backup does not have this key ring; use a newer one");
     }
-    if (!merge(rings, false, change -> run.report().changed(name(), change))) {
-      run.report()
+    if (!merge(rings, false, change -> context.report().changed(name(), change))) {
+      context
+          .report()
           .unchanged(
               name(),
               rings.isEmpty()
@@ -183,8 +191,8 @@ public record KeyRingRestorer(
     }
     // If the journal was restored, the coordinator uses the backup's recovery key or its successor.
     // Make that the key to which this site agrees to encrypt its backups.
-    if (run.report().needsConfirmation()) {
-      PinnedRecoveryKey.besideRing(keys.directory()).pin(run.chosen().key().publicHalf());
+    if (context.report().needsConfirmation()) {
+      PinnedRecoveryKey.besideRing(keys.directory()).pin(context.backup().key().publicHalf());
     }
   }
 
@@ -195,9 +203,9 @@ public record KeyRingRestorer(
    * @throws CommandFailure with {@code REFUSED} if the rings cannot be merged
    * @throws IOException if the ring belongs to another region
    */
-  public void takeOver(BackupContents ring, Consumer<String> changes)
+  public void importRing(BackupContents ring, Consumer<String> onChange)
       throws IOException, CommandFailure {
-    boolean unused = merge(List.of(ring), true, changes);
+    boolean unused = merge(List.of(ring), true, onChange);
   }
 
   /**
@@ -208,38 +216,39 @@ public record KeyRingRestorer(
    * @param retiresVersions whether to stop using the restored key versions for new data
    */
   private boolean merge(
-      List<BackupContents> rings, boolean retiresVersions, Consumer<String> changes)
+      List<BackupContents> rings, boolean retiresVersions, Consumer<String> onChange)
       throws IOException, CommandFailure {
     boolean hasChanged = false;
-    try (StoreLocation location = location()) {
-      KeyRingLocator place = place(location);
-      for (KeyRingBackupCopy copy : copies(rings, place)) {
+    try (StoreLocation location = openStoreLocation()) {
+      KeyRingLocator locator = locator(location);
+      for (KeyRingBackupCopy copy : copies(rings, locator)) {
         Directories.createMissingPrivate(keys.directory());
-        KeyRingBackupCopy.RestoreResult restored = copy.restoreTo(place, Instant.now());
-        restored.changes().forEach(changes);
+        KeyRingBackupCopy.RestoreResult restored = copy.restoreTo(locator, Instant.now());
+        restored.changes().forEach(onChange);
         hasChanged |= !restored.changes().isEmpty();
         if (!restored.problems().isEmpty()) {
           throw CommandFailure.refused(String.join("; ", restored.problems()));
         }
         if (retiresVersions) {
-          copy.retireVersions(place);
+          copy.retireVersions(locator);
         }
       }
     }
     return hasChanged;
   }
 
-  private List<KeyRingBackupCopy> copies(List<BackupContents> rings, KeyRingLocator place)
+  private List<KeyRingBackupCopy> copies(List<BackupContents> rings, KeyRingLocator locator)
       throws IOException {
     List<KeyRingBackupCopy> copies = new ArrayList<>();
     for (BackupContents ring : rings) {
-      KeyRingBackupCopy copy = KeyRingBackupCopy.of(ring.files(), place);
+      KeyRingBackupCopy copy = KeyRingBackupCopy.of(ring.files(), locator);
       if (!copy.region().equals(region)) {
         throw new IOException(
             "the backup has the key ring of region %s, not of %s".formatted(copy.region(), region));
       }
       copies.removeIf(
-          newer -> !newer.ringId().equals(copy.ringId()) || newer.state().equals(copy.state()));
+          newer ->
+              !newer.ringId().equals(copy.ringId()) || newer.fileHash().equals(copy.fileHash()));
       copies.add(copy);
     }
     return copies;

@@ -32,6 +32,6 @@ public final class RecentLogAppender extends AppenderBase<ILoggingEvent> {
           .limit(1)
           .forEach(frame -> line.add(frame.toString()));
     }
-    RecentLogBuffer.OF_PROCESS.add(line.toString());
+    RecentLogBuffer.INSTANCE.add(line.toString());
   }
 }

@@ -7,9 +7,9 @@ final class CountOptionValidator {
   private CountOptionValidator() {}
 
   /** Refuses a value below 1 or above the limit. */
-  static void requireUpTo(int limit, String option, int value) throws CommandFailure {
-    if (value < 1 || value > limit) {
-      throw CommandFailure.usage("%s: must be 1 to %d, not %d".formatted(option, limit, value));
+  static void requireUpTo(int max, String option, int value) throws CommandFailure {
+    if (value < 1 || value > max) {
+      throw CommandFailure.usage("%s: must be 1 to %d, not %d".formatted(option, max, value));
     }
   }
 }

@@ -44,21 +44,21 @@ record HeadOfficeRoute(
     MachineLayout layout,
     SettingsFile agent,
     URI server,
-    SettingOverrides given,
+    SettingOverrides overrides,
     Map<String, String> environment) {
-  private static final String URL = "agent.head-office";
-  private static final String PROXY = "agent.proxy";
-  private static final String PROXY_FILE = PROXY + ".file";
+  private static final String URL_SETTING = "agent.head-office";
+  private static final String PROXY_SETTING = "agent.proxy";
+  private static final String PROXY_FILE_SETTING = PROXY_SETTING + ".file";
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * The route that {@link #configure} has chosen.
    *
-   * @param own this machine's address on the way to the head office
-   * @param ofKafkaClients the address from which Kafka's clients connect
-   * @param ports tells the user whether the site needs further ports
+   * @param localAddress this machine's address on the way to the head office
+   * @param kafkaClientAddress the address from which Kafka's clients connect
+   * @param portsMessage tells the user whether the site needs further ports
    */
-  record Choice(String own, String ofKafkaClients, String ports) {}
+  record Choice(String localAddress, String kafkaClientAddress, String portsMessage) {}
 
   /**
    * Takes the proxy from {@code --set}, else from the environment, else from an earlier join. So a
@@ -68,53 +68,53 @@ record HeadOfficeRoute(
       MachineLayout layout,
       SettingsFile agent,
       URI server,
-      SettingOverrides given,
+      SettingOverrides overrides,
       Map<String, String> environment)
       throws IOException {
     Map<String, String> variables = new HashMap<>(environment);
-    if (given.has(PROXY)) {
+    if (overrides.has(PROXY_SETTING)) {
       variables.keySet().removeIf(name -> name.matches("(?i)(https|all|no)_proxy"));
     }
     if (new ProxySettings(variables).valueFor(server).isEmpty()) {
       variables.put("HTTPS_PROXY", savedProxy(agent));
     }
-    return new HeadOfficeRoute(layout, agent, server, given, variables);
+    return new HeadOfficeRoute(layout, agent, server, overrides, variables);
   }
 
   private static String savedProxy(SettingsFile agent) throws IOException {
-    return agent.get(PROXY).isEmpty() && !agent.get(PROXY_FILE).isEmpty()
+    return agent.get(PROXY_SETTING).isEmpty() && !agent.get(PROXY_FILE_SETTING).isEmpty()
         ? new String(
-                SymlinkSafeFile.readAllBytes(Path.of(agent.get(PROXY_FILE))),
+                SymlinkSafeFile.readAllBytes(Path.of(agent.get(PROXY_FILE_SETTING))),
                 StandardCharsets.UTF_8)
             .strip()
-        : agent.get(PROXY);
+        : agent.get(PROXY_SETTING);
   }
 
   /** Sets the addresses of the head office and of Kafka. Fails if the agent could not use them. */
-  Choice configure(SiteApi.AuthorityJson cluster, Consumer<String> notes)
+  Choice configure(SiteApi.AuthorityJson cluster, Consumer<String> messages)
       throws IOException, CommandFailure {
     // The head office's own agent finds its coordinator without a setting.
-    boolean isBranch =
+    boolean isRemoteSite =
         HeadOfficeRoles.coordinatorUrl(Optional.of(Role.AGENT.fileIn(layout.settings()))).isEmpty();
-    setHeadOffice(isBranch && cluster.tunnel().isPresent(), notes);
+    setHeadOffice(isRemoteSite && cluster.tunnel().isPresent(), messages);
     List<Endpoint> forwarded =
-        cluster.tunnel().filter(any -> !Loopback.isLoopback(server.getHost())).stream()
+        cluster.tunnel().filter(unused -> !Loopback.isLoopback(server.getHost())).stream()
             .flatMap(tunnel -> tunnel.forwardedPorts().stream())
             .map(port -> new Endpoint("localhost", port))
             .toList();
     String brokers = forwarded.stream().map(Endpoint::toString).collect(Collectors.joining(","));
-    if (!given.has(SettingsFile.KAFKA)) {
+    if (!overrides.has(SettingsFile.KAFKA)) {
       agent.set(SettingsFile.KAFKA, forwarded.isEmpty() ? cluster.kafka() : brokers);
     }
-    if (!isBranch || forwarded.isEmpty() || !brokers.equals(agent.get(SettingsFile.KAFKA))) {
-      String own = checkDirectKafka();
+    if (!isRemoteSite || forwarded.isEmpty() || !brokers.equals(agent.get(SettingsFile.KAFKA))) {
+      String localAddress = checkDirectKafka();
       String advice =
           cluster.tunnel().isEmpty()
               ? " For one port, upgrade the head office, and repeat this."
               : "";
       return new Choice(
-          own,
-          own,
+          localAddress,
+          localAddress,
           "It also needs Kafka at %s.%s".formatted(agent.get(SettingsFile.KAFKA), advice));
     }
     List<X509Certificate> authorities = Pem.certificates(server.toString(), cluster.certificates());
@@ -127,41 +127,42 @@ record HeadOfficeRoute(
     if (path.endsTlsEarly()
         && layout.isPackage()
         && environment.keySet().stream().anyMatch(name -> name.startsWith("SSL_CERT_"))) {
-      notes.accept(
+      messages.accept(
           "warning: the service does not get your SSL_CERT variables. If the proxy's certificate"
               + " needs them, add its authority with update-ca-certificates.");
     }
-    return new Choice(path.ownAddress(), "127.0.0.1", "It needs no other port there.");
+    return new Choice(path.localAddress(), "127.0.0.1", "It needs no other port there.");
   }
 
   private ProxySettings proxies() {
     return new ProxySettings(environment);
   }
 
-  private void setHeadOffice(boolean hasTunnel, Consumer<String> notes) throws IOException {
+  private void setHeadOffice(boolean hasTunnel, Consumer<String> messages) throws IOException {
     if (!hasTunnel) {
-      agent.remove(URL);
-    } else if (!given.has(URL)) {
-      agent.set(URL, "https://" + Urls.hostHeader(server));
+      agent.remove(URL_SETTING);
+    } else if (!overrides.has(URL_SETTING)) {
+      agent.set(URL_SETTING, "https://" + Urls.hostHeader(server));
     }
-    Optional<HttpProxy> proxy = proxies().proxyFor(server).filter(any -> hasTunnel);
+    Optional<HttpProxy> proxy = proxies().proxyFor(server).filter(unused -> hasTunnel);
     if (proxy.isEmpty()) {
-      agent.remove(PROXY);
-      agent.remove(PROXY_FILE);
-    } else if (given.has(PROXY) || !savedProxy(agent).equals(proxies().valueFor(server))) {
-      agent.set(PROXY, proxies().valueFor(server));
-      agent.remove(PROXY_FILE);
+      agent.remove(PROXY_SETTING);
+      agent.remove(PROXY_FILE_SETTING);
+    } else if (overrides.has(PROXY_SETTING)
+        || !savedProxy(agent).equals(proxies().valueFor(server))) {
+      agent.set(PROXY_SETTING, proxies().valueFor(server));
+      agent.remove(PROXY_FILE_SETTING);
     }
     proxy.ifPresent(
-        used ->
-            notes.accept(
+        httpProxy ->
+            messages.accept(
                 "The agent will use the proxy %s. Other commands need HTTPS_PROXY."
-                    .formatted(used)));
+                    .formatted(httpProxy)));
   }
 
   private String checkDirectKafka() throws IOException {
     try {
-      return KafkaReachability.ownAddress(agent.get(SettingsFile.KAFKA));
+      return KafkaReachability.localAddress(agent.get(SettingsFile.KAFKA));
     } catch (IOException e) {
       if (proxies().proxyFor(server).isEmpty()) {
         throw e;
@@ -178,10 +179,12 @@ record HeadOfficeRoute(
   private void requireUsable(Endpoint local, List<X509Certificate> authorities)
       throws IOException, CommandFailure {
     // The running agent still holds the port after the head office has moved, but cannot prove it.
-    boolean isOwn =
+    boolean isUsedByAgent =
         List.of(new SettingsFile(Role.AGENT, layout).get(SettingsFile.KAFKA).split(",", -1))
             .contains(local.toString());
-    if (!isOwn && !FreePortFinder.isFree(local.port()) && !leadsToCluster(local, authorities)) {
+    if (!isUsedByAgent
+        && !FreePortFinder.isFree(local.port())
+        && !leadsToCluster(local, authorities)) {
       throw CommandFailure.refused(
           "port %1$d is in use, but every site needs it on localhost for Kafka: stop its program; to find it: ss -ltnp sport = :%1$d"
               .formatted(local.port()));

@@ -18,11 +18,11 @@ import java.util.regex.Pattern;
  * NAME=HOST,HOST}.
  */
 public final class HostOptionParser {
-  private static final Pattern NAME =
+  private static final Pattern HOST_NAME =
       Pattern.compile("(?![0-9.]+$)[A-Za-z0-9]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?");
   private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
-  private static final Pattern ADDRESS = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
-  private static final Pattern LONG_ADDRESS = Pattern.compile("[0-9a-fA-F]*:[0-9a-fA-F:.]*");
+  private static final Pattern IPV4_ADDRESS = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
+  private static final Pattern IPV6_ADDRESS = Pattern.compile("[0-9a-fA-F]*:[0-9a-fA-F:.]*");
 
   private HostOptionParser() {}
 
@@ -31,72 +31,73 @@ public final class HostOptionParser {
    *
    * @throws CommandFailure if an option has another form, or names an unknown role
    */
-  static Map<String, Set<String>> read(Collection<String> options, Collection<String> names)
-      throws CommandFailure {
+  static Map<String, Set<String>> parseRoleHosts(
+      Collection<String> options, Collection<String> roleNames) throws CommandFailure {
     Map<String, Set<String>> hosts = new TreeMap<>();
     for (String option : options) {
-      int equals = option.indexOf('=');
-      if (equals < 1) {
-        throw refused("must be NAME=HOST,HOST, not '%s'".formatted(option));
+      int separatorIndex = option.indexOf('=');
+      if (separatorIndex < 1) {
+        throw usageError("must be NAME=HOST,HOST, not '%s'".formatted(option));
       }
-      String name = option.substring(0, equals);
-      if (!names.contains(name)) {
-        throw refused(
-            "unknown role \"%s\"; there are: %s".formatted(name, String.join(", ", names)));
+      String roleName = option.substring(0, separatorIndex);
+      if (!roleNames.contains(roleName)) {
+        throw usageError(
+            "unknown role \"%s\"; there are: %s".formatted(roleName, String.join(", ", roleNames)));
       }
-      for (String host : Arrays.asList(option.substring(equals + 1).split(",", -1))) {
-        hosts.computeIfAbsent(name, key -> new TreeSet<>()).add(host(host, name));
+      for (String host : Arrays.asList(option.substring(separatorIndex + 1).split(",", -1))) {
+        hosts.computeIfAbsent(roleName, key -> new TreeSet<>()).add(parseHost(host, roleName));
       }
     }
     return hosts;
   }
 
   /**
-   * Validates a host name or IP address for the role {@code name}, and normalizes it to the form
-   * used in certificates.
+   * Validates a host name or IP address for the role {@code roleName}, and normalizes it to the
+   * form used in certificates.
    *
    * @throws CommandFailure with {@code USAGE} if the text is neither a host name nor an address
    */
-  public static String host(String text, String name) throws CommandFailure {
+  public static String parseHost(String text, String roleName) throws CommandFailure {
     String host = text.replaceFirst("^\\[(.*:.*)]$", "$1");
-    if (NAME.matcher(host).matches() || ADDRESS.matcher(host).matches()) {
+    if (HOST_NAME.matcher(host).matches() || IPV4_ADDRESS.matcher(host).matches()) {
       return host;
     }
-    if (LONG_ADDRESS.matcher(host).matches()) {
+    if (IPV6_ADDRESS.matcher(host).matches()) {
       try {
         // Normalizes the IPv6 literal to the form used in certificates, without a DNS lookup.
         return InetAddress.getByName(host).getHostAddress();
       } catch (UnknownHostException e) {
-        throw notAHost(host, name);
+        throw notAHost(host, roleName);
       }
     }
-    throw notAHost(host, name);
+    throw notAHost(host, roleName);
   }
 
   /**
    * Validates and normalizes the head office's {@code --host}. A name that does not resolve yet
-   * causes only a message to {@code notes}, because the local services do not need it.
+   * causes only a message to {@code messages}, because the local services do not need it.
    *
    * @throws CommandFailure with {@code USAGE} for a malformed host or a wildcard address
    */
-  public static String ofServer(String text, Consumer<String> notes) throws CommandFailure {
-    String host = host(text, "this machine");
-    InetSocketAddress found = new InetSocketAddress(host, 0);
-    if (found.isUnresolved()) {
-      notes.accept(
+  public static String parseServerHost(String text, Consumer<String> messages)
+      throws CommandFailure {
+    String host = parseHost(text, "this machine");
+    InetSocketAddress address = new InetSocketAddress(host, 0);
+    if (address.isUnresolved()) {
+      messages.accept(
           "This machine cannot find %s. Other sites and users need that name in DNS."
               .formatted(host));
-    } else if (found.getAddress().isAnyLocalAddress()) {
-      throw refused("give the address that other sites connect to, not " + text);
+    } else if (address.getAddress().isAnyLocalAddress()) {
+      throw usageError("give the address that other sites connect to, not " + text);
     }
     return host;
   }
 
-  private static CommandFailure notAHost(String host, String name) {
-    return refused("'%s' of %s is neither a host name nor an address".formatted(host, name));
+  private static CommandFailure notAHost(String host, String roleName) {
+    return usageError("'%s' of %s is neither a host name nor an address".formatted(host, roleName));
   }
 
-  private static CommandFailure refused(String problem) {
+  private static CommandFailure usageError(String problem) {
     return CommandFailure.usage("--host: " + problem);
   }
 }

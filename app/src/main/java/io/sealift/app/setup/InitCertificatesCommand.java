@@ -81,13 +81,13 @@ public final class InitCertificatesCommand extends Subcommand {
       description =
           "Replace the certificates of these roles. 'ca' creates a new authority; the old one stays"
               + " trusted.")
-  private List<String> rotate = List.of();
+  private List<String> rolesToRotate = List.of();
 
   @Option(
       names = "--forget-old-ca",
       description =
           "Trust only the newest authority. Refused while a role has a certificate of an old one.")
-  private boolean forget;
+  private boolean forgetOldAuthorities;
 
   /** Creates a command that reads the time from this clock. */
   public InitCertificatesCommand(InstantSource clock) {
@@ -99,38 +99,38 @@ public final class InitCertificatesCommand extends Subcommand {
     CountOptionValidator.requireUpTo(MAX_BROKERS, "--brokers", brokers);
     CountOptionValidator.requireUpTo(MAX_DAYS, "--days", days);
     if (Files.isDirectory(directory.resolve("agent"))
-        && (forget || rotate.contains(CertificateDirectory.AUTHORITY))) {
+        && (forgetOldAuthorities || rolesToRotate.contains(CertificateDirectory.AUTHORITY))) {
       throw CommandFailure.refused(directory + " is from server init")
           .with(Remedy.of("to replace its authority", "server init", "--new-authority"));
     }
-    List<String> names = names();
-    Map<String, Set<String>> given = HostOptionParser.read(hosts, names);
-    for (String name : rotate) {
-      if (!names.contains(name) && !name.equals(CertificateDirectory.AUTHORITY)) {
+    List<String> roleNames = roleNames();
+    Map<String, Set<String>> hostsByRole = HostOptionParser.parseRoleHosts(hosts, roleNames);
+    for (String name : rolesToRotate) {
+      if (!roleNames.contains(name) && !name.equals(CertificateDirectory.AUTHORITY)) {
         throw CommandFailure.usage(
             "--rotate: unknown role \"%s\"; there are: ca, %s"
-                .formatted(name, String.join(", ", names)));
+                .formatted(name, String.join(", ", roleNames)));
       }
     }
     Instant now = clock.instant();
     CertificateDirectory certificates =
         new CertificateDirectory(directory, now, Duration.ofDays(days));
-    requireValid(certificates, names, given, now);
-    create(certificates, names, given);
-    print(certificates, names);
+    requireValid(certificates, roleNames, hostsByRole, now);
+    create(certificates, roleNames, hostsByRole);
+    print(certificates, roleNames);
   }
 
-  private List<String> names() throws CommandFailure {
-    List<String> names = new ArrayList<>();
+  private List<String> roleNames() throws CommandFailure {
+    List<String> roleNames = new ArrayList<>();
     for (int number = 1; number <= brokers; number++) {
-      names.add(Principals.broker(number));
+      roleNames.add(Principals.broker(number));
     }
-    names.add(Principals.COORDINATOR);
+    roleNames.add(Principals.COORDINATOR);
     for (RegionId region : RegionNameParser.parse("--regions", regions)) {
-      names.add(Principals.agent(region));
+      roleNames.add(Principals.agent(region));
     }
-    names.addAll(List.of(Principals.PRODUCER, Principals.MONITOR, Principals.ADMIN));
-    return names;
+    roleNames.addAll(List.of(Principals.PRODUCER, Principals.MONITOR, Principals.ADMIN));
+    return roleNames;
   }
 
   /**
@@ -138,10 +138,10 @@ public final class InitCertificatesCommand extends Subcommand {
    * of its existing certificate.
    */
   private static Set<String> hostsOf(
-      CertificateDirectory certificates, String name, Map<String, Set<String>> given)
+      CertificateDirectory certificates, String name, Map<String, Set<String>> hostsByRole)
       throws IOException {
-    if (given.containsKey(name)) {
-      return given.get(name);
+    if (hostsByRole.containsKey(name)) {
+      return hostsByRole.get(name);
     }
     RoleCertificateFiles role = certificates.role(name);
     return role.isPresent() ? role.hosts() : Principals.hosts(name, name);
@@ -152,32 +152,33 @@ public final class InitCertificatesCommand extends Subcommand {
    * --rotate}, so that a cluster starts with a newer Compose file, or with a new public host.
    */
   private static boolean gainsHosts(
-      RoleCertificateFiles role, String name, Map<String, Set<String>> given) throws IOException {
-    Set<String> wanted = given.getOrDefault(name, Set.of());
-    return wanted.containsAll(role.hosts()) && wanted.size() > role.hosts().size();
+      RoleCertificateFiles role, String name, Map<String, Set<String>> hostsByRole)
+      throws IOException {
+    Set<String> requestedHosts = hostsByRole.getOrDefault(name, Set.of());
+    return requestedHosts.containsAll(role.hosts()) && requestedHosts.size() > role.hosts().size();
   }
 
   /** Checks all existing certificates before any is changed, and reports all problems at once. */
   private void requireValid(
       CertificateDirectory certificates,
-      List<String> names,
-      Map<String, Set<String>> given,
+      List<String> roleNames,
+      Map<String, Set<String>> hostsByRole,
       Instant now)
       throws IOException, CommandFailure {
     List<String> problems = new ArrayList<>();
-    for (String name : names) {
+    for (String name : roleNames) {
       RoleCertificateFiles role = certificates.role(name);
-      if (!role.isPresent() || rotate.contains(name)) {
+      if (!role.isPresent() || rolesToRotate.contains(name)) {
         continue;
       }
-      if (!role.hosts().equals(hostsOf(certificates, name, given))
-          && !gainsHosts(role, name, given)) {
+      if (!role.hosts().equals(hostsOf(certificates, name, hostsByRole))
+          && !gainsHosts(role, name, hostsByRole)) {
         problems.add(
             "%s: its certificate is for %s, not for %s; --rotate %s replaces it"
                 .formatted(
                     name,
                     String.join(", ", role.hosts()),
-                    String.join(", ", new TreeSet<>(hostsOf(certificates, name, given))),
+                    String.join(", ", new TreeSet<>(hostsOf(certificates, name, hostsByRole))),
                     name));
       }
       if (role.expiresAt().isBefore(now)) {
@@ -202,37 +203,39 @@ public final class InitCertificatesCommand extends Subcommand {
       return false;
     }
     List<X509Certificate> authorities = certificates.authorities();
-    return role.isSignedBy(forget ? authorities.subList(0, 1) : authorities);
+    return role.isSignedBy(forgetOldAuthorities ? authorities.subList(0, 1) : authorities);
   }
 
   private void create(
-      CertificateDirectory certificates, List<String> names, Map<String, Set<String>> given)
+      CertificateDirectory certificates,
+      List<String> roleNames,
+      Map<String, Set<String>> hostsByRole)
       throws IOException {
-    if (!certificates.hasAuthority() || rotate.contains(CertificateDirectory.AUTHORITY)) {
+    if (!certificates.hasAuthority() || rolesToRotate.contains(CertificateDirectory.AUTHORITY)) {
       certificates.createAuthority();
     }
-    for (String name : names) {
+    for (String name : roleNames) {
       if (!certificates.role(name).isPresent()
-          || rotate.contains(name)
-          || gainsHosts(certificates.role(name), name, given)) {
-        certificates.issue(name, hostsOf(certificates, name, given));
+          || rolesToRotate.contains(name)
+          || gainsHosts(certificates.role(name), name, hostsByRole)) {
+        certificates.issue(name, hostsOf(certificates, name, hostsByRole));
       }
     }
-    if (forget) {
+    if (forgetOldAuthorities) {
       certificates.removeOldAuthorities();
     }
-    certificates.writeAuthorities(names);
+    certificates.writeAuthorities(roleNames);
   }
 
-  private void print(CertificateDirectory certificates, List<String> names) throws IOException {
+  private void print(CertificateDirectory certificates, List<String> roleNames) throws IOException {
     Map<String, Instant> expiry = new LinkedHashMap<>();
-    for (String name : names) {
+    for (String name : roleNames) {
       expiry.put(name, certificates.role(name).expiresAt());
     }
-    printout.result(Map.of("done", certificates.done()), Map.of("expiresAt", expiry));
-    certificates.done().forEach(printout::line);
-    if (certificates.done().isEmpty()) {
-      printout.line("nothing to do: all %d certificates exist".formatted(names.size()));
+    commandOutput.result(Map.of("done", certificates.changes()), Map.of("expiresAt", expiry));
+    certificates.changes().forEach(commandOutput::line);
+    if (certificates.changes().isEmpty()) {
+      commandOutput.line("nothing to do: all %d certificates exist".formatted(roleNames.size()));
     }
   }
 }

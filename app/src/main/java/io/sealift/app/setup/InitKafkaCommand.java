@@ -55,20 +55,20 @@ public final class InitKafkaCommand extends Subcommand {
       paramLabel = "REGION",
       description =
           "Regions that no longer exist: delete their topics with all records, and their rules.")
-  private List<String> removed = List.of();
+  private List<String> regionsToRemove = List.of();
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
     CountOptionValidator.requireUpTo(MAX_REPLICAS, "--replication-factor", replicas);
-    List<RegionId> kept = RegionNameParser.parse("--regions", regions);
-    List<RegionId> deletedRegions = RegionNameParser.parse("--remove", removed);
-    if (kept.isEmpty() && deletedRegions.isEmpty()) {
+    List<RegionId> activeRegions = RegionNameParser.parse("--regions", regions);
+    List<RegionId> deletedRegions = RegionNameParser.parse("--remove", regionsToRemove);
+    if (activeRegions.isEmpty() && deletedRegions.isEmpty()) {
       throw CommandFailure.usage("give --regions, --remove or both");
     }
-    Map<RegionId, String> agents = Principals.agents(kept);
+    Map<RegionId, String> userByRegion = Principals.agents(activeRegions);
     for (String user : users) {
-      agents.put(
-          kept.stream()
+      userByRegion.put(
+          activeRegions.stream()
               .filter(region -> Principals.isAgent(user, region))
               .findFirst()
               .orElseThrow(
@@ -77,43 +77,44 @@ public final class InitKafkaCommand extends Subcommand {
                           "--user: %s belongs to none of the regions".formatted(user))),
           user);
     }
-    if (!Collections.disjoint(kept, deletedRegions)) {
+    if (!Collections.disjoint(activeRegions, deletedRegions)) {
       throw CommandFailure.usage("--remove and --regions must not name the same region");
     }
     KafkaVersionCheck.require(options.kafka());
     ClusterProvisioner provisioner = new ClusterProvisioner(options.kafka());
-    for (RegionId region : kept) {
-      if (users.contains(agents.get(region))) {
-        provisioner.revoke(old -> Principals.isAgent(old, region) && !users.contains(old));
+    for (RegionId region : activeRegions) {
+      if (users.contains(userByRegion.get(region))) {
+        provisioner.revoke(
+            principal -> Principals.isAgent(principal, region) && !users.contains(principal));
       }
     }
     ClusterProvisioner.Removed deletion = provisioner.remove(deletedRegions);
     ClusterProvisioner.Outcome outcome =
-        kept.isEmpty()
+        activeRegions.isEmpty()
             ? new ClusterProvisioner.Outcome(List.of(), List.of(), List.of(), List.of())
-            : provisioner.provision(kept, agents, (short) replicas);
+            : provisioner.provision(activeRegions, userByRegion, (short) replicas);
     Map<String, List<String>> result = new LinkedHashMap<>();
     List<String> lines = new ArrayList<>();
     report("topics", "created topic ", outcome.topics(), result, lines);
-    report("rules", "created rule: ", outcome.rules(), result, lines);
+    report("rules", "created rule: ", outcome.acls(), result, lines);
     report("deletedTopics", "deleted topic ", deletion.topics(), result, lines);
-    report("deletedRules", "deleted rule: ", deletion.rules(), result, lines);
+    report("deletedRules", "deleted rule: ", deletion.acls(), result, lines);
     if (lines.isEmpty()) {
       lines.add("nothing to do: all topics and access rules exist");
     }
-    report("others", "kept a rule that is not needed: ", outcome.others(), result, lines);
+    report("others", "kept a rule that is not needed: ", outcome.unneededAcls(), result, lines);
     report("warnings", "warning: ", outcome.warnings(), result, lines);
-    printout.result(result);
-    lines.forEach(printout::line);
+    commandOutput.result(result);
+    lines.forEach(commandOutput::line);
   }
 
   private static void report(
       String field,
-      String words,
+      String prefix,
       List<String> names,
       Map<String, List<String>> result,
       List<String> lines) {
     result.put(field, names);
-    names.forEach(name -> lines.add(words + name));
+    names.forEach(name -> lines.add(prefix + name));
   }
 }

@@ -39,7 +39,7 @@ import java.util.Optional;
  *     because only the first use can create the access key
  */
 record JoinClient(
-    ApiClient server,
+    ApiClient client,
     List<X509Certificate> authorities,
     JoinToken token,
     TlsCertificate key,
@@ -56,16 +56,16 @@ record JoinClient(
     try {
       PinnedCoordinatorEndpoint cluster =
           PinnedCoordinatorEndpoint.at(url, token::pins, environment)
-              .orElseThrow(() -> anotherAuthority(url));
+              .orElseThrow(() -> authorityMismatch(url));
       return new JoinClient(
-          cluster.server().withTimeout(TIMEOUT),
+          cluster.client().withTimeout(TIMEOUT),
           cluster.authorities(),
           token,
           key,
           Optional.empty());
     } catch (IOException e) {
       ApiConnectionDiagnosis.requireNoFault(url, environment, e);
-      throw explained(url, e);
+      throw explainFailure(url, e);
     }
   }
 
@@ -74,7 +74,7 @@ record JoinClient(
    *
    * @param trusted the CA certificates for verifying the coordinator
    */
-  static SiteApi.AuthorityJson clusterAt(
+  static SiteApi.AuthorityJson fetchClusterInfo(
       URI url, List<X509Certificate> trusted, Map<String, String> environment)
       throws IOException, InterruptedException, CommandFailure {
     try {
@@ -89,11 +89,11 @@ record JoinClient(
             e);
       }
       ApiConnectionDiagnosis.requireNoFault(url, environment, e);
-      throw explained(url, e);
+      throw explainFailure(url, e);
     }
   }
 
-  private static IOException explained(URI url, IOException e) {
+  private static IOException explainFailure(URI url, IOException e) {
     if (e.getCause() instanceof SocketException
         || e.getCause() instanceof SocketTimeoutException
         || e.getCause() instanceof UnknownHostException) {
@@ -105,47 +105,47 @@ record JoinClient(
     return e;
   }
 
-  private static CommandFailure anotherAuthority(URI url) {
+  private static CommandFailure authorityMismatch(URI url) {
     return CommandFailure.refused(
         "%s has another authority than the token names, so the token was not sent; copy the whole line of 'sealift region add' again"
             .formatted(url));
   }
 
-  JoinClient asking(SiteApi.JoiningLogin wanted) {
-    return new JoinClient(server, authorities, token, key, Optional.of(wanted));
+  JoinClient withLogin(SiteApi.JoiningLogin requestedLogin) {
+    return new JoinClient(client, authorities, token, key, Optional.of(requestedLogin));
   }
 
   /** Redeems the token, and returns the id of the access key that it grants this user, if any. */
   Optional<String> accessKeyId() throws IOException, InterruptedException {
-    return server.call(SiteApi.JOIN, request()).accessKeyId();
+    return client.call(SiteApi.JOIN, request()).accessKeyId();
   }
 
   /** Checks the token without using it up. */
   JoinStatusJson status() throws IOException, InterruptedException {
-    return server.call(SiteApi.GET_JOIN_STATUS, request());
+    return client.call(SiteApi.GET_JOIN_STATUS, request());
   }
 
   /** Redeems the token for the agent's certificate. Idempotent for the same key. */
-  TlsCertificate certificate() throws IOException, InterruptedException {
+  TlsCertificate requestCertificate() throws IOException, InterruptedException {
     return new TlsCertificate(
         Pem.certificates(
-            server.endpoint().toString(), server.call(SiteApi.JOIN, request()).certificate()),
+            client.endpoint().toString(), client.call(SiteApi.JOIN, request()).certificate()),
         key.key());
   }
 
-  SiteApi.AuthorityJson cluster() throws IOException, InterruptedException {
-    return server.call(SiteApi.GET_AUTHORITY);
+  SiteApi.AuthorityJson fetchClusterInfo() throws IOException, InterruptedException {
+    return client.call(SiteApi.GET_AUTHORITY);
   }
 
   /**
    * Redeems the join token, and decrypts the key ring in the response.
    *
-   * @param lineKey the one-time key from the {@code sealift join} command line
+   * @param oneTimeKey the one-time key from the {@code sealift join} command line
    */
-  BackupContents keyRing(RecoveryKey lineKey)
+  BackupContents fetchKeyRing(RecoveryKey oneTimeKey)
       throws IOException, InterruptedException, CommandFailure {
-    SiteApi.JoinedJson joined = server.call(SiteApi.JOIN, request());
-    String file =
+    SiteApi.JoinedJson joined = client.call(SiteApi.JOIN, request());
+    String encodedRing =
         joined
             .keyRing()
             .orElseThrow(
@@ -159,8 +159,8 @@ record JoinClient(
                                 "--recovery-key",
                                 "KEYFILE")));
     return ForwardCompatibleJson.read(
-        SealedBackup.decode("the region's key ring", file)
-            .content(lineKey, lineKey.publicHalf().headOffice()),
+        SealedBackup.decode("the region's key ring", encodedRing)
+            .content(oneTimeKey, oneTimeKey.publicHalf().headOffice()),
         BackupContents.class);
   }
 
@@ -169,7 +169,7 @@ record JoinClient(
     return new SiteApi.Joining(token.text(), Base64.getEncoder().encodeToString(publicKey), login);
   }
 
-  static boolean runs(List<AgentJson> agents, String agentId) {
+  static boolean isAgentAlive(List<AgentJson> agents, String agentId) {
     return agents.stream()
         .anyMatch(agent -> agent.alive() && agent.agentId().value().equals(agentId));
   }

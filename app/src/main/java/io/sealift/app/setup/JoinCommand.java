@@ -96,7 +96,7 @@ public final class JoinCommand extends Subcommand {
   @Mixin private SetupOptions options = new SetupOptions();
 
   /** The key in the join token that decrypts the region's key ring, if the token has one. */
-  private Optional<RecoveryKey> lineKey = Optional.empty();
+  private Optional<RecoveryKey> oneTimeKey = Optional.empty();
 
   private record Joined(
       String region,
@@ -107,7 +107,7 @@ public final class JoinCommand extends Subcommand {
       Optional<List<String>> start,
       Optional<String> context) {}
 
-  private record Saved(SiteLoginStore login, ClientSettings settings, AccountId account) {}
+  private record Saved(SiteLoginStore loginStore, ClientSettings settings, AccountId account) {}
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
@@ -116,26 +116,26 @@ public final class JoinCommand extends Subcommand {
       throw CommandFailure.usage("URL: must start with https://");
     }
     if (tokenText != null && certificateOnly != null) {
-      fetchCertificate(server, token(tokenText), certificateOnly);
+      fetchCertificate(server, parseToken(tokenText), certificateOnly);
       return;
     }
     Optional<JoinToken> token =
-        tokenText == null ? Optional.empty() : Optional.of(token(tokenText));
+        tokenText == null ? Optional.empty() : Optional.of(parseToken(tokenText));
     MachineLayout layout = options.layout();
     try (EffectiveUser.Scope services = layout.handOverToServices()) {
       if (token.isPresent()) {
         join(layout, server, token.get());
       } else {
-        follow(layout, server);
+        updateServerAddress(layout, server);
       }
     }
   }
 
   /** Points a joined site to the head office's new address. This needs no join token. */
-  private void follow(MachineLayout layout, URI server)
+  private void updateServerAddress(MachineLayout layout, URI server)
       throws IOException, InterruptedException, CommandFailure {
     SettingsFile agent = new SettingsFile(Role.AGENT, layout);
-    if (agent.isNew() || certificateOnly != null || !options.given().values().isEmpty()) {
+    if (agent.isNew() || certificateOnly != null || !options.overrides().values().isEmpty()) {
       throw CommandFailure.usage(
           "--token: is missing; copy the whole line of 'sealift region add'"
               + (agent.isNew() ? "" : ". To move a store, see docs/guides/sites.md#move-a-store"));
@@ -143,56 +143,66 @@ public final class JoinCommand extends Subcommand {
     setHost(agent);
     List<X509Certificate> trusted = layout.agentCertificate().authorities();
     HeadOfficeRoute route =
-        HeadOfficeRoute.of(layout, agent, server, options.given(), environment());
-    SiteApi.AuthorityJson cluster = JoinClient.clusterAt(server, trusted, route.environment());
-    var local = route.configure(cluster, printout::line);
-    RecoveryKeyPinning.of(agent, cluster.recoveryKeys(), force).checked().save(printout);
+        HeadOfficeRoute.of(layout, agent, server, options.overrides(), environment());
+    SiteApi.AuthorityJson cluster =
+        JoinClient.fetchClusterInfo(server, trusted, route.environment());
+    var routeChoice = route.configure(cluster, commandOutput::line);
+    RecoveryKeyPinning.of(agent, cluster.recoveryKeys(), force).validate().save(commandOutput);
     String region = agent.get(SettingsFile.REGION);
     SystemdServices services = new SystemdServices(layout);
     try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
       if (SavedContexts.directory(environment()).filter(Files::exists).isPresent()) {
-        SiteLoginStore.of(environment(), layout, region, printout::line).move(server);
+        SiteLoginStore.of(environment(), layout, region, commandOutput::line)
+            .updateServerAddress(server);
       }
       agent.save();
-      KafkaIpVersion.save(layout, local.ofKafkaClients());
+      KafkaIpVersion.save(layout, routeChoice.kafkaClientAddress());
       if (services.canStart()) {
         services.run("restart", agent);
       }
     }
-    printout.line("Region %s now uses the server %s.".formatted(region, server));
-    printout.line(local.ports());
-    Optional<List<String>> start =
+    commandOutput.line("Region %s now uses the server %s.".formatted(region, server));
+    commandOutput.line(routeChoice.portsMessage());
+    Optional<List<String>> startCommands =
         services.canStart()
             ? Optional.empty()
-            : Optional.of(services.printCommands(spec().root().name(), List.of(agent), printout));
+            : Optional.of(
+                services.printCommands(spec().root().name(), List.of(agent), commandOutput));
     String id = agent.get(SettingsFile.AGENT_ID);
-    String address = address(agent, local.own());
-    printout.result(
+    String address = advertisedAddress(agent, routeChoice.localAddress());
+    commandOutput.result(
         new Joined(
-            region, id, address, start.isEmpty(), Optional.empty(), start, Optional.empty()));
+            region,
+            id,
+            address,
+            startCommands.isEmpty(),
+            Optional.empty(),
+            startCommands,
+            Optional.empty()));
   }
 
   private void setHost(SettingsFile agent) throws CommandFailure {
     if (host != null) {
-      agent.set(SettingsFile.HOST, HostOptionParser.host(host, "this machine"));
+      agent.set(SettingsFile.HOST, HostOptionParser.parseHost(host, "this machine"));
     }
   }
 
-  private static String address(SettingsFile agent, String own) throws IOException {
-    return agent.get(SettingsFile.HOST).isEmpty() ? own : agent.get(SettingsFile.HOST);
+  private static String advertisedAddress(SettingsFile agent, String localAddress)
+      throws IOException {
+    return agent.get(SettingsFile.HOST).isEmpty() ? localAddress : agent.get(SettingsFile.HOST);
   }
 
-  private JoinToken token(String tokenText) throws IOException, CommandFailure {
+  private JoinToken parseToken(String tokenText) throws IOException, CommandFailure {
     String text =
         tokenText.equals("-")
             ? new String(readInput(MAX_TOKEN_BYTES), StandardCharsets.UTF_8)
             : tokenText;
-    Optional<NewerReleaseException> newer = NewerFormatDetector.of(text.strip(), "sl1.");
+    Optional<NewerReleaseException> newer = NewerFormatDetector.detect(text.strip(), "sl1.");
     if (newer.isPresent()) {
       throw UpgradeNeededException.toRead("the token", newer.get());
     }
-    lineKey = RecoveryKey.inToken(text);
-    return JoinToken.parse(lineKey.map(key -> text.replace(key.tokenSuffix(), "")).orElse(text))
+    oneTimeKey = RecoveryKey.findInToken(text);
+    return JoinToken.parse(oneTimeKey.map(key -> text.replace(key.tokenSuffix(), "")).orElse(text))
         .orElseThrow(
             () ->
                 CommandFailure.usage(
@@ -202,87 +212,97 @@ public final class JoinCommand extends Subcommand {
 
   private void fetchCertificate(URI server, JoinToken token, Path directory)
       throws IOException, InterruptedException, CommandFailure {
-    if (host != null || !options.given().values().isEmpty()) {
+    if (host != null || !options.overrides().values().isEmpty()) {
       throw CommandFailure.usage("--certificate-only: writes no settings, so it takes none");
     }
-    if (lineKey.isPresent()) {
+    if (oneTimeKey.isPresent()) {
       throw CommandFailure.usage(
           "--certificate-only: restores no key ring; use a line that was made without"
               + " --recovery-key");
     }
-    JoinKeyPair key = JoinKeyPair.of(new RoleCertificateFiles(directory), token);
-    JoinClient client = JoinClient.connect(server, token, key.key(), environment());
+    JoinKeyPair keyPair = JoinKeyPair.of(new RoleCertificateFiles(directory), token);
+    JoinClient client = JoinClient.connect(server, token, keyPair.key(), environment());
     JoinStatusJson status = client.status();
-    key.certify(client);
-    printout.result(Map.of("region", status.region()), Map.of("kafka", status.kafka()));
-    printout.line(
+    keyPair.obtainCertificate(client);
+    commandOutput.result(Map.of("region", status.region()), Map.of("kafka", status.kafka()));
+    commandOutput.line(
         "%s has a certificate for the agents of region %s.".formatted(directory, status.region()));
   }
 
   private void join(MachineLayout layout, URI server, JoinToken token)
       throws IOException, InterruptedException, CommandFailure {
     SettingsFile agent = new SettingsFile(Role.AGENT, layout);
-    options.given().applyTo(List.of(agent));
+    options.overrides().applyTo(List.of(agent));
     setHost(agent);
-    StoreSetup store = StoreSetup.of(layout, agent, options.given(), environment());
-    JoinKeyPair key = JoinKeyPair.of(layout.agentCertificate(), token);
+    StoreSetup store = StoreSetup.of(layout, agent, options.overrides(), environment());
+    JoinKeyPair keyPair = JoinKeyPair.of(layout.agentCertificate(), token);
     HeadOfficeRoute route =
-        HeadOfficeRoute.of(layout, agent, server, options.given(), environment());
-    JoinClient client = JoinClient.connect(server, token, key.key(), route.environment());
+        HeadOfficeRoute.of(layout, agent, server, options.overrides(), environment());
+    JoinClient client = JoinClient.connect(server, token, keyPair.key(), route.environment());
     JoinStatusJson status = client.status();
     requireSameCluster(layout, agent, status.region().value(), client.authorities());
-    agent.nameAgent(
+    agent.setAgentIdentityIfMissing(
         status.region(), AgentId.of(status.region(), token.id().substring(0, ID_CHARACTERS)));
-    SiteApi.AuthorityJson cluster = client.cluster();
-    var local = route.configure(cluster, printout::line);
+    SiteApi.AuthorityJson cluster = client.fetchClusterInfo();
+    var routeChoice = route.configure(cluster, commandOutput::line);
     agent.requireFreePorts();
-    RecoveryKeyPinning pin = RecoveryKeyPinning.of(agent, cluster.recoveryKeys(), force).checked();
-    List<String> lost =
-        store.check(1, new JoinPreconditions(agent, status, force, lineKey.isPresent())::lostParts);
-    Optional<SiteLoginStore> login = Optional.empty();
+    RecoveryKeyPinning pinning =
+        RecoveryKeyPinning.of(agent, cluster.recoveryKeys(), force).validate();
+    List<String> lostParts =
+        store.check(
+            1, new JoinPreconditions(agent, status, force, oneTimeKey.isPresent())::lostParts);
+    Optional<SiteLoginStore> loginStore = Optional.empty();
     if (status.imagesOf().isPresent()) {
       try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
-        login =
+        loginStore =
             Optional.of(
                 SiteLoginStore.of(
-                    route.environment(), layout, status.region().value(), printout::line));
-        client = client.asking(login.get().prepare(token));
+                    route.environment(), layout, status.region().value(), commandOutput::line));
+        client = client.withLogin(loginStore.get().prepare(token));
       }
     }
 
     layout.createDirectories(agent.directories());
     layout.createCertificateDirectories(List.of(MachineLayout.AGENT));
-    if (!key.hasCertificate()) {
-      key.certify(client);
+    if (!keyPair.hasCertificate()) {
+      keyPair.obtainCertificate(client);
     }
 
-    Optional<Saved> saved =
-        login.isPresent()
-            ? save(login.get(), server, client, status.imagesOf().orElseThrow())
+    Optional<Saved> savedLogin =
+        loginStore.isPresent()
+            ? saveLogin(loginStore.get(), server, client, status.imagesOf().orElseThrow())
             : Optional.empty();
-    store.save(printout::line);
-    if (lineKey.isPresent()) {
+    store.save(commandOutput::line);
+    if (oneTimeKey.isPresent()) {
       KeyRingRestorer.of(
               status.region(),
               store.settings(),
               Path.of(agent.get(SettingsFile.KEY_RING)),
               Path.of(agent.get(SettingsFile.STORE)))
-          .takeOver(client.keyRing(lineKey.get()), change -> printout.line("Key ring: " + change));
+          .importRing(
+              client.fetchKeyRing(oneTimeKey.get()),
+              change -> commandOutput.line("Key ring: " + change));
     }
-    pin.save(printout);
+    pinning.save(commandOutput);
     agent.save();
-    KafkaIpVersion.save(layout, local.ofKafkaClients());
+    KafkaIpVersion.save(layout, routeChoice.kafkaClientAddress());
     try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
-      finish(new SystemdServices(layout), agent, address(agent, local.own()), client, lost, saved);
+      finish(
+          new SystemdServices(layout),
+          agent,
+          advertisedAddress(agent, routeChoice.localAddress()),
+          client,
+          lostParts,
+          savedLogin);
     }
   }
 
-  private Optional<Saved> save(
-      SiteLoginStore login, URI server, JoinClient client, AccountId account)
+  private Optional<Saved> saveLogin(
+      SiteLoginStore loginStore, URI server, JoinClient client, AccountId account)
       throws IOException, InterruptedException, CommandFailure {
     Optional<String> id = client.accessKeyId();
     if (id.isEmpty()) {
-      printout.line(
+      commandOutput.line(
           "warning: no login was saved, because this token's access key is disabled, or another"
               + " user has it. At the server, check 'sealift account list', and get a new line with"
               + " 'sealift region add'.");
@@ -291,8 +311,8 @@ public final class JoinCommand extends Subcommand {
     AccessKey key = new AccessKey(id.get(), client.login().orElseThrow().secret());
     return Optional.of(
         new Saved(
-            login,
-            EffectiveUser.asRoot(() -> login.save(server, client.authorities(), key)),
+            loginStore,
+            EffectiveUser.asRoot(() -> loginStore.save(server, client.authorities(), key)),
             account));
   }
 
@@ -304,11 +324,11 @@ public final class JoinCommand extends Subcommand {
           "this machine is an agent of region %s, but the token is for %s; run this command at the new site"
               .formatted(agent.get(SettingsFile.REGION), region));
     }
-    RoleCertificateFiles old = layout.agentCertificate();
-    if (!force && old.isPresent() && !old.isSignedBy(authorities)) {
+    RoleCertificateFiles existingCertificate = layout.agentCertificate();
+    if (!force && existingCertificate.isPresent() && !existingCertificate.isSignedBy(authorities)) {
       throw CommandFailure.refused(
           "%s has a certificate of another cluster; if it is the same cluster with a new authority, add --force"
-              .formatted(old.directory()));
+              .formatted(existingCertificate.directory()));
     }
   }
 
@@ -317,46 +337,48 @@ public final class JoinCommand extends Subcommand {
       SettingsFile agent,
       String address,
       JoinClient client,
-      List<String> lost,
-      Optional<Saved> saved)
+      List<String> lostParts,
+      Optional<Saved> savedLogin)
       throws IOException, InterruptedException, CommandFailure {
     String region = agent.get(SettingsFile.REGION);
     String agentId = agent.get(SettingsFile.AGENT_ID);
-    boolean runs = services.canStart() && lost.isEmpty();
+    boolean isRunning = services.canStart() && lostParts.isEmpty();
     Optional<List<LinkJson>> links = Optional.empty();
-    Optional<List<String>> start = Optional.empty();
+    Optional<List<String>> startCommands = Optional.empty();
     if (services.canStart()) {
-      printout.line("Starting the agent ...");
-      if (runs) {
-        services.run("restart", agent, () -> JoinClient.runs(client.status().agents(), agentId));
+      commandOutput.line("Starting the agent ...");
+      if (isRunning) {
+        services.run(
+            "restart", agent, () -> JoinClient.isAgentAlive(client.status().agents(), agentId));
       } else {
         services.restartInBackground(agent);
       }
     }
-    printout.line(
+    commandOutput.line(
         "This machine has joined region %s, as agent %s at %s."
             .formatted(region, agentId, address));
-    if (runs) {
+    if (isRunning) {
       links = Optional.of(printLinks(client, region));
     } else if (!services.canStart()) {
-      start = Optional.of(services.printCommands(spec().root().name(), List.of(agent), printout));
+      startCommands =
+          Optional.of(services.printCommands(spec().root().name(), List.of(agent), commandOutput));
     }
-    for (String part : lost) {
-      printout.line(
+    for (String part : lostParts) {
+      commandOutput.line(
           "The agent stops until the %s is back, or an administrator gives it up: %s"
-              .formatted(
-                  part.replace('-', ' '), program().command("region accept-" + part, region)));
+              .formatted(part.replace('-', ' '), hints().command("region accept-" + part, region)));
     }
     Optional<String> context = Optional.empty();
-    if (saved.isPresent()) {
-      SiteLoginStore login = saved.get().login();
-      if (runs) {
-        login.awaitSite(saved.get().settings());
+    if (savedLogin.isPresent()) {
+      SiteLoginStore loginStore = savedLogin.get().loginStore();
+      if (isRunning) {
+        loginStore.awaitSite(savedLogin.get().settings());
       }
-      login.describe(saved.get().account());
-      context = Optional.of(login.context());
+      loginStore.describe(savedLogin.get().account());
+      context = Optional.of(loginStore.contextName());
     }
-    printout.result(new Joined(region, agentId, address, runs, links, start, context));
+    commandOutput.result(
+        new Joined(region, agentId, address, isRunning, links, startCommands, context));
   }
 
   private List<LinkJson> printLinks(JoinClient client, String region)
@@ -364,14 +386,14 @@ public final class JoinCommand extends Subcommand {
     RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, LINK_TIMEOUT);
     List<LinkJson> links = client.status().links();
     while (links.stream().anyMatch(link -> link.state().is(LinkJson.LinkState.UNKNOWN))
-        && !retries.isOver()) {
+        && !retries.isTimedOut()) {
       retries.pause();
       links = client.status().links();
     }
-    RegionLinkTable.print(links, printout);
+    RegionLinkTable.print(links, commandOutput);
     if (links.stream()
         .anyMatch(link -> link.problem().isPresent() && link.source().value().equals(region))) {
-      printout.line(
+      commandOutput.line(
           "%s can receive images, also while other sites cannot reach it.".formatted(region));
     }
     return links;

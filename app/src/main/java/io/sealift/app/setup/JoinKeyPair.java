@@ -19,20 +19,20 @@ import java.time.Instant;
  *
  * @param key the private key, with a self-signed certificate that contains the token's SHA-256 hash
  */
-record JoinKeyPair(RoleCertificateFiles role, TlsCertificate key) {
+record JoinKeyPair(RoleCertificateFiles certificateFiles, TlsCertificate key) {
   private static final String FILE = "join.pem";
 
   /**
    * Loads the key pair that an interrupted {@code join} has saved for this token. If there is none,
    * generates a new pair, but does not save it yet.
    */
-  static JoinKeyPair of(RoleCertificateFiles role, JoinToken token) throws IOException {
-    Path file = role.directory().resolve(FILE);
+  static JoinKeyPair of(RoleCertificateFiles certificateFiles, JoinToken token) throws IOException {
+    Path file = certificateFiles.directory().resolve(FILE);
     boolean isSaved =
         Files.exists(file)
             && TlsCertificate.commonNameOf(Pem.certificates(file).get(0)).equals(token.id());
     return new JoinKeyPair(
-        role,
+        certificateFiles,
         isSaved
             ? new TlsCertificate(Pem.certificates(file), Pem.privateKey(file))
             : CertificateAuthority.selfSigned(token.id(), Instant.now(), Duration.ZERO));
@@ -40,18 +40,18 @@ record JoinKeyPair(RoleCertificateFiles role, TlsCertificate key) {
 
   /** Whether this key already has a valid certificate from an earlier run. */
   boolean hasCertificate() throws IOException {
-    return role.isPresent()
-        && role.read().getPublicKey().equals(key.certificate().getPublicKey())
-        && role.expiresAt().isAfter(Instant.now());
+    return certificateFiles.isPresent()
+        && certificateFiles.read().getPublicKey().equals(key.certificate().getPublicKey())
+        && certificateFiles.expiresAt().isAfter(Instant.now());
   }
 
   /** Redeems the join token for the agent's certificate, and saves the certificate. */
-  void certify(JoinClient client) throws IOException, InterruptedException {
-    Directories.create(role.directory());
+  void obtainCertificate(JoinClient client) throws IOException, InterruptedException {
+    Directories.create(certificateFiles.directory());
     AtomicFile.writePrivate(
-        role.directory().resolve(FILE), Pem.of(key.key()) + Pem.of(key.chain()));
-    TlsCertificate signed = client.certificate();
-    boolean unused = role.trust(client.authorities());
-    role.write(signed);
+        certificateFiles.directory().resolve(FILE), Pem.of(key.key()) + Pem.of(key.chain()));
+    TlsCertificate signed = client.requestCertificate();
+    boolean unused = certificateFiles.writeAuthorities(client.authorities());
+    certificateFiles.write(signed);
   }
 }

@@ -25,53 +25,58 @@ import java.util.Optional;
  * @param status what the coordinator knows of the join token's region, such as the ids of its store
  *     and key ring
  * @param force whether the user says that the store or the keys are lost
- * @param getsRing whether the join restores the key ring from a backup
+ * @param restoresKeyRing whether the join restores the key ring from a backup
  */
 record JoinPreconditions(
-    SettingsFile agent, JoinStatusJson status, boolean force, boolean getsRing) {
+    SettingsFile agent, JoinStatusJson status, boolean force, boolean restoresKeyRing) {
   /**
    * Returns {@code "store"} if this machine lacks the region's store, and {@code "key-ring"} if it
    * lacks the key ring. Fails instead, unless {@code --force} declares them lost.
    */
   List<String> lostParts(StoreAndKeySettings settings) throws IOException, CommandFailure {
-    requireRoom(settings);
-    Path ring = Path.of(agent.get(SettingsFile.KEY_RING));
-    KeyRingRestorer own =
-        KeyRingRestorer.of(region(), settings, ring, Path.of(agent.get(SettingsFile.STORE)));
-    Map<String, String> lost = new LinkedHashMap<>();
-    if (status.storeId().isPresent() && !own.hasStore(status.storeId().get().value())) {
-      requireNoBucket(own.store());
-      lost.put("store", notMounted(own.store(), "store"));
+    requireCompatibleAgent(settings);
+    Path ringDirectory = Path.of(agent.get(SettingsFile.KEY_RING));
+    KeyRingRestorer restorer =
+        KeyRingRestorer.of(
+            region(), settings, ringDirectory, Path.of(agent.get(SettingsFile.STORE)));
+    Map<String, String> lostParts = new LinkedHashMap<>();
+    if (status.storeId().isPresent() && !restorer.hasStore(status.storeId().get().value())) {
+      requireNoBucket(restorer.store());
+      lostParts.put("store", notMountedMessage(restorer.store(), "store"));
     }
-    if (status.keyRingId().isPresent() && !getsRing && !hasRing(own)) {
-      lost.put("key-ring", notMounted(ring, "key-ring"));
+    if (status.keyRingId().isPresent() && !restoresKeyRing && !hasRing(restorer)) {
+      lostParts.put("key-ring", notMountedMessage(ringDirectory, "key-ring"));
     }
-    if (!lost.isEmpty() && !mayBeLost()) {
-      throw CommandFailure.refused(String.join("\n", lost.values()));
+    if (!lostParts.isEmpty() && !mayBeLost()) {
+      throw CommandFailure.refused(String.join("\n", lostParts.values()));
     }
-    return List.copyOf(lost.keySet());
+    return List.copyOf(lostParts.keySet());
   }
 
-  private void requireRoom(StoreAndKeySettings settings) throws IOException, CommandFailure {
-    String own = agent.get(SettingsFile.AGENT_ID);
-    List<AgentId> others =
+  private void requireCompatibleAgent(StoreAndKeySettings settings)
+      throws IOException, CommandFailure {
+    String agentId = agent.get(SettingsFile.AGENT_ID);
+    List<AgentId> otherAgents =
         status.agents().stream()
             .map(AgentJson::agentId)
-            .filter(id -> !id.value().equals(own))
+            .filter(id -> !id.value().equals(agentId))
             .toList();
-    Optional<String> single = status.store().flatMap(StoreJson::singleAgentReason);
-    if (!others.isEmpty() && single.isPresent()) {
+    Optional<String> singleAgentReason = status.store().flatMap(StoreJson::singleAgentReason);
+    if (!otherAgents.isEmpty() && singleAgentReason.isPresent()) {
       throw CommandFailure.refused(
           "region %s can have only one agent: %s; agent %s runs already"
-              .formatted(region(), single.get(), others.get(0)));
+              .formatted(region(), singleAgentReason.get(), otherAgents.get(0)));
     }
     boolean usesVault =
-        status.keyProtection().filter(keys -> keys.kind().is(KeyProtection.Kind.VAULT)).isPresent();
+        status
+            .keyProtection()
+            .filter(protection -> protection.kind().is(KeyProtection.Kind.VAULT))
+            .isPresent();
     if (usesVault && !settings.hasVault()) {
       throw CommandFailure.refused(
           "region %s uses Vault: add its keys.vault.* settings with --set".formatted(region()));
     }
-    if (!usesVault && settings.hasVault() && agent.isNew() && isInUse()) {
+    if (!usesVault && settings.hasVault() && agent.isNew() && hasAgents()) {
       throw CommandFailure.refused(
           "region %s does not use Vault: set up Vault for its running agents first"
               .formatted(region()));
@@ -98,22 +103,22 @@ record JoinPreconditions(
                       .flatMap(StoreJson::location)
                       .filter(UntrustedText::isWord)
                       .orElse("with its store"),
-                  ifLost()));
+                  lostPartHint()));
     }
   }
 
-  private String notMounted(Path directory, String part) {
+  private String notMountedMessage(Path directory, String part) {
     return "%s is not the %s of region %s, which all its agents share: mount it there, or name it with --%s%s"
-        .formatted(directory, part.replace('-', ' '), region(), part, ifLost());
+        .formatted(directory, part.replace('-', ' '), region(), part, lostPartHint());
   }
 
   /**
    * Whether this machine has the region's key ring. An unreadable key ring is an error, unless
    * {@code --force} declares it lost.
    */
-  private boolean hasRing(KeyRingRestorer own) throws CommandFailure {
+  private boolean hasRing(KeyRingRestorer restorer) throws CommandFailure {
     try {
-      return own.hasRing(status.keyRingId().orElseThrow().value());
+      return restorer.hasRing(status.keyRingId().orElseThrow().value());
     } catch (IOException e) {
       if (mayBeLost() && !KeyRingRestorer.isOutage(e)) {
         return false;
@@ -126,16 +131,16 @@ record JoinPreconditions(
     return status.region();
   }
 
-  private boolean isInUse() {
+  private boolean hasAgents() {
     return !status.agents().isEmpty();
   }
 
   private boolean mayBeLost() {
-    return force && !isInUse();
+    return force && !hasAgents();
   }
 
-  private String ifLost() {
-    return isInUse()
+  private String lostPartHint() {
+    return hasAgents()
         ? ""
         : "; if it is lost, add --force; to get the keys from the backup, use the line of 'sealift region add %s --recovery-key KEYFILE', with --replace if the whole disk is lost"
             .formatted(region());

@@ -13,36 +13,39 @@ import java.util.Optional;
  * Pins the cluster's public recovery key at a joining site: saves it as the only key to which the
  * site will encrypt backups of its key ring.
  *
- * @param offered the public recovery keys that the coordinator sent; if empty, the agent later pins
- *     the first key that it receives
+ * @param offeredKeys the public recovery keys that the coordinator sent; if empty, the agent later
+ *     pins the first key that it receives
  * @param force whether to accept a key that is not signed by the currently pinned key
  */
-record RecoveryKeyPinning(PinnedRecoveryKey pin, Optional<RecoveryKeys> offered, boolean force) {
-  static RecoveryKeyPinning of(SettingsFile agent, Optional<RecoveryKeys> offered, boolean force)
-      throws IOException {
+record RecoveryKeyPinning(
+    PinnedRecoveryKey pinnedKey, Optional<RecoveryKeys> offeredKeys, boolean force) {
+  static RecoveryKeyPinning of(
+      SettingsFile agent, Optional<RecoveryKeys> offeredKeys, boolean force) throws IOException {
     return new RecoveryKeyPinning(
-        PinnedRecoveryKey.besideRing(Path.of(agent.get(SettingsFile.KEY_RING))), offered, force);
+        PinnedRecoveryKey.besideRing(Path.of(agent.get(SettingsFile.KEY_RING))),
+        offeredKeys,
+        force);
   }
 
   /**
    * Checks that the server offers the pinned recovery key, or a signed successor of it. Accepting
    * any other key would let that key's owner decrypt this site's key ring. Changes nothing.
    */
-  RecoveryKeyPinning checked() throws IOException, CommandFailure {
-    if (!force && offered.isPresent() && !pin.admits(offered.get())) {
+  RecoveryKeyPinning validate() throws IOException, CommandFailure {
+    if (!force && offeredKeys.isPresent() && !pinnedKey.admits(offeredKeys.get())) {
       throw CommandFailure.refused(
           "the server has another recovery key than this site, with the fingerprint %s; if 'sealift backup check' shows that for your key, add --force"
-              .formatted(offered.get().current().fingerprint()));
+              .formatted(offeredKeys.get().current().fingerprint()));
     }
     return this;
   }
 
-  void save(CommandOutput printout) throws IOException {
-    if (offered.isPresent()) {
-      pin.pin(offered.get().current());
-      printout.line(
+  void save(CommandOutput commandOutput) throws IOException {
+    if (offeredKeys.isPresent()) {
+      pinnedKey.pin(offeredKeys.get().current());
+      commandOutput.line(
           "Only the recovery key %s opens this site's backups."
-              .formatted(offered.get().current().fingerprint()));
+              .formatted(offeredKeys.get().current().fingerprint()));
     }
   }
 }

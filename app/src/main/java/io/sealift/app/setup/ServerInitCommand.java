@@ -86,7 +86,7 @@ public final class ServerInitCommand extends Subcommand {
   protected void run() throws IOException, InterruptedException, CommandFailure {
     // The output ends with the recovery key.
     SecretOutput.protect(UserMessages.to(err()::println));
-    host = HostOptionParser.ofServer(host, printout::line);
+    host = HostOptionParser.parseServerHost(host, commandOutput::line);
     MachineLayout layout = options.layout();
     try (EffectiveUser.Scope services = layout.handOverToServices()) {
       setUp(layout);
@@ -95,135 +95,142 @@ public final class ServerInitCommand extends Subcommand {
 
   private void setUp(MachineLayout layout)
       throws IOException, InterruptedException, CommandFailure {
-    RegionId own = region(layout);
-    region = own.value();
+    RegionId regionId = resolveRegion(layout);
+    region = regionId.value();
     layout.requireCurrentFormat();
     SavedContexts contexts = EffectiveUser.asRoot(() -> SavedContexts.of(environment()));
-    ServerSetup server = ServerSetup.of(layout, host, own);
-    URI oldUrl = ClientSettings.endpoint("--host", server.asSaved().url());
-    List<String> oldAddresses = server.addressesOfSites();
-    server.apply(options.given());
-    boolean sitesMustFollow =
-        !server.coordinator().isNew() && !oldAddresses.equals(server.addressesOfSites());
+    ServerSetup server = ServerSetup.of(layout, host, regionId);
+    URI oldUrl = ClientSettings.endpoint("--host", server.withSavedHost().url());
+    List<String> oldAddresses = server.joinAddresses();
+    server.apply(options.overrides());
+    boolean sitesMustRejoin =
+        !server.coordinator().isNew() && !oldAddresses.equals(server.joinAddresses());
     server.requireAuthority();
     for (SettingsFile role : server.roles()) {
       role.requireFreePorts();
     }
     URI url = ClientSettings.endpoint("--host", server.url());
-    StoreSetup store = StoreSetup.of(layout, server.agent(), options.given(), environment());
+    StoreSetup store = StoreSetup.of(layout, server.agent(), options.overrides(), environment());
     store.check(1, settings -> true);
 
     for (SettingsFile role : server.roles()) {
       layout.createDirectories(role.directories());
     }
-    store.save(printout::line);
-    List<String> moved = server.move(own, spec().root().name());
-    moved.forEach(printout::line);
-    if (sitesMustFollow && moved.isEmpty()) {
-      printout.line(
+    store.save(commandOutput::line);
+    List<String> moveInstructions = server.changeHost(regionId, spec().root().name());
+    moveInstructions.forEach(commandOutput::line);
+    if (sitesMustRejoin && moveInstructions.isEmpty()) {
+      commandOutput.line(
           "The address for sites has changed. Each other site must now run: %s join %s"
               .formatted(spec().root().name(), ShellQuoting.quoted(server.joinUrl())));
     }
-    server.createCertificates(own, newAuthority);
+    server.createCertificates(regionId, newAuthority);
     for (SettingsFile role : server.roles()) {
       role.save();
     }
-    Path keyFile = server.administratorKey();
+    Path keyFile = server.administratorKeyFile();
     boolean isRepeated = Files.exists(keyFile);
-    ClientSettings first =
+    ClientSettings initialLogin =
         new ClientSettings(
             url,
             AccessKeyFile.openOrCreate(keyFile, new RandomIdSource()),
-            Optional.of(server.authorities()));
+            Optional.of(server.authoritiesFile()));
     // On a repeated run, keep the saved login's access key: it may be the only copy of a key that
     // has replaced the initial one.
-    ClientSettings login = isRepeated ? contexts.withSavedKey(first, oldUrl) : first;
+    ClientSettings login = isRepeated ? contexts.withSavedKey(initialLogin, oldUrl) : initialLogin;
     try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
       contexts.save(contexts.nameFor(login), login);
-      finish(new SystemdServices(layout), server, first, login);
+      finish(new SystemdServices(layout), server, initialLogin, login);
     }
   }
 
-  private RegionId region(MachineLayout layout) throws IOException, CommandFailure {
-    Optional<RegionId> saved = ServerSetup.regionOf(layout);
+  private RegionId resolveRegion(MachineLayout layout) throws IOException, CommandFailure {
+    Optional<RegionId> savedRegion = ServerSetup.regionOf(layout);
     if (region.isEmpty()) {
-      return saved.orElseThrow(
+      return savedRegion.orElseThrow(
           () -> CommandFailure.usage("--region: is missing; give this site a name, such as north"));
     }
-    RegionId given = RegionNameParser.parse("--region", region);
-    if (!saved.orElse(given).equals(given)) {
+    RegionId requestedRegion = RegionNameParser.parse("--region", region);
+    if (!savedRegion.orElse(requestedRegion).equals(requestedRegion)) {
       throw CommandFailure.refused(
           "this machine was set up with --region %s; repeat that, or start over as docs/reference/sites.md describes"
-              .formatted(saved.orElseThrow()));
+              .formatted(savedRegion.orElseThrow()));
     }
-    return given;
+    return requestedRegion;
   }
 
   private void finish(
-      SystemdServices services, ServerSetup server, ClientSettings first, ClientSettings login)
+      SystemdServices services,
+      ServerSetup server,
+      ClientSettings initialLogin,
+      ClientSettings login)
       throws IOException, InterruptedException, CommandFailure {
     String program = spec().root().name();
-    Optional<List<String>> start = Optional.empty();
-    String who =
-        login.accessKey().id().equals(first.accessKey().id())
+    Optional<List<String>> startCommands = Optional.empty();
+    String loginMessage =
+        login.accessKey().id().equals(initialLogin.accessKey().id())
             ? "You are logged in as administrator."
             : "Your saved login was kept.";
     if (services.canStart()) {
-      start(
+      startServices(
           services,
           server,
           new ApiClient(login, Duration.ZERO),
-          new ApiClient(first, Duration.ZERO));
-      printout.line("Region %s is running. %s".formatted(region, who));
+          new ApiClient(initialLogin, Duration.ZERO));
+      commandOutput.line("Region %s is running. %s".formatted(region, loginMessage));
     } else {
-      printout.line("Region %s is set up. %s".formatted(region, who));
-      start = Optional.of(services.printCommands(program, server.roles(), printout));
+      commandOutput.line("Region %s is set up. %s".formatted(region, loginMessage));
+      startCommands = Optional.of(services.printCommands(program, server.roles(), commandOutput));
     }
     if (newAuthority) {
-      printout.line("The authority is new. Join each other site again, with --force.");
+      commandOutput.line("The authority is new. Join each other site again, with --force.");
     }
     // Create the recovery key last: it is shown only once, so a later failure would lose it.
     Optional<String> recoveryKey;
     try (EffectiveUser.Scope owner = server.layout().actAsServices()) {
       recoveryKey = server.createRecoveryKey(newRecoveryKey).map(RecoveryKey::text);
     }
-    printout.result(new SetUp(region, server.url(), services.canStart(), start, recoveryKey));
-    recoveryKey.ifPresent(key -> ServerSetup.printRecoveryKey(key, printout));
+    commandOutput.result(
+        new SetUp(region, server.url(), services.canStart(), startCommands, recoveryKey));
+    recoveryKey.ifPresent(key -> ServerSetup.printRecoveryKey(key, commandOutput));
     if (newRecoveryKey) {
-      printout.line(
+      commandOutput.line(
           "Each other site must now run: %s join %s --force"
               .formatted(program, ShellQuoting.quoted(server.joinUrl())));
     }
-    printout.line("Console:     %s/console/".formatted(server.url()));
-    printout.line("Add a site:  %s region add NAME".formatted(program));
+    commandOutput.line("Console:     %s/console/".formatted(server.url()));
+    commandOutput.line("Add a site:  %s region add NAME".formatted(program));
     new ClusterFinder(environment())
         .overrideWarning(SavedContexts.of(environment()).nameFor(login))
-        .ifPresent(printout::line);
+        .ifPresent(commandOutput::line);
   }
 
-  private void start(
-      SystemdServices services, ServerSetup server, ApiClient client, ApiClient first)
+  private void startServices(
+      SystemdServices services, ServerSetup server, ApiClient client, ApiClient initialClient)
       throws IOException, InterruptedException, CommandFailure {
-    String verb = options.given().values().isEmpty() && !newAuthority ? "start" : "restart";
+    String verb = options.overrides().values().isEmpty() && !newAuthority ? "start" : "restart";
     String agentId = server.agent().get(SettingsFile.AGENT_ID);
-    printout.line("Starting Kafka ...");
+    commandOutput.line("Starting Kafka ...");
     services.run(verb, server.kafka());
-    printout.line("Starting the coordinator ...");
+    commandOutput.line("Starting the coordinator ...");
     services.run(verb, server.coordinator());
-    printout.line("Starting the agent ...");
-    services.run(verb, server.agent(), () -> JoinClient.runs(agents(client, first), agentId));
+    commandOutput.line("Starting the agent ...");
+    services.run(
+        verb,
+        server.agent(),
+        () -> JoinClient.isAgentAlive(listAgents(client, initialClient), agentId));
   }
 
   /**
    * Lists the agents with the user's saved access key. Falls back to the initial administrator key,
    * because the saved key may lack the right or predate a restore.
    */
-  private static List<AgentJson> agents(ApiClient saved, ApiClient first)
+  private static List<AgentJson> listAgents(ApiClient savedClient, ApiClient initialClient)
       throws IOException, InterruptedException {
     try {
-      return saved.call(RegionApi.LIST_AGENTS).agents();
+      return savedClient.call(RegionApi.LIST_AGENTS).agents();
     } catch (IOException e) {
-      return first.call(RegionApi.LIST_AGENTS).agents();
+      return initialClient.call(RegionApi.LIST_AGENTS).agents();
     }
   }
 }

@@ -73,7 +73,7 @@ public record ServerSetup(
     if (agent.isNew()) {
       agent.set(SettingsFile.HOST, host);
     }
-    agent.nameAgent(region, AgentId.of(region, 1));
+    agent.setAgentIdentityIfMissing(region, AgentId.of(region, 1));
     return new ServerSetup(layout, host, kafka, coordinator, agent);
   }
 
@@ -87,30 +87,33 @@ public record ServerSetup(
    *
    * @throws CommandFailure with {@code USAGE} for an unknown or invalid setting
    */
-  public void apply(SettingOverrides given) throws IOException, CommandFailure {
-    given.applyTo(roles());
-    derive(given, coordinator, CertificateAuthoritySettings.JOIN_URL.name(), url(), API_PORT);
+  public void apply(SettingOverrides overrides) throws IOException, CommandFailure {
+    overrides.applyTo(roles());
+    setDerivedAddress(
+        overrides, coordinator, CertificateAuthoritySettings.JOIN_URL.name(), url(), API_PORT);
     for (SettingsFile client : List.of(coordinator, agent)) {
-      derive(given, client, SettingsFile.KAFKA, brokerAddress(), BrokerConfig.PORT.name());
-      derive(given, client, SettingsFile.KAFKA, brokerAddress(), BrokerConfig.LOCAL_PORT.name());
+      setDerivedAddress(
+          overrides, client, SettingsFile.KAFKA, brokerAddress(), BrokerConfig.PORT.name());
+      setDerivedAddress(
+          overrides, client, SettingsFile.KAFKA, brokerAddress(), BrokerConfig.LOCAL_PORT.name());
     }
-    keepKafkaLocal(!given.has(CertificateAuthoritySettings.JOIN_KAFKA.name()));
+    keepKafkaLocal(!overrides.has(CertificateAuthoritySettings.JOIN_KAFKA.name()));
   }
 
   /**
    * Points this machine's roles to the broker's local port, because the machine may be unable to
    * reach its own public name.
    *
-   * @param tellsSites whether to record the broker's public address for joining sites
+   * @param advertisesToSites whether to record the broker's public address for joining sites
    */
-  private void keepKafkaLocal(boolean tellsSites) throws IOException {
+  private void keepKafkaLocal(boolean advertisesToSites) throws IOException {
     if (kafka.get(BrokerConfig.LOCAL_PORT.name()).isEmpty()) {
       if (Loopback.isLoopback(host)) {
         return;
       }
       kafka.set(BrokerConfig.LOCAL_PORT.name(), FreePortFinder.any());
     }
-    if (tellsSites && coordinator.get(SettingsFile.KAFKA).equals(brokerAddress())) {
+    if (advertisesToSites && coordinator.get(SettingsFile.KAFKA).equals(brokerAddress())) {
       coordinator.set(CertificateAuthoritySettings.JOIN_KAFKA.name(), brokerAddress());
     }
     for (SettingsFile client : List.of(coordinator, agent)) {
@@ -124,9 +127,13 @@ public record ServerSetup(
     return "localhost:" + kafka.get(BrokerConfig.LOCAL_PORT.name());
   }
 
-  private static void derive(
-      SettingOverrides given, SettingsFile file, String name, String address, String port) {
-    if (!given.has(name) && (file.isNew() || given.has(port))) {
+  private static void setDerivedAddress(
+      SettingOverrides overrides,
+      SettingsFile file,
+      String name,
+      String address,
+      String portSetting) {
+    if (!overrides.has(name) && (file.isNew() || overrides.has(portSetting))) {
       file.set(name, address);
     }
   }
@@ -145,7 +152,7 @@ public record ServerSetup(
    * Returns a copy whose {@code host} is the one in the broker's settings file, instead of the one
    * that was passed to {@link #of}.
    */
-  ServerSetup asSaved() throws IOException {
+  ServerSetup withSavedHost() throws IOException {
     return new ServerSetup(layout, kafka.get(BrokerConfig.HOST.name()), kafka, coordinator, agent);
   }
 
@@ -158,36 +165,36 @@ public record ServerSetup(
    * @throws CommandFailure with {@code REFUSED} if the authority is lost, or a loopback host does
    *     not reach the running broker
    */
-  public List<String> move(RegionId region, String program)
+  public List<String> changeHost(RegionId region, String program)
       throws IOException, InterruptedException, CommandFailure {
-    String old = asSaved().host();
-    if (old.equals(host)) {
+    String oldHost = withSavedHost().host();
+    if (oldHost.equals(host)) {
       return List.of();
     }
     requireAuthority();
     // Does the broker answer only at the old host? If that is 127.0.0.1, it listens nowhere else.
     // Ask only for loopback, because a firewall may close Kafka's port at a public name.
-    boolean isSilent =
+    boolean isUnreachableAtNewHost =
         Loopback.isLoopback(host)
-            && !old.equals("127.0.0.1")
-            && asSaved().brokerAnswers()
-            && !brokerAnswers();
+            && !oldHost.equals("127.0.0.1")
+            && withSavedHost().isBrokerReachable()
+            && !isBrokerReachable();
 
-    if (isSilent) {
+    if (isUnreachableAtNewHost) {
       throw CommandFailure.refused(
           "--host: %s does not lead to this server's Kafka; check the name and the firewall"
               .formatted(brokerAddress()));
     }
     new SystemdServices(layout).stop(roles());
     createCertificates(region, false);
-    replaceHost(coordinator, CertificateAuthoritySettings.JOIN_URL.name(), old);
-    replaceHost(coordinator, SettingsFile.KAFKA, old);
-    replaceHost(agent, SettingsFile.KAFKA, old);
-    replaceHost(coordinator, CertificateAuthoritySettings.JOIN_KAFKA.name(), old);
+    replaceHost(coordinator, CertificateAuthoritySettings.JOIN_URL.name(), oldHost);
+    replaceHost(coordinator, SettingsFile.KAFKA, oldHost);
+    replaceHost(agent, SettingsFile.KAFKA, oldHost);
+    replaceHost(coordinator, CertificateAuthoritySettings.JOIN_KAFKA.name(), oldHost);
     keepKafkaLocal(true);
     // Save the newly chosen local port now, so that a rerun after a crash does not pick another.
     kafka.save();
-    if (agent.get(SettingsFile.HOST).equals(old)) {
+    if (agent.get(SettingsFile.HOST).equals(oldHost)) {
       agent.set(SettingsFile.HOST, host);
     }
     kafka.set(BrokerConfig.HOST.name(), host);
@@ -197,50 +204,50 @@ public record ServerSetup(
     }
     return List.of(
         "The server is now %s. If %s no longer points here, users and CI jobs need the new name, and each other site must run:"
-            .formatted(host, old),
+            .formatted(host, oldHost),
         "  %s join %s".formatted(program, ShellQuoting.quoted(joinUrl())),
         "Each hypervisor must log in again, and then repeat its 'image follow' commands.");
   }
 
-  private boolean brokerAnswers() {
+  private boolean isBrokerReachable() {
     try {
-      return !KafkaReachability.ownAddress(brokerAddress()).isEmpty();
+      return !KafkaReachability.localAddress(brokerAddress()).isEmpty();
     } catch (IOException e) {
       return false;
     }
   }
 
   /**
-   * Replaces the host name {@code old} with the new one in the named setting. Leaves other hosts,
-   * such as a proxy, unchanged.
+   * Replaces the host name {@code oldHost} with the new one in the named setting. Leaves other
+   * hosts, such as a proxy, unchanged.
    */
-  private void replaceHost(SettingsFile file, String name, String old) throws IOException {
-    String pattern = "(^|//)" + Pattern.quote(Endpoint.inUrl(old)) + "(?=:|$)";
+  private void replaceHost(SettingsFile file, String name, String oldHost) throws IOException {
+    String pattern = "(^|//)" + Pattern.quote(Endpoint.toUrlHost(oldHost)) + "(?=:|$)";
     if (!file.get(name).isEmpty() && !file.get(name).equals(localBroker())) {
-      file.set(name, file.get(name).replaceFirst(pattern, "$1" + Endpoint.inUrl(host)));
+      file.set(name, file.get(name).replaceFirst(pattern, "$1" + Endpoint.toUrlHost(host)));
     }
   }
 
   /** The address of the API. */
   public String url() throws IOException {
     return "https://%s:%s"
-        .formatted(Endpoint.inUrl(host), coordinator.get(API_PORT))
+        .formatted(Endpoint.toUrlHost(host), coordinator.get(API_PORT))
         .replaceFirst(":443$", "");
   }
 
   /** The address of the API for other sites, which may be that of a reverse proxy. */
   String joinUrl() throws IOException {
-    String given = coordinator.get(CertificateAuthoritySettings.JOIN_URL.name());
-    return given.isEmpty() ? url() : given;
+    String configuredUrl = coordinator.get(CertificateAuthoritySettings.JOIN_URL.name());
+    return configuredUrl.isEmpty() ? url() : configuredUrl;
   }
 
   /** The addresses that a site saves when it joins. It must join again if one of them changes. */
-  List<String> addressesOfSites() throws IOException {
+  List<String> joinAddresses() throws IOException {
     return List.of(joinUrl(), localBroker());
   }
 
   String brokerAddress() throws IOException {
-    return Endpoint.inUrl(host) + ":" + kafka.get(BrokerConfig.PORT.name());
+    return Endpoint.toUrlHost(host) + ":" + kafka.get(BrokerConfig.PORT.name());
   }
 
   public CertificateDirectory certificates() throws IOException {
@@ -252,7 +259,7 @@ public record ServerSetup(
   }
 
   /** Returns the file with the CA certificates that API clients must trust. */
-  public Path authorities() {
+  public Path authoritiesFile() {
     return layout
         .certificates()
         .resolve(Principals.COORDINATOR)
@@ -260,11 +267,11 @@ public record ServerSetup(
   }
 
   /** The file of the first administrator's access key. */
-  public Path administratorKey() throws IOException {
-    return files().administrator();
+  public Path administratorKeyFile() throws IOException {
+    return dataDirectory().administratorFile();
   }
 
-  private CoordinatorDataDirectory files() throws IOException {
+  private CoordinatorDataDirectory dataDirectory() throws IOException {
     return new CoordinatorDataDirectory(Path.of(coordinator.get("coordinator.data-directory")));
   }
 
@@ -276,24 +283,27 @@ public record ServerSetup(
    *     recovery key, returns empty, because the sites would refuse a new key
    */
   public Optional<RecoveryKey> createRecoveryKey(boolean replace) throws IOException {
-    PinnedRecoveryKey pin = PinnedRecoveryKey.besideRing(Path.of(agent.get(SettingsFile.KEY_RING)));
-    if (!replace && (Files.exists(files().recovery()) || Files.exists(pin.directory()))) {
+    PinnedRecoveryKey pinnedKey =
+        PinnedRecoveryKey.besideRing(Path.of(agent.get(SettingsFile.KEY_RING)));
+    if (!replace
+        && (Files.exists(dataDirectory().recoveryFile()) || Files.exists(pinnedKey.directory()))) {
       return Optional.empty();
     }
     RecoveryKey key = RecoveryKey.generate();
     if (replace) {
-      pin.pin(key.publicHalf());
+      pinnedKey.pin(key.publicHalf());
     }
-    PublicRecoveryKeyFile.of(key).write(files());
+    PublicRecoveryKeyFile.of(key).write(dataDirectory());
     return Optional.of(key);
   }
 
-  public static void printRecoveryKey(String key, CommandOutput printout) {
-    printout.line("Backups are on, and only this recovery key opens them. No machine keeps it,");
-    printout.line("so put it into your password manager now:");
-    printout.line("");
-    printout.line("  " + key);
-    printout.line("");
+  public static void printRecoveryKey(String key, CommandOutput commandOutput) {
+    commandOutput.line(
+        "Backups are on, and only this recovery key opens them. No machine keeps it,");
+    commandOutput.line("so put it into your password manager now:");
+    commandOutput.line("");
+    commandOutput.line("  " + key);
+    commandOutput.line("");
   }
 
   /**
@@ -319,9 +329,11 @@ public record ServerSetup(
    */
   public void createCertificates(RegionId region, boolean newAuthority) throws IOException {
     CertificateDirectory certificates = certificates();
-    RoleCertificateFiles ofAgent = layout.agentCertificate();
-    String present = ofAgent.isPresent() ? TlsCertificate.commonNameOf(ofAgent.read()) : "";
-    String agentName = Principals.isAgent(present, region) ? present : Principals.agent(region);
+    RoleCertificateFiles agentFiles = layout.agentCertificate();
+    String existingName =
+        agentFiles.isPresent() ? TlsCertificate.commonNameOf(agentFiles.read()) : "";
+    String agentName =
+        Principals.isAgent(existingName, region) ? existingName : Principals.agent(region);
     if (newAuthority || !certificates.hasAuthority()) {
       layout.createCertificateDirectories(List.of(CertificateDirectory.AUTHORITY));
       certificates.createAuthority();
@@ -336,18 +348,18 @@ public record ServerSetup(
             .toList();
     layout.createCertificateDirectories(names);
     for (String name : names) {
-      String holder = name.equals(MachineLayout.AGENT) ? agentName : name;
+      String principal = name.equals(MachineLayout.AGENT) ? agentName : name;
       Set<String> hosts =
-          new TreeSet<>(Principals.hosts(holder, servers.contains(name) ? host : holder));
+          new TreeSet<>(Principals.hosts(principal, servers.contains(name) ? host : principal));
       // Keep the earlier host names, so that clients that still use them need no change.
       if (servers.contains(name) && certificates.role(name).isPresent()) {
         hosts.addAll(certificates.role(name).hosts());
       }
       // Add the machine's IP addresses, because users in its LAN may not reach its public name.
       if (name.equals(Principals.COORDINATOR) && !Loopback.isLoopback(host)) {
-        MachineAddresses.list().forEach(own -> hosts.add(own.replaceAll("[\\[\\]]", "")));
+        MachineAddresses.list().forEach(address -> hosts.add(address.replaceAll("[\\[\\]]", "")));
       }
-      certificates.ensure(name, holder, hosts);
+      certificates.ensureCertificate(name, principal, hosts);
     }
     certificates.writeAuthorities(names);
     certificates.renewAll();
@@ -359,9 +371,10 @@ public record ServerSetup(
    *
    * @param principal the region's user in Kafka
    */
-  public void certify(MachineLayout site, RegionId region, String principal) throws IOException {
+  public void issueAgentCertificate(MachineLayout layout, RegionId region, String principal)
+      throws IOException {
     CertificateDirectory certificates = certificates();
-    RoleCertificateFiles role = site.agentCertificate();
+    RoleCertificateFiles role = layout.agentCertificate();
     if (role.isPresent()
         && certificates.hasIssued(role.read())
         && TlsCertificate.commonNameOf(role.read()).equals(principal)) {
@@ -369,6 +382,6 @@ public record ServerSetup(
     } else {
       certificates.issue(role, principal, Principals.hosts(principal, Principals.agent(region)));
     }
-    boolean unused = role.trust(certificates.authorities());
+    boolean unused = role.writeAuthorities(certificates.authorities());
   }
 }

@@ -17,7 +17,7 @@ import java.util.Set;
  */
 public record SettingOverrides(Map<String, String> values) {
   /** The settings that {@code --set} cannot change, because the certificates depend on them. */
-  private static final Set<String> FIXED =
+  private static final Set<String> IMMUTABLE_SETTINGS =
       Set.of(
           SettingsFile.REGION,
           ServerSetup.REGIONS,
@@ -38,13 +38,13 @@ public record SettingOverrides(Map<String, String> values) {
    */
   public void applyTo(List<SettingsFile> files) throws IOException, CommandFailure {
     if ("".equals(values.get(StoreAndKeySettings.URL))) {
-      files.forEach(file -> StoreAndKeySettings.OF_BUCKET.forEach(file::remove));
+      files.forEach(file -> StoreAndKeySettings.BUCKET_SETTING_NAMES.forEach(file::remove));
     }
     for (Map.Entry<String, String> setting : values.entrySet()) {
       String name = setting.getKey();
       List<SettingsFile> owners =
           files.stream().filter(file -> file.key(name).isPresent()).toList();
-      if (owners.isEmpty() || FIXED.contains(name)) {
+      if (owners.isEmpty() || IMMUTABLE_SETTINGS.contains(name)) {
         throw CommandFailure.usage(
             "--set: %s is not a setting that this command takes; see docs/reference/configuration.md"
                 .formatted(name));
@@ -71,19 +71,20 @@ public record SettingOverrides(Map<String, String> values) {
   }
 
   private static void requireUsable(List<SettingsFile> files) throws IOException, CommandFailure {
-    List<String> used = new ArrayList<>();
+    List<String> usedResources = new ArrayList<>();
     for (SettingsFile file : files) {
       file.requireAllowed();
-      file.directories().forEach(path -> used.add("directory " + path));
-      for (String name : file.ports()) {
+      file.directories().forEach(path -> usedResources.add("directory " + path));
+      for (String name : file.portSettingNames()) {
         if (!file.get(name).equals("0")) {
-          used.add("port " + file.get(name));
+          usedResources.add("port " + file.get(name));
         }
       }
     }
-    for (String each : used) {
-      if (Collections.frequency(used, each) > 1) {
-        throw CommandFailure.usage("two settings have the %s; give each its own".formatted(each));
+    for (String resource : usedResources) {
+      if (Collections.frequency(usedResources, resource) > 1) {
+        throw CommandFailure.usage(
+            "two settings have the %s; give each its own".formatted(resource));
       }
     }
   }

@@ -64,24 +64,24 @@ final class SetupOptions {
     return layout;
   }
 
-  SettingOverrides given() throws CommandFailure {
-    Map<String, String> all = new LinkedHashMap<>();
+  SettingOverrides overrides() throws CommandFailure {
+    Map<String, String> values = new LinkedHashMap<>();
     if (store != null && isUrl(store)) {
-      all.put(StoreAndKeySettings.URL, store);
+      values.put(StoreAndKeySettings.URL, store);
     } else if (store != null) {
-      all.put(StoreAndKeySettings.URL, "");
-      all.put(SettingsFile.STORE, Path.of(store).toAbsolutePath().normalize().toString());
+      values.put(StoreAndKeySettings.URL, "");
+      values.put(SettingsFile.STORE, Path.of(store).toAbsolutePath().normalize().toString());
     }
     if (keyRing != null) {
-      all.put(SettingsFile.KEY_RING, keyRing.toAbsolutePath().normalize().toString());
+      values.put(SettingsFile.KEY_RING, keyRing.toAbsolutePath().normalize().toString());
     }
     for (Map.Entry<String, String> setting : settings.entrySet()) {
       if (setting.getValue().isBlank()) {
         throw CommandFailure.usage("--set %s: is empty".formatted(setting.getKey()));
       }
-      all.putIfAbsent(setting.getKey(), setting.getValue());
+      values.putIfAbsent(setting.getKey(), setting.getValue());
     }
-    return new SettingOverrides(all);
+    return new SettingOverrides(values);
   }
 
   /**

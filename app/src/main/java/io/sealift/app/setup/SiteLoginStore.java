@@ -43,8 +43,8 @@ import java.util.regex.Pattern;
  *     the site, so a saved login that refers to this file is known to come from {@code join}
  */
 record SiteLoginStore(
-    Map<String, String> environment, String region, Path authorities, Consumer<String> lines) {
-  private static final int NAME_CHARACTERS = 12;
+    Map<String, String> environment, String region, Path authorities, Consumer<String> messages) {
+  private static final int HASH_CHARACTERS = 12;
   private static final Duration SITE_TIMEOUT = Duration.ofSeconds(20);
 
   /**
@@ -52,10 +52,13 @@ record SiteLoginStore(
    * When run as root, refuses a directory that another Unix user, such as the one that runs the
    * agent, could modify.
    *
-   * @param lines receives messages for the user
+   * @param messages receives messages for the user
    */
   static SiteLoginStore of(
-      Map<String, String> environment, MachineLayout layout, String region, Consumer<String> lines)
+      Map<String, String> environment,
+      MachineLayout layout,
+      String region,
+      Consumer<String> messages)
       throws IOException, CommandFailure {
     Path directory =
         SavedContexts.directory(environment)
@@ -66,12 +69,13 @@ record SiteLoginStore(
             .resolve("joined")
             .toAbsolutePath();
     RootPathChecks.requireOnlyRoot(directory, "HOME", "use sudo -H or sudo -i");
-    String site = Hashes.sha256Hex(layout.settings().toString().getBytes(StandardCharsets.UTF_8));
+    String siteHash =
+        Hashes.sha256Hex(layout.settings().toString().getBytes(StandardCharsets.UTF_8));
     return new SiteLoginStore(
         environment,
         region,
-        directory.resolve("%s-%s.pem".formatted(region, site.substring(0, NAME_CHARACTERS))),
-        lines);
+        directory.resolve("%s-%s.pem".formatted(region, siteHash.substring(0, HASH_CHARACTERS))),
+        messages);
   }
 
   /**
@@ -79,13 +83,16 @@ record SiteLoginStore(
    * so that an interrupted join can be repeated.
    */
   SiteApi.JoiningLogin prepare(JoinToken token) throws IOException, CommandFailure {
-    Optional<String> earlier = saved().map(AccessKey::id);
-    String start = token.id() + " ";
-    if (!Files.exists(pending()) || !Files.readString(pending()).startsWith(start)) {
-      Directories.createPrivate(Directories.of(authorities));
-      AtomicFile.writePrivate(pending(), start + AccessKey.random(new RandomIdSource()).secret());
+    Optional<String> previousKeyId = savedAccessKey().map(AccessKey::id);
+    String prefix = token.id() + " ";
+    if (!Files.exists(pendingSecretFile())
+        || !Files.readString(pendingSecretFile()).startsWith(prefix)) {
+      Directories.createPrivate(Directories.parentOf(authorities));
+      AtomicFile.writePrivate(
+          pendingSecretFile(), prefix + AccessKey.random(new RandomIdSource()).secret());
     }
-    return new SiteApi.JoiningLogin(Files.readString(pending()).substring(start.length()), earlier);
+    return new SiteApi.JoiningLogin(
+        Files.readString(pendingSecretFile()).substring(prefix.length()), previousKeyId);
   }
 
   /**
@@ -96,16 +103,16 @@ record SiteLoginStore(
    */
   ClientSettings save(URI server, List<X509Certificate> trusted, AccessKey granted)
       throws IOException, CommandFailure {
-    Optional<AccessKey> earlier = saved();
-    AccessKey key = earlier.filter(old -> old.id().equals(granted.id())).orElse(granted);
+    Optional<AccessKey> previousKey = savedAccessKey();
+    AccessKey key = previousKey.filter(old -> old.id().equals(granted.id())).orElse(granted);
     AtomicFile.writePrivate(authorities, Pem.of(trusted));
     ClientSettings settings = write(server, key);
-    Files.deleteIfExists(pending());
-    earlier
+    Files.deleteIfExists(pendingSecretFile());
+    previousKey
         .filter(old -> !old.equals(key))
         .ifPresent(
             old ->
-                lines.accept(
+                messages.accept(
                     "A new access key replaces %s from the earlier join. Repeat each 'image follow' that uses it."
                         .formatted(old.id())));
     return settings;
@@ -115,29 +122,29 @@ record SiteLoginStore(
    * Updates the server address in the saved login. Does nothing if this user has no login for the
    * site.
    */
-  void move(URI server) throws IOException, CommandFailure {
-    Optional<AccessKey> key = saved();
+  void updateServerAddress(URI server) throws IOException, CommandFailure {
+    Optional<AccessKey> key = savedAccessKey();
     if (key.isPresent()) {
       ClientSettings unused = write(server, key.get());
     }
   }
 
   void describe(AccountId account) throws CommandFailure {
-    String name = context();
-    lines.accept(
+    String name = contextName();
+    messages.accept(
         "You can pull the images of account %s in %s. Saved as context '%s'."
             .formatted(account, region, name));
-    Optional<String> other =
+    Optional<String> otherContext =
         SavedContexts.of(environment).current().filter(current -> !current.equals(name));
     new ClusterFinder(environment)
         .overrideWarning(name)
         .or(
             () ->
-                other.map(
+                otherContext.map(
                     current ->
                         "Here, commands still use context '%s', unless you add --context %s."
                             .formatted(current, name)))
-        .ifPresent(lines);
+        .ifPresent(messages);
   }
 
   /**
@@ -145,7 +152,7 @@ record SiteLoginStore(
    * that the login then works without the head office.
    */
   void awaitSite(ClientSettings settings) throws InterruptedException {
-    SiteRequestRouter sites =
+    SiteRequestRouter router =
         new SiteRequestRouter(
             new ApiClient(settings, Duration.ZERO).withProxyOf(environment),
             environment,
@@ -153,11 +160,11 @@ record SiteLoginStore(
     RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, SITE_TIMEOUT);
     while (true) {
       try {
-        String unused = sites.askOnlySite(region, SiteClient::check);
+        String unused = router.askOnlySite(region, SiteClient::check);
         return;
       } catch (IOException e) {
-        if (retries.isOver()) {
-          lines.accept("warning: the login does not work at this site yet: " + e.getMessage());
+        if (retries.isTimedOut()) {
+          messages.accept("warning: the login does not work at this site yet: " + e.getMessage());
           return;
         }
         retries.pause();
@@ -169,34 +176,34 @@ record SiteLoginStore(
    * Returns the name under which the login is saved: the region's name, with a numeric suffix if
    * that name is taken.
    */
-  String context() throws CommandFailure {
-    Map<String, Map<String, String>> all = SavedContexts.of(environment).all();
-    String free = region;
-    for (int number = 2; all.containsKey(free); number++) {
-      free = region + "-" + number;
+  String contextName() throws CommandFailure {
+    Map<String, Map<String, String>> contexts = SavedContexts.of(environment).all();
+    String freeName = region;
+    for (int number = 2; contexts.containsKey(freeName); number++) {
+      freeName = region + "-" + number;
     }
-    return all.entrySet().stream()
-        .filter(saved -> saved.getKey().matches(Pattern.quote(region) + "(-[0-9]+)?"))
+    return contexts.entrySet().stream()
+        .filter(entry -> entry.getKey().matches(Pattern.quote(region) + "(-[0-9]+)?"))
         .filter(
-            saved ->
-                authorities.toString().equals(saved.getValue().get(ClientSettings.AUTHORITIES)))
+            entry ->
+                authorities.toString().equals(entry.getValue().get(ClientSettings.AUTHORITIES)))
         .map(Map.Entry::getKey)
         .findFirst()
-        .orElse(free);
+        .orElse(freeName);
   }
 
-  private Optional<AccessKey> saved() throws CommandFailure {
-    Map<String, String> variables = SavedContexts.of(environment).all().get(context());
+  private Optional<AccessKey> savedAccessKey() throws CommandFailure {
+    Map<String, String> variables = SavedContexts.of(environment).all().get(contextName());
     return variables == null ? Optional.empty() : Optional.of(ClientSettings.accessKey(variables));
   }
 
   private ClientSettings write(URI server, AccessKey key) throws IOException, CommandFailure {
     ClientSettings settings = new ClientSettings(server, key, Optional.of(authorities));
-    SavedContexts.of(environment).saveWithoutSwitching(context(), settings);
+    SavedContexts.of(environment).saveWithoutSwitching(contextName(), settings);
     return settings;
   }
 
-  private Path pending() {
+  private Path pendingSecretFile() {
     return Path.of(authorities + ".pending");
   }
 }

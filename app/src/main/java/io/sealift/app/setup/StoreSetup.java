@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreSettingsChange change) {
   /**
    * Merges the AWS environment variables into the agent's settings. The caller must already have
-   * applied {@code options} to {@code agent}. Saves nothing.
+   * applied {@code overrides} to {@code agent}. Saves nothing.
    *
    * @throws CommandFailure with {@code USAGE} if the settings are invalid, or the service could not
    *     use the credentials
@@ -27,16 +27,17 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreSettings
   public static StoreSetup of(
       MachineLayout layout,
       SettingsFile agent,
-      SettingOverrides options,
+      SettingOverrides overrides,
       Map<String, String> environment)
       throws IOException, CommandFailure {
 
     StoreAndKeySettings.requireCurrentFormat(Path.of(agent.get(SettingsFile.STORE)));
-    Map<String, String> given = agent.storeAndKeys();
-    given.keySet().retainAll(options.values().keySet());
+    Map<String, String> overriddenSettings = agent.storeAndKeys();
+    overriddenSettings.keySet().retainAll(overrides.values().keySet());
     try {
       StoreSettingsChange change =
-          StoreSettingsChange.of(agent.storeAndKeys(), given, environment, layout.s3Credentials());
+          StoreSettingsChange.of(
+              agent.storeAndKeys(), overriddenSettings, environment, layout.s3Credentials());
       if (change.lacksCredentials()
           && layout.isPackage()
           && Stream.of("AWS_SESSION_TOKEN", "AWS_PROFILE").anyMatch(environment::containsKey)) {
@@ -48,11 +49,11 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreSettings
       change.settings().forEach(agent::set);
       return new StoreSetup(layout, agent, change);
     } catch (ConfigException e) {
-      throw invalid(e);
+      throw usageError(e);
     }
   }
 
-  private static CommandFailure invalid(ConfigException cause) {
+  private static CommandFailure usageError(ConfigException cause) {
     return CommandFailure.usage(String.join("; ", cause.problems()), cause);
   }
 
@@ -66,19 +67,20 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreSettings
     try {
       return new StoreAndKeySettings(change.settings());
     } catch (ConfigException e) {
-      throw invalid(e);
+      throw usageError(e);
     }
   }
 
   /**
    * Checks that the S3 bucket and Vault work and support the given number of agents. Then runs the
-   * additional checks in {@code more}.
+   * additional checks in {@code extraCheck}.
    *
    * @throws IOException if a server is unusable, or the new location does not contain the region's
    *     existing store
    * @throws CommandFailure with {@code USAGE} if the settings are invalid
    */
-  public <T> T check(int agents, StoreSettingsChange.SettingsCheck<T, CommandFailure> more)
+  public <T> T check(
+      int agentCount, StoreSettingsChange.SettingsCheck<T, CommandFailure> extraCheck)
       throws IOException, CommandFailure {
     try {
       SettingsFile saved = new SettingsFile(Role.AGENT, layout);
@@ -86,19 +88,19 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreSettings
           saved.isNew()
               ? Optional.empty()
               : Optional.of(new StoreAndKeySettings(saved.storeAndKeys()));
-      return change.tryOut(
+      return change.runCheck(
           settings -> {
-            settings.check(new RegionId(agent.get(SettingsFile.REGION)), agents);
+            settings.check(new RegionId(agent.get(SettingsFile.REGION)), agentCount);
             if (old.isPresent()) {
               settings.requireStoreOf(
                   old.get(),
                   Path.of(saved.get(SettingsFile.STORE)),
                   Path.of(agent.get(SettingsFile.STORE)));
             }
-            return more.run(settings);
+            return extraCheck.run(settings);
           });
     } catch (ConfigException e) {
-      throw invalid(e);
+      throw usageError(e);
     }
   }
 

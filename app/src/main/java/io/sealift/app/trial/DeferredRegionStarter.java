@@ -23,31 +23,31 @@ import java.util.function.Consumer;
  * for them by itself, but would hold up the start of the whole cluster. Thread-safe.
  */
 final class DeferredRegionStarter implements AutoCloseable {
-  private static final int STOP_SECONDS = 10;
-  private static final int QUIET_SECONDS = 10;
+  private static final int SHUTDOWN_TIMEOUT_SECONDS = 10;
+  private static final int NOTICE_DELAY_SECONDS = 10;
 
-  private final Set<RegionId> waiting = ConcurrentHashMap.newKeySet();
-  private final ExecutorService threads =
+  private final Set<RegionId> waitingRegions = ConcurrentHashMap.newKeySet();
+  private final ExecutorService executor =
       Executors.newCachedThreadPool(task -> new Thread(task, "region-start"));
   private final Consumer<String> notices;
-  private final BiConsumer<RegionId, String> failures;
+  private final BiConsumer<RegionId, String> onFailure;
 
   /** A region with its S3 and Vault settings, and the tasks that start its agents. */
-  record RegionStart(RegionId region, StoreAndKeySettings settings, List<Runnable> agents) {}
+  record RegionStart(RegionId region, StoreAndKeySettings settings, List<Runnable> agentStarts) {}
 
   /**
    * Creates a starter with no regions waiting yet.
    *
    * @param notices receives a message when a region starts or stops waiting, or its reason changes
-   * @param failures receives the region and the error message when a start fails permanently
+   * @param onFailure receives the region and the error message when a start fails permanently
    */
-  DeferredRegionStarter(Consumer<String> notices, BiConsumer<RegionId, String> failures) {
+  DeferredRegionStarter(Consumer<String> notices, BiConsumer<RegionId, String> onFailure) {
     this.notices = notices;
-    this.failures = failures;
+    this.onFailure = onFailure;
   }
 
-  Set<RegionId> regions() {
-    return Set.copyOf(waiting);
+  Set<RegionId> waitingRegions() {
+    return Set.copyOf(waitingRegions);
   }
 
   /**
@@ -56,29 +56,29 @@ final class DeferredRegionStarter implements AutoCloseable {
    */
   boolean canStartNow(RegionStart start) {
     Future<?> notice =
-        threads.submit(
+        executor.submit(
             () -> {
-              TimeUnit.SECONDS.sleep(QUIET_SECONDS);
+              TimeUnit.SECONDS.sleep(NOTICE_DELAY_SECONDS);
               notices.accept("waiting for the servers of region " + start.region());
               return true;
             });
     try {
       Optional<String> problem = serverProblem(start);
       if (problem.isPresent()) {
-        waiting.add(start.region());
-        report(start, problem.get());
-        threads.execute(() -> startLater(start, problem));
+        waitingRegions.add(start.region());
+        reportWaiting(start, problem.get());
+        executor.execute(() -> startLater(start, problem));
       }
       return problem.isEmpty();
     } catch (IOException e) {
-      giveUp(start, e);
+      reportFailure(start, e);
       return false;
     } finally {
       notice.cancel(true);
     }
   }
 
-  private void report(RegionStart start, String problem) {
+  private void reportWaiting(RegionStart start, String problem) {
     notices.accept(
         "region %s has no agent yet: %s; trying again".formatted(start.region(), problem));
   }
@@ -92,7 +92,7 @@ final class DeferredRegionStarter implements AutoCloseable {
    */
   private static Optional<String> serverProblem(RegionStart start) throws IOException {
     try {
-      start.settings().check(start.region(), start.agents().size());
+      start.settings().check(start.region(), start.agentStarts().size());
       return Optional.empty();
     } catch (IOException e) {
       if (e.getCause() instanceof FailureException) {
@@ -107,41 +107,41 @@ final class DeferredRegionStarter implements AutoCloseable {
     try {
       RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.KEY_SERVICE);
       for (Optional<String> problem = firstProblem;
-          problem.isPresent() && !threads.isShutdown(); ) {
+          problem.isPresent() && !executor.isShutdown(); ) {
         retries.pause();
-        String before = problem.get();
+        String previousProblem = problem.get();
         problem = serverProblem(start);
         problem
-            .filter(text -> !text.equals(before) && !threads.isShutdown())
-            .ifPresent(text -> report(start, text));
+            .filter(text -> !text.equals(previousProblem) && !executor.isShutdown())
+            .ifPresent(text -> reportWaiting(start, text));
       }
-      if (!threads.isShutdown()) {
+      if (!executor.isShutdown()) {
         notices.accept(
             "the servers of region %s work; starting its agents".formatted(start.region()));
         // Start the agents on this thread, so that close() can interrupt their start.
-        start.agents().forEach(Runnable::run);
+        start.agentStarts().forEach(Runnable::run);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException | Error e) {
-      giveUp(start, e);
+      reportFailure(start, e);
     } finally {
-      waiting.remove(start.region());
+      waitingRegions.remove(start.region());
     }
   }
 
-  private void giveUp(RegionStart start, Throwable problem) {
-    if (!threads.isShutdown()) {
-      failures.accept(start.region(), problem.getMessage() + "; correct this, and start again");
+  private void reportFailure(RegionStart start, Throwable problem) {
+    if (!executor.isShutdown()) {
+      onFailure.accept(start.region(), problem.getMessage() + "; correct this, and start again");
     }
   }
 
   /** Interrupts the background threads, and waits up to ten seconds for them to end. */
   @Override
   public void close() {
-    threads.shutdownNow();
+    executor.shutdownNow();
     try {
-      threads.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+      executor.awaitTermination(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

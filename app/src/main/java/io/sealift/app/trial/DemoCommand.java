@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
 public final class DemoCommand extends Subcommand {
   private static final long DEFAULT_BYTES = 1L << 30;
 
-  private final Function<Map<String, String>, CommandLine> commands;
+  private final Function<Map<String, String>, CommandLine> commandFactory;
 
   @Option(
       names = "--image",
@@ -74,50 +74,51 @@ public final class DemoCommand extends Subcommand {
   /**
    * Creates the command.
    *
-   * @param commands builds the client command tree for a given set of environment variables
+   * @param commandFactory builds the client command tree for a given set of environment variables
    */
-  public DemoCommand(Function<Map<String, String>, CommandLine> commands) {
-    this.commands = commands;
+  public DemoCommand(Function<Map<String, String>, CommandLine> commandFactory) {
+    this.commandFactory = commandFactory;
   }
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
-    PrintWriter story = printout.asJson() ? err() : spec().commandLine().getOut();
+    PrintWriter out = commandOutput.asJson() ? err() : spec().commandLine().getOut();
     Path root;
-    Optional<TrialCluster> kept;
+    Optional<TrialCluster> keptCluster;
     // Validate the user's image first, to fail before the slow cluster startup.
-    try (ImportSourceDisks own = ownImage()) {
+    try (ImportSourceDisks userImage = openUserImage()) {
       root = directory == null ? Files.createTempDirectory("sealift-demo") : directory;
-      kept = demonstrate(root, own.files(), story);
+      keptCluster = demonstrate(root, userImage.files(), out);
     }
     String program = spec().root().name();
-    if (kept.isPresent()) {
-      story.println();
+    if (keptCluster.isPresent()) {
+      out.println();
       new WelcomeMessage(
               program,
               root,
-              kept.get().endpoint(),
-              kept.get().metrics(),
+              keptCluster.get().endpoint(),
+              keptCluster.get().metricsUrl(),
               regions(),
               Optional.empty())
           .lines()
-          .forEach(story::println);
-      story.flush();
-      ForegroundRunner.run(kept.get(), err());
+          .forEach(out::println);
+      out.flush();
+      ForegroundRunner.run(keptCluster.get(), err());
     }
-    story.println("Copy an image of yours next: start a cluster with '%s up'.".formatted(program));
-    story.flush();
+    out.println("Copy an image of yours next: start a cluster with '%s up'.".formatted(program));
+    out.flush();
   }
 
   /** Inspects the file of {@code --image}. Without that option, the result has no disks. */
-  private ImportSourceDisks ownImage() throws IOException, InterruptedException, CommandFailure {
-    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+  private ImportSourceDisks openUserImage()
+      throws IOException, InterruptedException, CommandFailure {
+    Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
     return ImportSourceDisks.open(
         Optional.ofNullable(image).map(DiskInput.FromFile::new).stream().toList(),
-        new ImportFormatResolver(stated(), false),
+        new ImportFormatResolver(requestedFormat(), false),
         new ImportWorkspace(
-            temporary,
-            ImportWorkspace.DEFAULT_UNPACKED_BYTES,
+            tempDirectory,
+            ImportWorkspace.DEFAULT_MAX_UNPACKED_BYTES,
             ProgressDisplay.SILENT,
             UserMessages.to(err()::println)),
         Optional.empty());
@@ -127,74 +128,73 @@ public final class DemoCommand extends Subcommand {
    * Starts a cluster and runs the demo. Returns the cluster with {@code --keep}. Otherwise stops
    * it, and deletes its directory if that is temporary.
    */
-  private Optional<TrialCluster> demonstrate(Path root, List<RawDisk> own, PrintWriter story)
+  private Optional<TrialCluster> demonstrate(Path root, List<RawDisk> userDisks, PrintWriter out)
       throws IOException, InterruptedException, CommandFailure {
-    boolean left = false;
+    boolean keepsRunning = false;
     try (GracefulStop stop = GracefulStop.ofThisThread()) {
       try {
-        story.println(
-            "starting a broker, a coordinator and the agents of three regions in " + root);
-        story.flush();
+        out.println("starting a broker, a coordinator and the agents of three regions in " + root);
+        out.flush();
         TrialCluster cluster =
             TrialClusterStarter.start(
                 new TrialClusterSettings(root, regions(), Optional.empty()),
                 environment(),
                 Optional.empty(),
-                program(),
+                hints(),
                 err());
         try {
-          DemoScenario.Outcome outcome = play(cluster, root, own, story);
-          printout.result(outcome);
-          left = keep;
-          return left ? Optional.of(cluster) : Optional.empty();
+          DemoScenario.Outcome outcome = runScenario(cluster, root, userDisks, out);
+          commandOutput.result(outcome);
+          keepsRunning = keep;
+          return keepsRunning ? Optional.of(cluster) : Optional.empty();
         } finally {
-          if (!left) {
+          if (!keepsRunning) {
             stop.startCleaning();
             cluster.close();
           }
         }
       } finally {
-        if (!left && directory == null) {
+        if (!keepsRunning && directory == null) {
           Directories.delete(root);
         }
       }
     }
   }
 
-  private DemoScenario.Outcome play(
-      TrialCluster cluster, Path root, List<RawDisk> own, PrintWriter story)
+  private DemoScenario.Outcome runScenario(
+      TrialCluster cluster, Path root, List<RawDisk> userDisks, PrintWriter out)
       throws IOException, InterruptedException, CommandFailure {
-    Path work = Files.createDirectories(root.resolve("demo"));
+    Path workDirectory = Files.createDirectories(root.resolve("demo"));
     Path file = image;
     if (file == null) {
-      file = work.resolve("disk.raw");
-      story.println(
+      file = workDirectory.resolve("disk.raw");
+      out.println(
           "creating a disk image of %s: random data, text and holes"
               .formatted(QuantityFormat.bytes(sizeBytes)));
-      story.flush();
+      out.flush();
       DemoImage.write(file, sizeBytes);
     }
-    DemoCommandRunner line =
-        new DemoCommandRunner(commands, clientEnvironment(cluster), story, err());
-    List<RawDisk> disks = image == null ? List.of(new RawDisk(file, Files.size(file))) : own;
-    return new DemoScenario(line, work, story, disks).play(file, stated());
+    DemoCommandRunner runner =
+        new DemoCommandRunner(commandFactory, clientEnvironment(cluster), out, err());
+    List<RawDisk> disks = image == null ? List.of(new RawDisk(file, Files.size(file))) : userDisks;
+    return new DemoScenario(runner, workDirectory, out, disks).run(file, requestedFormat());
   }
 
-  private Optional<ImageFormat> stated() {
+  private Optional<ImageFormat> requestedFormat() {
     return Optional.ofNullable(format);
   }
 
   private Map<String, String> clientEnvironment(TrialCluster cluster) {
-    Map<String, String> client = new HashMap<>(environment());
+    Map<String, String> variables = new HashMap<>(environment());
     // Hide the home directory, so that the demo cannot change the user's saved logins.
-    client.keySet().removeAll(List.of("HOME", "XDG_CONFIG_HOME"));
-    client.remove(ClientSettings.DIRECTORY);
-    client.remove(ClientSettings.LOGIN);
-    client.put(ClientSettings.ENDPOINT, cluster.endpoint());
-    client.put(ClientSettings.ACCESS_KEY_ID, cluster.administratorKey().id());
-    client.put(ClientSettings.ACCESS_KEY_SECRET, cluster.administratorKey().secret());
-    client.put("SEALIFT_PROGRESS", "always");
-    return client;
+    variables.keySet().removeAll(List.of("HOME", "XDG_CONFIG_HOME"));
+    variables.remove(ClientSettings.DIRECTORY);
+    variables.remove(ClientSettings.LOGIN);
+    variables.put(ClientSettings.ENDPOINT, cluster.endpoint());
+    variables.put(ClientSettings.ACCESS_KEY_ID, cluster.administratorKey().id());
+    variables.put(ClientSettings.ACCESS_KEY_SECRET, cluster.administratorKey().secret());
+    variables.put("SEALIFT_PROGRESS", "always");
+    return variables;
   }
 
   private static List<RegionId> regions() {

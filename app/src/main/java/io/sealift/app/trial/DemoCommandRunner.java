@@ -18,29 +18,29 @@ final class DemoCommandRunner {
   /**
    * Matches the output lines that the demo hides: bare ids, the cluster's address and empty lines.
    */
-  private static final Pattern DETAIL = Pattern.compile("(m|key)-[a-z0-9]+|Cluster http.*|");
+  private static final Pattern HIDDEN_LINE = Pattern.compile("(m|key)-[a-z0-9]+|Cluster http.*|");
 
-  private final Function<Map<String, String>, CommandLine> commands;
+  private final Function<Map<String, String>, CommandLine> commandFactory;
   private final Map<String, String> environment;
   private final PrintWriter out;
   private final PrintWriter err;
 
   DemoCommandRunner(
-      Function<Map<String, String>, CommandLine> commands,
+      Function<Map<String, String>, CommandLine> commandFactory,
       Map<String, String> environment,
       PrintWriter out,
       PrintWriter err) {
-    this.commands = commands;
+    this.commandFactory = commandFactory;
     this.environment = Map.copyOf(environment);
     this.out = withoutDetails(out);
     this.err = withoutDetails(err);
   }
 
-  private static PrintWriter withoutDetails(PrintWriter all) {
-    return new PrintWriter(all, true) {
+  private static PrintWriter withoutDetails(PrintWriter delegate) {
+    return new PrintWriter(delegate, true) {
       @Override
       public void println(String line) {
-        if (!DETAIL.matcher(line).matches()) {
+        if (!HIDDEN_LINE.matcher(line).matches()) {
           super.println(line);
         }
       }
@@ -52,7 +52,7 @@ final class DemoCommandRunner {
    *
    * @throws CommandFailure if the command fails
    */
-  <T> T ask(Class<T> type, String... arguments) throws IOException, CommandFailure {
+  <T> T runForResult(Class<T> type, String... arguments) throws IOException, CommandFailure {
     return ApiJson.decode(runQuietly(arguments).getBytes(StandardCharsets.UTF_8), type);
   }
 
@@ -70,11 +70,11 @@ final class DemoCommandRunner {
    *
    * @throws CommandFailure if the command fails
    */
-  void show(String... arguments) throws CommandFailure {
+  void runAndPrint(String... arguments) throws CommandFailure {
     out.println(
         "$ sealift "
             + Stream.of(arguments)
-                .map(word -> word.substring(word.lastIndexOf('/') + 1))
+                .map(argument -> argument.substring(argument.lastIndexOf('/') + 1))
                 .collect(Collectors.joining(" ")));
     out.flush();
     execute(out, arguments);
@@ -82,10 +82,11 @@ final class DemoCommandRunner {
   }
 
   private void execute(PrintWriter result, String... arguments) throws CommandFailure {
-    int code = commands.apply(environment).setOut(result).setErr(err).execute(arguments);
-    if (code != 0) {
+    int exitCode = commandFactory.apply(environment).setOut(result).setErr(err).execute(arguments);
+    if (exitCode != 0) {
       throw CommandFailure.failed(
-          "'sealift %s %s' ended with exit code %d".formatted(arguments[0], arguments[1], code));
+          "'sealift %s %s' ended with exit code %d"
+              .formatted(arguments[0], arguments[1], exitCode));
     }
   }
 }

@@ -10,13 +10,13 @@ import java.util.SplittableRandom;
  * Generates a realistic, deterministic raw disk image: random data, text, and holes of all sizes.
  */
 final class DemoImage {
-  private static final int STRETCH_BYTES = 1 << 20;
+  private static final int CHUNK_BYTES = 1 << 20;
   private static final long SEED = 20_260_101;
   private static final int KINDS = 10;
   private static final int RANDOM_KINDS = 4;
   private static final int TEXT_KINDS = 6;
-  private static final int CHANGED_PART = 50;
-  private static final long MOST_CHANGED_BYTES = 32 << 20;
+  private static final int CHANGED_DIVISOR = 50;
+  private static final long MAX_CHANGED_BYTES = 32 << 20;
 
   private DemoImage() {}
 
@@ -27,24 +27,24 @@ final class DemoImage {
         "All work and no play makes a dull disk. \n"
             .repeat(30_000)
             .getBytes(StandardCharsets.US_ASCII);
-    byte[] stretch = new byte[STRETCH_BYTES];
+    byte[] chunk = new byte[CHUNK_BYTES];
     try (RandomAccessFile image = new RandomAccessFile(file.toFile(), "rw")) {
       image.setLength(sizeBytes);
       int kind = 0;
-      int left = 0;
-      for (long at = 0; at < sizeBytes; at += STRETCH_BYTES) {
-        if (left == 0) {
-          kind = at == 0 ? 0 : random.nextInt(KINDS);
-          left = 1 + random.nextInt(48);
+      int remainingChunks = 0;
+      for (long offset = 0; offset < sizeBytes; offset += CHUNK_BYTES) {
+        if (remainingChunks == 0) {
+          kind = offset == 0 ? 0 : random.nextInt(KINDS);
+          remainingChunks = 1 + random.nextInt(48);
         }
-        left--;
-        int length = (int) Math.min(STRETCH_BYTES, sizeBytes - at);
+        remainingChunks--;
+        int length = (int) Math.min(CHUNK_BYTES, sizeBytes - offset);
         if (kind < RANDOM_KINDS) {
-          random.nextBytes(stretch);
-          image.seek(at);
-          image.write(stretch, 0, length);
+          random.nextBytes(chunk);
+          image.seek(offset);
+          image.write(chunk, 0, length);
         } else if (kind < TEXT_KINDS) {
-          image.seek(at);
+          image.seek(offset);
           image.write(text, 0, length);
         }
       }
@@ -57,15 +57,15 @@ final class DemoImage {
    */
   static long change(Path file) throws IOException {
     SplittableRandom random = new SplittableRandom();
-    byte[] stretch = new byte[STRETCH_BYTES];
+    byte[] chunk = new byte[CHUNK_BYTES];
     try (RandomAccessFile image = new RandomAccessFile(file.toFile(), "rw")) {
-      long changed = Math.min(image.length() / CHANGED_PART, MOST_CHANGED_BYTES);
+      long changedBytes = Math.min(image.length() / CHANGED_DIVISOR, MAX_CHANGED_BYTES);
       image.seek(image.length() / 2);
-      for (long left = changed; left > 0; left -= STRETCH_BYTES) {
-        random.nextBytes(stretch);
-        image.write(stretch, 0, (int) Math.min(STRETCH_BYTES, left));
+      for (long remainingBytes = changedBytes; remainingBytes > 0; remainingBytes -= CHUNK_BYTES) {
+        random.nextBytes(chunk);
+        image.write(chunk, 0, (int) Math.min(CHUNK_BYTES, remainingBytes));
       }
-      return changed;
+      return changedBytes;
     }
   }
 }

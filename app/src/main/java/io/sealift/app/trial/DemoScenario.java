@@ -23,14 +23,14 @@ final class DemoScenario {
   private static final String NORTH = "north";
   private static final String SOUTH = "south";
   private static final String WEST = "west";
-  private static final String NAME = "web";
+  private static final String IMAGE_NAME = "web";
 
   /** The regions of the cluster; the first is the source. */
   static final List<String> REGIONS = List.of(NORTH, SOUTH, WEST);
 
-  private final DemoCommandRunner line;
-  private final Path work;
-  private final PrintWriter story;
+  private final DemoCommandRunner runner;
+  private final Path workDirectory;
+  private final PrintWriter out;
   private final List<RawDisk> disks;
   private final List<Export> exports = new ArrayList<>();
 
@@ -39,11 +39,11 @@ final class DemoScenario {
    *
    * @param disks the disks of version 1; the demo changes and compares only the first
    */
-  DemoScenario(DemoCommandRunner line, Path work, PrintWriter story, List<RawDisk> disks) {
+  DemoScenario(DemoCommandRunner runner, Path workDirectory, PrintWriter out, List<RawDisk> disks) {
     this.disks = List.copyOf(disks);
-    this.line = line;
-    this.work = work;
-    this.story = story;
+    this.runner = runner;
+    this.workDirectory = workDirectory;
+    this.out = out;
   }
 
   private record NameListing(List<NameJson> names) {}
@@ -66,61 +66,70 @@ final class DemoScenario {
    * Runs all steps with an image file, which stays unchanged. {@code format} is the value of {@code
    * --format}, if given.
    */
-  Outcome play(Path file, Optional<ImageFormat> format)
+  Outcome run(Path file, Optional<ImageFormat> format)
       throws IOException, InterruptedException, CommandFailure {
-    RawDisk first = disks.get(0);
-    Path second = work.resolve("week-2.raw");
-    Path exported = work.resolve("exported.raw");
+    RawDisk firstVersion = disks.get(0);
+    Path secondVersion = workDirectory.resolve("week-2.raw");
+    Path exported = workDirectory.resolve("exported.raw");
 
-    heading("Week 1: import version 1");
+    printHeading("Week 1: import version 1");
     if (disks.size() > 1) {
-      say("The image has several disks. This demo compares and changes only the system disk.");
+      printLine(
+          "The image has several disks. This demo compares and changes only the system disk.");
     }
     importDisk(file, format);
 
-    heading("A rule brings each version to all sites. West uses its own key");
-    line.show("key", "create", "prod", "--region", WEST);
-    line.show("image", "replicate", NAME, "--to", SOUTH + "," + WEST + "=prod", "--keep", "3");
+    printHeading("A rule brings each version to all sites. West uses its own key");
+    runner.runAndPrint("key", "create", "prod", "--region", WEST);
+    runner.runAndPrint(
+        "image", "replicate", IMAGE_NAME, "--to", SOUTH + "," + WEST + "=prod", "--keep", "3");
 
-    heading("A repeated import changes nothing. This one waits until all sites have the version");
+    printHeading(
+        "A repeated import changes nothing. This one waits until all sites have the version");
     importDisk(file, format, "--wait");
-    export(SOUTH, second, 1, first);
+    exportAndCompare(SOUTH, secondVersion, 1, firstVersion);
 
-    heading(
+    printHeading(
         "Week 2: %s of the disk have changed. One command does the rest"
-            .formatted(QuantityFormat.bytes(DemoImage.change(second))));
-    importDisk(second, format.map(stated -> ImageFormat.RAW), "--wait");
+            .formatted(QuantityFormat.bytes(DemoImage.change(secondVersion))));
+    importDisk(secondVersion, format.map(requestedFormat -> ImageFormat.RAW), "--wait");
     VersionJson newest =
-        line.ask(NameListing.class, "image", "list", NAME).names().get(0).versions().get(0);
-    export(WEST, exported, 2, new RawDisk(second, first.sizeBytes()));
+        runner
+            .runForResult(NameListing.class, "image", "list", IMAGE_NAME)
+            .names()
+            .get(0)
+            .versions()
+            .get(0);
+    exportAndCompare(WEST, exported, 2, new RawDisk(secondVersion, firstVersion.sizeBytes()));
 
-    heading("Version 2 has a bug. A rollback moves no byte");
-    line.show("image", "rollback", NAME + ":" + newest.version());
-    line.show("image", "list");
-    export(WEST, exported, 1, first);
+    printHeading("Version 2 has a bug. A rollback moves no byte");
+    runner.runAndPrint("image", "rollback", IMAGE_NAME + ":" + newest.version());
+    runner.runAndPrint("image", "list");
+    exportAndCompare(WEST, exported, 1, firstVersion);
     Files.delete(exported);
-    Files.delete(second);
+    Files.delete(secondVersion);
 
-    say("");
+    printLine("");
     List<Copy> copies = copies(newest);
-    List<Copy> sent = copies.stream().filter(copy -> !copy.region().equals(NORTH)).toList();
-    say(
+    List<Copy> remoteCopies = copies.stream().filter(copy -> !copy.region().equals(NORTH)).toList();
+    printLine(
         "Version 2 reached south and west with %s in place of %s."
             .formatted(
-                QuantityFormat.bytes(sent.stream().mapToLong(Copy::bytesTransferred).sum()),
-                QuantityFormat.bytes(sent.stream().mapToLong(Copy::bytesTotal).sum())));
-    say("Every export was identical to its source.");
-    return new Outcome(first.sizeBytes(), copies, exports);
+                QuantityFormat.bytes(remoteCopies.stream().mapToLong(Copy::bytesTransferred).sum()),
+                QuantityFormat.bytes(remoteCopies.stream().mapToLong(Copy::bytesTotal).sum())));
+    printLine("Every export was identical to its source.");
+    return new Outcome(firstVersion.sizeBytes(), copies, exports);
   }
 
-  private void importDisk(Path file, Optional<ImageFormat> format, String... more)
+  private void importDisk(Path file, Optional<ImageFormat> format, String... extraArguments)
       throws CommandFailure {
     List<String> command =
         new ArrayList<>(
-            List.of("image", "import", file.toString(), "--name", NAME, "--region", NORTH));
-    format.ifPresent(stated -> command.addAll(List.of("--format", stated.label())));
-    command.addAll(List.of(more));
-    line.show(command.toArray(String[]::new));
+            List.of("image", "import", file.toString(), "--name", IMAGE_NAME, "--region", NORTH));
+    format.ifPresent(
+        requestedFormat -> command.addAll(List.of("--format", requestedFormat.label())));
+    command.addAll(List.of(extraArguments));
+    runner.runAndPrint(command.toArray(String[]::new));
   }
 
   private static List<Copy> copies(VersionJson version) {
@@ -138,34 +147,36 @@ final class DemoScenario {
    * Exports the first disk of the latest version from {@code region}, and fails unless its bytes
    * equal those of {@code source}.
    */
-  private void export(String region, Path output, int version, RawDisk source)
+  private void exportAndCompare(String region, Path output, int version, RawDisk source)
       throws IOException, CommandFailure {
     Files.deleteIfExists(output);
     List<String> command =
         new ArrayList<>(
-            List.of("image", "export", NAME, "--region", region, "--output", output.toString()));
+            List.of(
+                "image", "export", IMAGE_NAME, "--region", region, "--output", output.toString()));
     if (disks.size() > 1) {
       command.addAll(List.of("--disk", "0"));
     }
-    line.runQuietly(command.toArray(String[]::new));
+    runner.runQuietly(command.toArray(String[]::new));
     // Compare only the disk's bytes: a fixed-size VHD file has an extra footer after them.
-    long differs = Files.mismatch(source.file(), output);
+    long mismatchOffset = Files.mismatch(source.file(), output);
     if (Files.size(output) != source.sizeBytes()
-        || (differs >= 0 && differs < source.sizeBytes())) {
+        || (mismatchOffset >= 0 && mismatchOffset < source.sizeBytes())) {
       throw CommandFailure.failed(
           "the export from region %s differs from its source".formatted(region));
     }
     exports.add(new Export(region, version));
-    say("An export from %s is identical to the source of version %d.".formatted(region, version));
+    printLine(
+        "An export from %s is identical to the source of version %d.".formatted(region, version));
   }
 
-  private void heading(String text) {
-    say("");
-    say("# " + text);
+  private void printHeading(String text) {
+    printLine("");
+    printLine("# " + text);
   }
 
-  private void say(String text) {
-    story.println(text);
-    story.flush();
+  private void printLine(String text) {
+    out.println(text);
+    out.flush();
   }
 }

@@ -18,20 +18,20 @@ public final class ParallelTasks {
    * task that failed.
    */
   public static void run(Collection<? extends Runnable> tasks) {
-    ExecutorService threads = Executors.newCachedThreadPool();
+    ExecutorService executor = Executors.newCachedThreadPool();
     try {
       CompletableFuture.allOf(
               tasks.stream()
-                  .map(task -> CompletableFuture.runAsync(task, threads))
+                  .map(task -> CompletableFuture.runAsync(task, executor))
                   .toArray(CompletableFuture<?>[]::new))
           .join();
     } catch (CompletionException e) {
-      if (e.getCause() instanceof RuntimeException known) {
-        throw known;
+      if (e.getCause() instanceof RuntimeException cause) {
+        throw cause;
       }
       throw e;
     } finally {
-      threads.shutdown();
+      executor.shutdown();
     }
   }
 }

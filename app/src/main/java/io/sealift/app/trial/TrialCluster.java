@@ -56,13 +56,13 @@ import java.util.function.Consumer;
 public final class TrialCluster implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+  private final Deque<AutoCloseable> resources = new ArrayDeque<>();
   private final Map<AgentId, RegionAgent> agents = new ConcurrentHashMap<>();
-  private final Set<RegionId> stopped = ConcurrentHashMap.newKeySet();
+  private final Set<RegionId> stoppedRegions = ConcurrentHashMap.newKeySet();
   private final TrialClusterSettings settings;
   private final Consumer<String> notices;
-  private final DeferredRegionStarter waiting;
-  private final TrialSiteConfigurer sites;
+  private final DeferredRegionStarter starter;
+  private final TrialSiteConfigurer configurer;
   private final Coordinator coordinator;
   private final int loopbackPort;
 
@@ -74,25 +74,27 @@ public final class TrialCluster implements AutoCloseable {
       throws IOException, InterruptedException, TimeoutException, CommandFailure {
     this.settings = settings;
     this.notices = notices;
-    this.waiting = new DeferredRegionStarter(notices, this::regionStopped);
+    this.starter = new DeferredRegionStarter(notices, this::onRegionStopped);
     boolean started = false;
     try {
-      sites = lockAndPlan(environment);
+      configurer = lockAndPlan(environment);
       onLocked.run();
-      sites.save(notices);
-      if (sites.hasBroker()) {
-        opened(BrokerConfig.of(sites.server().kafka().read(Map.of())).start());
+      configurer.save(notices);
+      if (configurer.hasBroker()) {
+        closeOnShutdown(BrokerConfig.of(configurer.server().kafka().read(Map.of())).start());
       }
-      CoordinatorSettings own = CoordinatorSettings.of(sites.server().coordinator().read(Map.of()));
-      loopbackPort = own.loopbackPort().orElseThrow();
+      CoordinatorSettings coordinatorSettings =
+          CoordinatorSettings.of(configurer.server().coordinator().read(Map.of()));
+      loopbackPort = coordinatorSettings.loopbackPort().orElseThrow();
       coordinator =
-          opened(
+          closeOnShutdown(
               Coordinator.start(
-                  own,
-                  opened(new RoleMetricsRegistry()),
+                  coordinatorSettings,
+                  closeOnShutdown(new RoleMetricsRegistry()),
                   reason -> {},
-                  BackedUpSiteFiles.of(own, settings.layout())));
-      opened(TrialClusterStartupLock.listening(settings.layout().root(), loopbackPort).set());
+                  BackedUpSiteFiles.of(coordinatorSettings, settings.layout())));
+      closeOnShutdown(
+          TrialClusterStartupLock.listening(settings.layout().root(), loopbackPort).acquire());
       startAgents();
       AtomicFile.writePrivate(
           settings.layout().clientFile(),
@@ -100,7 +102,7 @@ public final class TrialCluster implements AutoCloseable {
               + "="
               + endpoint()
               + "\n"
-              + AccessKeyFile.lines(administratorKey()));
+              + AccessKeyFile.format(administratorKey()));
       started = true;
     } finally {
       if (!started) {
@@ -137,15 +139,15 @@ public final class TrialCluster implements AutoCloseable {
   private TrialSiteConfigurer lockAndPlan(Map<String, String> environment)
       throws IOException, CommandFailure {
     TrialClusterLayout layout = settings.layout();
-    TrialDirectoryGuard access = new TrialDirectoryGuard(layout);
-    access.requireOwner();
+    TrialDirectoryGuard guard = new TrialDirectoryGuard(layout);
+    guard.requireOwner();
     layout.requireCurrentFormat();
-    if (layout.server().isEmpty()) {
-      TrialSiteConfigurer planned = new TrialSiteConfigurer(settings, environment);
-      opened(access.lock());
-      return planned;
+    if (layout.headOfficeRegion().isEmpty()) {
+      TrialSiteConfigurer configurer = new TrialSiteConfigurer(settings, environment);
+      closeOnShutdown(guard.lock());
+      return configurer;
     }
-    opened(access.lock());
+    closeOnShutdown(guard.lock());
     for (RegionId region : layout.regions()) {
       layout.site(region).updatePathsAfterMove();
     }
@@ -159,7 +161,7 @@ public final class TrialCluster implements AutoCloseable {
    */
   public void awaitAgents() throws IOException, InterruptedException, CommandFailure {
     for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, TIMEOUT);
-        !retries.isOver();
+        !retries.isTimedOut();
         retries.pause()) {
       Set<RegionId> missing = new HashSet<>(settings.regions());
       missing.removeAll(stoppedRegions());
@@ -182,9 +184,9 @@ public final class TrialCluster implements AutoCloseable {
 
   /** The regions that have no agents, because they were removed or their storage fails. */
   public Set<RegionId> stoppedRegions() {
-    Set<RegionId> all = new HashSet<>(waiting.regions());
-    all.addAll(stopped);
-    return all;
+    Set<RegionId> regions = new HashSet<>(starter.waitingRegions());
+    regions.addAll(stoppedRegions);
+    return regions;
   }
 
   /**
@@ -192,8 +194,8 @@ public final class TrialCluster implements AutoCloseable {
    * itself syncs only its records.
    */
   void sync() throws IOException {
-    if (sites.hasBroker()) {
-      for (Path directory : sites.server().kafka().directories()) {
+    if (configurer.hasBroker()) {
+      for (Path directory : configurer.server().kafka().directories()) {
         Directories.syncAll(directory);
       }
     }
@@ -209,18 +211,18 @@ public final class TrialCluster implements AutoCloseable {
     return new ClientSettings(
         URI.create("https://%s:%d/".formatted(TrialSiteConfigurer.HOST, coordinator.port())),
         administratorKey(),
-        Optional.of(sites.server().authorities()));
+        Optional.of(configurer.server().authoritiesFile()));
   }
 
   /**
    * The address of the coordinator's metrics. A restart reuses the same port if that is still free.
    */
-  public String metrics() {
+  public String metricsUrl() {
     return "http://%s:%d/metrics".formatted(TrialSiteConfigurer.HOST, coordinator.metricsPort());
   }
 
   /** The address of a running agent's metrics. */
-  public String metrics(AgentId agent) {
+  public String metricsUrl(AgentId agent) {
     return "https://%s/metrics"
         .formatted(Objects.requireNonNull(agents.get(agent), agent.value()).managementEndpoint());
   }
@@ -231,7 +233,7 @@ public final class TrialCluster implements AutoCloseable {
   }
 
   String kafkaServers() throws IOException {
-    return sites.kafkaServers();
+    return configurer.kafkaServers();
   }
 
   public AccessKey administratorKey() {
@@ -240,42 +242,43 @@ public final class TrialCluster implements AutoCloseable {
 
   /** Creates the recovery key, or returns empty if the cluster already has one. */
   Optional<RecoveryKey> createRecoveryKey() throws IOException {
-    return sites.server().createRecoveryKey(false);
+    return configurer.server().createRecoveryKey(false);
   }
 
   Path administratorKeyFile() throws IOException {
-    return sites.server().administratorKey();
+    return configurer.server().administratorKeyFile();
   }
 
   private void startAgents() throws IOException, CommandFailure {
-    List<Runnable> starts = new ArrayList<>();
+    List<Runnable> regionStarts = new ArrayList<>();
     for (RegionId region : settings.regions()) {
-      Region known = coordinator.region(region);
-      if (known.isRemoved()) {
-        regionStopped(region, "it was removed; to add it again: sealift region add " + region);
+      Region regionState = coordinator.region(region);
+      if (regionState.isRemoved()) {
+        onRegionStopped(region, "it was removed; to add it again: sealift region add " + region);
         continue;
       }
-      StoreSetup site = sites.agent(region);
-      sites.server().certify(site.layout(), region, known.principal());
-      List<Runnable> ofRegion = new ArrayList<>();
+      StoreSetup setup = configurer.storeSetup(region);
+      configurer.server().issueAgentCertificate(setup.layout(), region, regionState.principal());
+      List<Runnable> agentStarts = new ArrayList<>();
       for (int number = 1; number <= settings.agentsPerRegion(); number++) {
-        RegionAgentSettings agent = agentSettings(site, region, number);
-        RoleMetricsRegistry telemetry = opened(new RoleMetricsRegistry());
-        ofRegion.add(() -> startAgent(agent, telemetry));
+        RegionAgentSettings agent = agentSettings(setup, region, number);
+        RoleMetricsRegistry metrics = closeOnShutdown(new RoleMetricsRegistry());
+        agentStarts.add(() -> startAgent(agent, metrics));
       }
       DeferredRegionStarter.RegionStart start =
-          new DeferredRegionStarter.RegionStart(region, site.settings(), ofRegion);
-      starts.add(() -> ParallelTasks.run(waiting.canStartNow(start) ? ofRegion : List.of()));
+          new DeferredRegionStarter.RegionStart(region, setup.settings(), agentStarts);
+      regionStarts.add(
+          () -> ParallelTasks.run(starter.canStartNow(start) ? agentStarts : List.of()));
     }
-    parts.push(
+    resources.push(
         () ->
             ParallelTasks.run(
                 agents.values().stream().<Runnable>map(agent -> agent::close).toList()));
     // Cancel the deferred agent starts before closing the running agents, so that no agent starts
     // during the shutdown.
-    parts.push(waiting);
+    resources.push(starter);
     try {
-      ParallelTasks.run(starts);
+      ParallelTasks.run(regionStarts);
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
@@ -285,29 +288,30 @@ public final class TrialCluster implements AutoCloseable {
    * Returns the settings for one of a region's agents; {@code number} starts at 1. All agents share
    * one settings file, but each has a separate id, audit file and scratch directory.
    */
-  private static RegionAgentSettings agentSettings(StoreSetup site, RegionId region, int number)
+  private static RegionAgentSettings agentSettings(StoreSetup setup, RegionId region, int number)
       throws CommandFailure {
-    Map<String, String> own = new HashMap<>();
+    Map<String, String> overrides = new HashMap<>();
 
     if (number > 1) {
-      Path data = site.layout().data();
-      own.put(SettingsFile.AGENT_ID, AgentId.of(region, number).value());
-      own.put("log.audit-file", data.resolve("audit/region-agent-" + number + ".jsonl").toString());
-      if (site.settings().bucket().isPresent()) {
-        own.put(SettingsFile.STORE, data.resolve("scratch-" + number).toString());
+      Path data = setup.layout().data();
+      overrides.put(SettingsFile.AGENT_ID, AgentId.of(region, number).value());
+      overrides.put(
+          "log.audit-file", data.resolve("audit/region-agent-" + number + ".jsonl").toString());
+      if (setup.settings().bucket().isPresent()) {
+        overrides.put(SettingsFile.STORE, data.resolve("scratch-" + number).toString());
       }
     }
     // Skip the shutdown delay that lets peers finish downloads: all agents here stop together.
-    return RegionAgentConfig.of(site.agent().read(own)).withoutStopGrace();
+    return RegionAgentConfig.of(setup.agent().read(overrides)).withoutStopGrace();
   }
 
-  private void startAgent(RegionAgentSettings agent, RoleMetricsRegistry telemetry) {
+  private void startAgent(RegionAgentSettings agent, RoleMetricsRegistry metrics) {
     try {
-      RegionAgent started = RegionAgent.start(agent, telemetry);
-      started.failure().thenAccept(reason -> regionStopped(agent.region(), reason));
+      RegionAgent started = RegionAgent.start(agent, metrics);
+      started.failure().thenAccept(reason -> onRegionStopped(agent.region(), reason));
       agents.put(agent.agentId(), started);
     } catch (StoreException | KmsException e) {
-      regionStopped(agent.region(), String.valueOf(e.getMessage()));
+      onRegionStopped(agent.region(), String.valueOf(e.getMessage()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -316,15 +320,15 @@ public final class TrialCluster implements AutoCloseable {
   /**
    * Tells the user that a region has no running agent, once per region rather than once per agent.
    */
-  private void regionStopped(RegionId region, String reason) {
-    if (stopped.add(region)) {
+  private void onRegionStopped(RegionId region, String reason) {
+    if (stoppedRegions.add(region)) {
       notices.accept("region %s has no agent: %s".formatted(region, reason));
     }
   }
 
-  private <T extends AutoCloseable> T opened(T part) {
-    parts.push(part);
-    return part;
+  private <T extends AutoCloseable> T closeOnShutdown(T resource) {
+    resources.push(resource);
+    return resource;
   }
 
   /** Stops the agents first and the broker last. */
@@ -333,9 +337,9 @@ public final class TrialCluster implements AutoCloseable {
       "IllegalCatch") // AutoCloseable declares no narrower type, and all parts must be closed.
   public void close() throws IOException {
     IOException failure = null;
-    while (!parts.isEmpty()) {
+    while (!resources.isEmpty()) {
       try {
-        parts.pop().close();
+        resources.pop().close();
       } catch (Exception e) {
         if (failure == null) {
           failure = new IOException("cannot stop the cluster: " + e.getMessage(), e);

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param port the plain HTTP port; 0 reuses the previous run's port if possible, or else picks a
  *     free one
  * @param kafka the bootstrap servers of an external Kafka
- * @param given setting overrides, keyed by region and then by setting name
+ * @param overrides setting overrides, keyed by region and then by setting name
  */
 public record TrialClusterSettings(
     TrialClusterLayout layout,
@@ -24,14 +24,14 @@ public record TrialClusterSettings(
     Optional<String> kafka,
     int agentsPerRegion,
     Optional<ByteSize> diskReserve,
-    Map<RegionId, Map<String, String>> given) {
+    Map<RegionId, Map<String, String>> overrides) {
   private static final int MAX_AGENTS = 8;
   private static final int MAX_PORT = 65_535;
   private static final int MAX_REGIONS = 32;
 
   public TrialClusterSettings {
     regions = List.copyOf(regions);
-    given = Map.copyOf(given);
+    overrides = Map.copyOf(overrides);
     if (regions.isEmpty() || regions.size() > MAX_REGIONS) {
       throw new IllegalArgumentException("regions: must be 1 to " + MAX_REGIONS);
     }

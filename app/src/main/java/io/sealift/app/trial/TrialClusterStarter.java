@@ -35,13 +35,15 @@ final class TrialClusterStarter {
   private TrialClusterStarter() {}
 
   /**
-   * Returns the regions to start: those in {@code named}, or else the cluster's existing regions,
-   * or else the three default regions.
+   * Returns the regions to start: those in {@code requestedRegions}, or else the cluster's existing
+   * regions, or else the three default regions.
    */
-  static List<RegionId> regions(TrialClusterLayout layout, List<String> named)
+  static List<RegionId> regions(TrialClusterLayout layout, List<String> requestedRegions)
       throws IOException, CommandFailure {
-    List<RegionId> regions = new ArrayList<>(named.isEmpty() ? layout.regions() : List.of());
-    for (String name : named.isEmpty() && regions.isEmpty() ? DEFAULT_REGIONS : named) {
+    List<RegionId> regions =
+        new ArrayList<>(requestedRegions.isEmpty() ? layout.regions() : List.of());
+    for (String name :
+        requestedRegions.isEmpty() && regions.isEmpty() ? DEFAULT_REGIONS : requestedRegions) {
       regions.add(RegionNameParser.parse("--regions", name));
     }
     return regions;
@@ -62,31 +64,34 @@ final class TrialClusterStarter {
   static TrialCluster start(
       TrialClusterSettings settings,
       Map<String, String> environment,
-      Optional<TrialLoginSaver> login,
-      CommandHintFormatter program,
+      Optional<TrialLoginSaver> loginSaver,
+      CommandHintFormatter hints,
       PrintWriter err)
       throws IOException, InterruptedException, CommandFailure {
-    try (TrialClusterStartupLock starting =
+    try (TrialClusterStartupLock startupLock =
         TrialClusterStartupLock.starting(settings.layout().root())) {
       Path logs = settings.layout().logs();
       System.setProperty("sealift.logs", logs.toString());
       Runnable onLocked =
           () -> {
             ForegroundRunner.prepare("logback-cluster.xml");
-            starting.set();
-            login.ifPresent(TrialLoginSaver::begin);
+            startupLock.acquire();
+            loginSaver.ifPresent(TrialLoginSaver::begin);
           };
       TrialCluster cluster = TrialCluster.start(settings, environment, onLocked, notices(err));
-      boolean complete = false;
+      boolean isStarted = false;
       try {
-        login.ifPresent(own -> own.complete(cluster.login(), cluster.endpoint()));
+        loginSaver.ifPresent(saver -> saver.complete(cluster.login(), cluster.endpoint()));
         awaitRegions(
-            cluster, login.isPresent() ? Optional.of(environment) : Optional.empty(), program, err);
+            cluster,
+            loginSaver.isPresent() ? Optional.of(environment) : Optional.empty(),
+            hints,
+            err);
         cluster.sync();
-        complete = true;
+        isStarted = true;
         return cluster;
       } finally {
-        if (!complete) {
+        if (!isStarted) {
           cluster.close();
         }
       }
@@ -99,26 +104,27 @@ final class TrialClusterStarter {
   /**
    * Waits for all agents, and warns about stores with data that the cluster does not know.
    *
-   * @param user the user's environment variables; if present, the agents' addresses are saved in
-   *     that user's {@link KnownSitesCache}
+   * @param userEnvironment the user's environment variables; if present, the agents' addresses are
+   *     saved in that user's {@link KnownSitesCache}
    */
   private static void awaitRegions(
       TrialCluster cluster,
-      Optional<Map<String, String>> user,
-      CommandHintFormatter program,
+      Optional<Map<String, String>> userEnvironment,
+      CommandHintFormatter hints,
       PrintWriter err)
       throws IOException, InterruptedException, CommandFailure {
     try {
       cluster.awaitAgents();
-      if (user.isPresent()) {
+      if (userEnvironment.isPresent()) {
         var unused =
-            new KnownSitesCache(new ApiClient(cluster.login(), TrialCluster.TIMEOUT), user.get())
+            new KnownSitesCache(
+                    new ApiClient(cluster.login(), TrialCluster.TIMEOUT), userEnvironment.get())
                 .refresh();
       }
       for (Problem problem : cluster.client().call(RegionApi.LIST_PROBLEMS).problems()) {
         if (problem.code().equals(ProblemCode.STORE_UNKNOWN.name())) {
           err.println("sealift: " + problem.message() + ". " + problem.detail().orElse(""));
-          problem.remedy().ifPresent(remedy -> err.println("sealift: " + program.hint(remedy)));
+          problem.remedy().ifPresent(remedy -> err.println("sealift: " + hints.hint(remedy)));
         }
       }
     } catch (RestFailure e) {

@@ -22,16 +22,16 @@ import java.util.function.Consumer;
 final class TrialLoginSaver {
   private final Map<String, String> environment;
   private final TrialClusterLayout trial;
-  private final CommandHintFormatter program;
+  private final CommandHintFormatter hints;
   private final Consumer<String> notices;
   private Optional<String> context = Optional.empty();
 
   TrialLoginSaver(
       Map<String, String> environment,
       TrialClusterLayout trial,
-      CommandHintFormatter program,
+      CommandHintFormatter hints,
       Consumer<String> notices) {
-    this.program = program;
+    this.hints = hints;
     this.environment = environment;
     this.trial = trial;
     this.notices = notices;
@@ -46,9 +46,10 @@ final class TrialLoginSaver {
     if (context.isEmpty()) {
       return;
     }
-    new TrialDirectoryGuard(trial).mark(environment).ifPresent(notices);
-    Optional<Path> named = ClusterFinder.namedDirectory(environment).map(Path::toAbsolutePath);
-    if (!named.equals(Optional.of(trial.root().toAbsolutePath()))) {
+    new TrialDirectoryGuard(trial).markTrusted(environment).ifPresent(notices);
+    Optional<Path> configuredDirectory =
+        ClusterFinder.namedDirectory(environment).map(Path::toAbsolutePath);
+    if (!configuredDirectory.equals(Optional.of(trial.root().toAbsolutePath()))) {
       new ClusterFinder(environment).overrideWarning(context.get()).ifPresent(notices);
     }
   }
@@ -82,7 +83,7 @@ final class TrialLoginSaver {
               previous ->
                   notices.accept(
                       "commands now use this cluster (context %s) in place of %s; to go back: %s"
-                          .formatted(name, previous, program.command("context use", previous))));
+                          .formatted(name, previous, hints.command("context use", previous))));
     } catch (IOException | CommandFailure e) {
       context = Optional.empty();
       notices.accept(

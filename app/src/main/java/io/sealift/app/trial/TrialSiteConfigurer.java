@@ -42,7 +42,7 @@ final class TrialSiteConfigurer {
   static final String HOST = "127.0.0.1";
 
   private static final String LOOPBACK_PORT = CoordinatorSettings.LOOPBACK_PORT.name();
-  private static final Map<String, String> NEW_AGENT =
+  private static final Map<String, String> NEW_AGENT_DEFAULTS =
       Map.of(
           "agent.bind-host", HOST,
           "agent.control-port", "0",
@@ -53,8 +53,8 @@ final class TrialSiteConfigurer {
   private final RegionId serverRegion;
   private final ServerSetup server;
   private final boolean hasBroker;
-  private final Map<RegionId, StoreSetup> agents = new LinkedHashMap<>();
-  private final List<String> news = new ArrayList<>();
+  private final Map<RegionId, StoreSetup> storeSetups = new LinkedHashMap<>();
+  private final List<String> pendingNotices = new ArrayList<>();
 
   /** Checks the options, and tests the S3 and Vault servers that they name. Saves nothing. */
   TrialSiteConfigurer(TrialClusterSettings settings, Map<String, String> environment)
@@ -72,7 +72,7 @@ final class TrialSiteConfigurer {
     for (RegionId region : settings.regions()) {
       if (!region.equals(serverRegion)) {
         SettingsFile agent = new SettingsFile(Role.AGENT, settings.layout().site(region));
-        agent.nameAgent(region, AgentId.of(region, 1));
+        agent.setAgentIdentityIfMissing(region, AgentId.of(region, 1));
         withAgentSettings(region, agent, Map.of()).applyTo(List.of(agent));
         addAgent(region, agent, environment);
       }
@@ -90,26 +90,27 @@ final class TrialSiteConfigurer {
                   layout.root().toAbsolutePath().normalize(),
                   missing.stream().map(RegionId::value).collect(Collectors.joining(", "))));
     }
-    Optional<RegionId> found = layout.server();
+    Optional<RegionId> existingRegion = layout.headOfficeRegion();
     for (RegionId region : layout.regions()) {
-      if (found.isEmpty() && Files.exists(Role.AGENT.fileIn(layout.site(region).settings()))) {
+      if (existingRegion.isEmpty()
+          && Files.exists(Role.AGENT.fileIn(layout.site(region).settings()))) {
         throw new FailureWithRemedy.IoFailure(
             layout.sites() + " lacks the site with Kafka and the coordinator",
             Remedy.restore("move its directory back, or run"));
       }
     }
-    return found.orElse(settings.regions().get(0));
+    return existingRegion.orElse(settings.regions().get(0));
   }
 
   private void configureServer() throws IOException, CommandFailure {
     SettingsFile coordinator = server.coordinator();
-    Map<String, String> own = new HashMap<>();
-    own.put(ServerSetup.API_PORT, freePort(coordinator, ServerSetup.API_PORT));
-    own.put(MetricsAddress.PORT.name(), freePort(coordinator, MetricsAddress.PORT.name()));
-    own.put(LOOPBACK_PORT, loopbackPort());
-    settings.diskReserve().ifPresent(size -> own.put("kafka.disk-reserve", size.toString()));
+    Map<String, String> defaults = new HashMap<>();
+    defaults.put(ServerSetup.API_PORT, freePort(coordinator, ServerSetup.API_PORT));
+    defaults.put(MetricsAddress.PORT.name(), freePort(coordinator, MetricsAddress.PORT.name()));
+    defaults.put(LOOPBACK_PORT, loopbackPort());
+    settings.diskReserve().ifPresent(size -> defaults.put("kafka.disk-reserve", size.toString()));
     if (coordinator.isNew()) {
-      own.put("coordinator.bind-host", HOST);
+      defaults.put("coordinator.bind-host", HOST);
     }
     if (hasBroker && settings.kafka().isPresent()) {
       throw CommandFailure.usage(
@@ -117,17 +118,17 @@ final class TrialSiteConfigurer {
               .formatted(settings.layout().root()));
     }
     if (hasBroker) {
-      own.put(BrokerConfig.PORT.name(), freePort(server.kafka(), BrokerConfig.PORT.name()));
+      defaults.put(BrokerConfig.PORT.name(), freePort(server.kafka(), BrokerConfig.PORT.name()));
     }
-    settings.kafka().ifPresent(servers -> own.put(SettingsFile.KAFKA, servers));
-    server.apply(withAgentSettings(serverRegion, server.agent(), own));
+    settings.kafka().ifPresent(servers -> defaults.put(SettingsFile.KAFKA, servers));
+    server.apply(withAgentSettings(serverRegion, server.agent(), defaults));
     coordinator.set(
         ServerSetup.REGIONS,
         settings.regions().stream().map(RegionId::value).collect(Collectors.joining(",")));
     if (!hasBroker) {
       // A coordinator with a CA directory manages Kafka's ACLs, which is wrong for external Kafka.
       coordinator.remove(CertificateAuthoritySettings.DIRECTORY.name());
-      useOutsideKafka(coordinator);
+      useExternalKafka(coordinator);
     }
   }
 
@@ -135,7 +136,7 @@ final class TrialSiteConfigurer {
    * Lets a new role connect to an external Kafka without TLS. {@code up} has checked that the user
    * allows this.
    */
-  private static void useOutsideKafka(SettingsFile role) {
+  private static void useExternalKafka(SettingsFile role) {
     if (role.isNew()) {
       role.set("kafka.client.security.protocol", "PLAINTEXT");
       role.set(KafkaSettings.CLEAR_TEXT.name(), true);
@@ -151,15 +152,15 @@ final class TrialSiteConfigurer {
 
   private String loopbackPort() throws IOException {
     if (settings.port() != 0) {
-      FreePortFinder.require(settings.port());
+      FreePortFinder.requireFree(settings.port());
       return Integer.toString(settings.port());
     }
-    String last = server.coordinator().get(LOOPBACK_PORT);
+    String previousPort = server.coordinator().get(LOOPBACK_PORT);
     String port = freePort(server.coordinator(), LOOPBACK_PORT);
-    if (!last.isEmpty() && !port.equals(last)) {
-      news.add(
+    if (!previousPort.isEmpty() && !port.equals(previousPort)) {
+      pendingNotices.add(
           "another program has port %s, so the cluster now uses %s: restart running commands such as image serve, and open the console again"
-              .formatted(last, port));
+              .formatted(previousPort, port));
     }
     return port;
   }
@@ -169,28 +170,28 @@ final class TrialSiteConfigurer {
    * precedence.
    */
   private SettingOverrides withAgentSettings(
-      RegionId region, SettingsFile agent, Map<String, String> own) {
-    Map<String, String> all = new TreeMap<>(own);
+      RegionId region, SettingsFile agent, Map<String, String> defaults) {
+    Map<String, String> merged = new TreeMap<>(defaults);
     if (agent.isNew()) {
-      all.putAll(NEW_AGENT);
+      merged.putAll(NEW_AGENT_DEFAULTS);
     }
-    settings.diskReserve().ifPresent(size -> all.put("agent.store-reserve", size.toString()));
-    all.putAll(settings.given().getOrDefault(region, Map.of()));
-    return new SettingOverrides(all);
+    settings.diskReserve().ifPresent(size -> merged.put("agent.store-reserve", size.toString()));
+    merged.putAll(settings.overrides().getOrDefault(region, Map.of()));
+    return new SettingOverrides(merged);
   }
 
   private void addAgent(RegionId region, SettingsFile agent, Map<String, String> environment)
       throws IOException, CommandFailure {
     agent.set(SettingsFile.KAFKA, kafkaServers());
     if (!hasBroker) {
-      useOutsideKafka(agent);
+      useExternalKafka(agent);
     }
-    Map<String, String> given = settings.given().getOrDefault(region, Map.of());
+    Map<String, String> overrides = settings.overrides().getOrDefault(region, Map.of());
     StoreSetup store =
         StoreSetup.of(
-            settings.layout().site(region), agent, new SettingOverrides(given), environment);
+            settings.layout().site(region), agent, new SettingOverrides(overrides), environment);
     Optional<List<Object>> bucket = bucket(store);
-    for (StoreSetup other : agents.values()) {
+    for (StoreSetup other : storeSetups.values()) {
       if (bucket.isPresent() && bucket.equals(bucket(other))) {
         throw CommandFailure.usage(
             "--store: two regions have %s; give each its own prefix"
@@ -198,10 +199,10 @@ final class TrialSiteConfigurer {
       }
     }
     // Test S3 and Vault only for changed settings, or one outage would stop the whole start.
-    if (!given.isEmpty()) {
-      store.check(settings.agentsPerRegion(), any -> true);
+    if (!overrides.isEmpty()) {
+      store.check(settings.agentsPerRegion(), unused -> true);
     }
-    agents.put(region, store);
+    storeSetups.put(region, store);
   }
 
   private static Optional<List<Object>> bucket(StoreSetup store) throws CommandFailure {
@@ -213,7 +214,7 @@ final class TrialSiteConfigurer {
    * Kafka's command-line tools.
    */
   void save(Consumer<String> notices) throws IOException {
-    for (StoreSetup store : agents.values()) {
+    for (StoreSetup store : storeSetups.values()) {
       store.layout().createDirectories(store.agent().directories());
       store.save(notices);
     }
@@ -222,19 +223,21 @@ final class TrialSiteConfigurer {
       server.kafka().save();
     }
     server.coordinator().save();
-    for (StoreSetup store : agents.values()) {
+    for (StoreSetup store : storeSetups.values()) {
       store.agent().save();
     }
-    Map<String, String> client = new TreeMap<>(Map.of("bootstrap.servers", kafkaServers()));
+    Map<String, String> clientProperties =
+        new TreeMap<>(Map.of("bootstrap.servers", kafkaServers()));
     if (hasBroker) {
-      client.putAll(
+      clientProperties.putAll(
           RoleCertificateFiles.clientProperties(
               server.layout().certificates().resolve(Principals.ADMIN)));
     }
     StringBuilder lines = new StringBuilder();
-    client.forEach((name, value) -> lines.append(name + "=" + SettingsFile.escaped(value) + "\n"));
+    clientProperties.forEach(
+        (name, value) -> lines.append(name + "=" + SettingsFile.escape(value) + "\n"));
     MachineLayout.writeIfChanged(settings.layout().kafkaClientFile(), lines.toString());
-    news.forEach(notices);
+    pendingNotices.forEach(notices);
   }
 
   ServerSetup server() {
@@ -245,8 +248,8 @@ final class TrialSiteConfigurer {
     return hasBroker;
   }
 
-  StoreSetup agent(RegionId region) {
-    return Objects.requireNonNull(agents.get(region));
+  StoreSetup storeSetup(RegionId region) {
+    return Objects.requireNonNull(storeSetups.get(region));
   }
 
   String kafkaServers() throws IOException {

@@ -26,17 +26,17 @@ final class TrialSiteOptions {
   private List<String> settings = List.of();
 
   /** Returns the settings from the command line, keyed by region and then by setting name. */
-  Map<RegionId, Map<String, String>> given(List<RegionId> known) throws CommandFailure {
-    Map<RegionId, Map<String, String>> given = new TreeMap<>();
-    List<String> all = new ArrayList<>(settings);
+  Map<RegionId, Map<String, String>> overrides(List<RegionId> knownRegions) throws CommandFailure {
+    Map<RegionId, Map<String, String>> overrides = new TreeMap<>();
+    List<String> assignments = new ArrayList<>(settings);
     for (String store : stores) {
       if (!store.matches("[^:=]+=.+")) {
         throw CommandFailure.usage("--store: must be REGION=s3://BUCKET/PREFIX");
       }
-      all.add(store.replaceFirst("=", ":" + StoreAndKeySettings.URL + "="));
+      assignments.add(store.replaceFirst("=", ":" + StoreAndKeySettings.URL + "="));
     }
-    List<String> regions = known.stream().map(RegionId::value).toList();
-    for (String setting : all) {
+    List<String> regions = knownRegions.stream().map(RegionId::value).toList();
+    for (String setting : assignments) {
       if (!setting.matches("[^:=]+:[^:=]+=.*")) {
         throw CommandFailure.usage("--set: must be REGION:KEY=VALUE");
       }
@@ -45,13 +45,13 @@ final class TrialSiteOptions {
         throw CommandFailure.usage(
             "unknown region \"%s\"; available: %s".formatted(parts[0], String.join(", ", regions)));
       }
-      if (given
-              .computeIfAbsent(new RegionId(parts[0]), any -> new TreeMap<>())
+      if (overrides
+              .computeIfAbsent(new RegionId(parts[0]), region -> new TreeMap<>())
               .put(parts[1], parts[2])
           != null) {
         throw CommandFailure.usage("region %s: %s is given twice".formatted(parts[0], parts[1]));
       }
     }
-    return given;
+    return overrides;
   }
 }

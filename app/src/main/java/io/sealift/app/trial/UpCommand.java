@@ -61,7 +61,7 @@ public final class UpCommand extends Subcommand {
       paramLabel = "HOST:PORT",
       description =
           "Use this Kafka, "
-              + KafkaVersionCheck.NEEDED
+              + KafkaVersionCheck.MIN_VERSION
               + " or newer; by default the cluster starts its own.")
   private @Nullable String kafka;
 
@@ -84,7 +84,7 @@ public final class UpCommand extends Subcommand {
       description = "Disk space that copies and imports leave free; by default 256MiB.")
   private @Nullable Long diskReserve;
 
-  @Mixin private TrialSiteOptions stores = new TrialSiteOptions();
+  @Mixin private TrialSiteOptions siteOptions = new TrialSiteOptions();
 
   /** The JSON output of a started cluster. {@code ready} must stay first: scripts wait for it. */
   private record Ready(
@@ -98,11 +98,11 @@ public final class UpCommand extends Subcommand {
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
-    Optional<Path> named =
+    Optional<Path> requestedDirectory =
         Optional.ofNullable(directory).or(() -> ClusterFinder.namedDirectory(environment()));
-    Path root = named.orElse(TrialClusterLayout.DEFAULT);
+    Path root = requestedDirectory.orElse(TrialClusterLayout.DEFAULT);
     TrialClusterLayout layout = new TrialClusterLayout(root);
-    if (named.isEmpty()) {
+    if (requestedDirectory.isEmpty()) {
       new TrialDirectoryGuard(layout).requireMarkedOrNew(environment());
     }
     if (!Role.configuredIn(root).isEmpty()) {
@@ -121,7 +121,7 @@ public final class UpCommand extends Subcommand {
       }
       // Check Kafka's version only for a new cluster. An existing cluster may need credentials from
       // its settings to reach Kafka, so leave the check to its coordinator.
-      if (layout.server().isEmpty()) {
+      if (layout.headOfficeRegion().isEmpty()) {
         KafkaVersionCheck.require(KafkaSettings.of(kafka));
       }
     }
@@ -130,21 +130,21 @@ public final class UpCommand extends Subcommand {
       err().println("Starting Sealift. This takes up to a minute.");
       err().flush();
     }
-    TrialLoginSaver login =
-        new TrialLoginSaver(environment(), layout, program(), TrialClusterStarter.notices(err()));
+    TrialLoginSaver loginSaver =
+        new TrialLoginSaver(environment(), layout, hints(), TrialClusterStarter.notices(err()));
     TrialCluster cluster =
-        TrialClusterStarter.start(settings, environment(), Optional.of(login), program(), err());
+        TrialClusterStarter.start(settings, environment(), Optional.of(loginSaver), hints(), err());
     Optional<String> recoveryKey = cluster.createRecoveryKey().map(RecoveryKey::text);
-    printout.result(
+    commandOutput.result(
         new Ready(
             true,
             cluster.endpoint(),
             "https://" + cluster.login().endpoint().getAuthority(),
-            cluster.metrics(),
+            cluster.metricsUrl(),
             cluster.kafkaServers(),
             root.toString(),
             recoveryKey));
-    List<RegionId> running =
+    List<RegionId> runningRegions =
         settings.regions().stream()
             .filter(region -> !cluster.stoppedRegions().contains(region))
             .toList();
@@ -152,27 +152,27 @@ public final class UpCommand extends Subcommand {
             spec().root().name(),
             root,
             cluster.endpoint(),
-            cluster.metrics(),
-            running,
-            login.context())
+            cluster.metricsUrl(),
+            runningRegions,
+            loginSaver.context())
         .lines()
-        .forEach(printout::line);
-    recoveryKey.ifPresent(key -> ServerSetup.printRecoveryKey(key, printout));
+        .forEach(commandOutput::line);
+    recoveryKey.ifPresent(key -> ServerSetup.printRecoveryKey(key, commandOutput));
     ForegroundRunner.run(cluster, err());
   }
 
   private TrialClusterSettings settings(TrialClusterLayout layout)
       throws IOException, CommandFailure {
-    List<RegionId> all = TrialClusterStarter.regions(layout, regions);
+    List<RegionId> regionIds = TrialClusterStarter.regions(layout, regions);
     try {
       return new TrialClusterSettings(
           layout,
-          all,
+          regionIds,
           port,
           Optional.ofNullable(kafka),
           agents,
           Optional.ofNullable(diskReserve).map(ByteSize::new),
-          stores.given(all));
+          siteOptions.overrides(regionIds));
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usage("--" + e.getMessage(), e);
     }
@@ -180,7 +180,7 @@ public final class UpCommand extends Subcommand {
 
   private static void requireReachable(String servers) throws IOException, CommandFailure {
     try {
-      KafkaReachability.ownAddress(servers);
+      KafkaReachability.localAddress(servers);
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usage("--kafka: must be HOST:PORT, not '%s'".formatted(servers), e);
     }

@@ -37,7 +37,7 @@ record WelcomeMessage(
     lines.add("  Metrics     " + metrics);
     lines.add("  Access key  " + directory.resolve(ClientSettings.FILE));
     context.ifPresent(name -> lines.add("  Login       context " + name));
-    lines.add("  Regions     " + names(regions, ", "));
+    lines.add("  Regions     " + joinNames(regions, ", "));
     lines.add("");
     if (regions.isEmpty()) {
       return lines;
@@ -54,7 +54,7 @@ record WelcomeMessage(
     lines.add("  %s image import web.qcow2 --region %s".formatted(program, regions.get(0)));
     if (regions.size() > 1) {
       List<RegionId> targets = regions.subList(1, Math.min(regions.size(), MAX_TARGETS + 1));
-      lines.add("  %s image copy web --to %s --wait".formatted(program, names(targets, ",")));
+      lines.add("  %s image copy web --to %s --wait".formatted(program, joinNames(targets, ",")));
     }
     lines.add("");
     lines.add("Or open the console, signed in: %s console".formatted(program));
@@ -62,7 +62,7 @@ record WelcomeMessage(
     return lines;
   }
 
-  private static String names(List<RegionId> regions, String separator) {
+  private static String joinNames(List<RegionId> regions, String separator) {
     return regions.stream().map(RegionId::value).collect(Collectors.joining(separator));
   }
 }

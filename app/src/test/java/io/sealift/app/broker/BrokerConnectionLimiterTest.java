@@ -41,13 +41,14 @@ class BrokerConnectionLimiterTest {
     }
   }
 
-  private Socket accept(BrokerConnectionLimiter guard, String from) throws IOException {
+  private Socket accept(BrokerConnectionLimiter limiter, String from) throws IOException {
     int port = server.socket().getLocalPort();
     open.add(new Socket(server.socket().getInetAddress(), port, InetAddress.getByName(from), 0));
     SocketChannel accepted = server.accept();
     open.add(accepted);
     var unused =
-        guard.opened(accepted.configureBlocking(false).register(selector, SelectionKey.OP_READ));
+        limiter.register(
+            accepted.configureBlocking(false).register(selector, SelectionKey.OP_READ));
     return accepted.socket();
   }
 
@@ -57,35 +58,35 @@ class BrokerConnectionLimiterTest {
     KnownClientAddresses before = loadAddresses();
     before.add("127.0.9.1", "agent-shop");
     new BrokerConnectionLimiter(before).nextPeriod();
-    BrokerConnectionLimiter guard = new BrokerConnectionLimiter(loadAddresses());
-    Socket known = accept(guard, "127.0.9.1");
+    BrokerConnectionLimiter limiter = new BrokerConnectionLimiter(loadAddresses());
+    Socket known = accept(limiter, "127.0.9.1");
 
     for (int number = 0; number < 600; number++) {
-      Socket unused = accept(guard, "127.1.%d.%d".formatted(number / 200, 1 + number % 200));
+      Socket unused = accept(limiter, "127.1.%d.%d".formatted(number / 200, 1 + number % 200));
     }
 
     assertThat(known.isInputShutdown()).isFalse();
-    assertThat(accept(guard, "127.0.9.1").isInputShutdown()).isFalse();
-    assertThat(accept(guard, "127.0.9.2").isInputShutdown()).as("before its handshake").isTrue();
-    guard.nextPeriod();
-    assertThat(accept(guard, "127.0.9.2").isInputShutdown()).isFalse();
+    assertThat(accept(limiter, "127.0.9.1").isInputShutdown()).isFalse();
+    assertThat(accept(limiter, "127.0.9.2").isInputShutdown()).as("before its handshake").isTrue();
+    limiter.nextPeriod();
+    assertThat(accept(limiter, "127.0.9.2").isInputShutdown()).isFalse();
   }
 
   @ParameterizedTest
   @EnabledOnOs(OS.LINUX)
   @CsvSource({"127.0.9.1, 500", "127.0.9.2, 30"})
-  void oneAddressStartsFewHandshakesAndKeepsNoOtherOut(String from, int most) throws IOException {
+  void oneAddressStartsFewHandshakesAndKeepsNoOtherOut(String from, int max) throws IOException {
     KnownClientAddresses known = loadAddresses();
     known.add("127.0.9.1", "agent-shop");
-    BrokerConnectionLimiter guard = new BrokerConnectionLimiter(known);
+    BrokerConnectionLimiter limiter = new BrokerConnectionLimiter(known);
 
     int started = 0;
     for (int number = 0; number < 600; number++) {
-      started += accept(guard, from).isInputShutdown() ? 0 : 1;
+      started += accept(limiter, from).isInputShutdown() ? 0 : 1;
     }
 
-    assertThat(started).isEqualTo(most);
-    assertThat(accept(guard, "127.0.9.3").isInputShutdown()).isFalse();
+    assertThat(started).isEqualTo(max);
+    assertThat(accept(limiter, "127.0.9.3").isInputShutdown()).isFalse();
   }
 
   @Test
@@ -114,7 +115,7 @@ class BrokerConnectionLimiterTest {
   }
 
   private KnownClientAddresses loadAddresses() {
-    return KnownClientAddresses.in(
+    return KnownClientAddresses.load(
         file.resolveSibling(""), BrokerConnectionLimiter.ADDRESSES_PER_USER);
   }
 }

@@ -10,7 +10,7 @@ class BrokerStorageTest {
   @Test
   void thisKafkaSupportsTheLevelOfTheFirstRelease() {
     assertThat(MetadataVersion.IBP_4_4_IV2)
-        .isBetween(MetadataVersion.MINIMUM_VERSION, BrokerStorage.LEVEL);
-    assertThat(BrokerStorage.LEVEL.isProduction()).isTrue();
+        .isBetween(MetadataVersion.MINIMUM_VERSION, BrokerStorage.METADATA_VERSION);
+    assertThat(BrokerStorage.METADATA_VERSION.isProduction()).isTrue();
   }
 }

@@ -32,11 +32,11 @@ class FreePortFinderTest {
   @Test
   void aPortIsFoundAgainAndReplacedWhereItIsTaken(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("port");
-    int port = FreePortFinder.remembered(file);
+    int port = FreePortFinder.savedOrAny(file);
 
-    assertThat(FreePortFinder.remembered(file)).isEqualTo(port);
+    assertThat(FreePortFinder.savedOrAny(file)).isEqualTo(port);
     try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      assertThat(FreePortFinder.remembered(file)).isNotEqualTo(taken.getLocalPort());
+      assertThat(FreePortFinder.savedOrAny(file)).isNotEqualTo(taken.getLocalPort());
     }
   }
 
@@ -44,9 +44,9 @@ class FreePortFinderTest {
   void aDamagedPortIsReplaced(@TempDir Path directory) throws IOException {
     Path file = Files.write(directory.resolve("port"), new byte[] {-1, -2});
 
-    int port = FreePortFinder.remembered(file);
+    int port = FreePortFinder.savedOrAny(file);
 
-    assertThat(port).isPositive().isEqualTo(FreePortFinder.remembered(file));
+    assertThat(port).isPositive().isEqualTo(FreePortFinder.savedOrAny(file));
   }
 
   @Test

@@ -95,11 +95,11 @@ class DoctorCommandTest {
   @Test
   void aFailedUnitHasOnlyTheCauseOfItsLastStart() {
     assertThat(
-            SystemCommandRunner.cause(
+            SystemCommandRunner.findFailureCause(
                 "sealift: no store\nx.service: Failed with result 'exit-code'."))
         .isEqualTo("no store");
     assertThat(
-            SystemCommandRunner.cause(
+            SystemCommandRunner.findFailureCause(
                 "Starting\nx.service: Failed to set up mount namespacing\nFailed to start x"))
         .isEqualTo("x.service: Failed to set up mount namespacing");
   }

@@ -83,7 +83,7 @@ class HeadOfficeRolesTest {
     ServerSetup moved = ServerSetup.of(MachineLayout.in(site), "new.example", north);
     moved.createCertificates(north, true);
 
-    assertThat(moved.move(north, "sealift")).contains("  sealift join https://new.example");
+    assertThat(moved.changeHost(north, "sealift")).contains("  sealift join https://new.example");
     assertThat(targets().brokerPorts()).containsExactly(port);
   }
 }

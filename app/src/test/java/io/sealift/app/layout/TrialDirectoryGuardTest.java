@@ -34,7 +34,7 @@ class TrialDirectoryGuardTest {
   /** Returns a {@code .sealift} that the user has started. */
   private Path marked(String project) throws IOException {
     Path directory = Files.createDirectories(parent.resolve(project).resolve(".sealift"));
-    assertThat(access(directory).mark(user())).isEmpty();
+    assertThat(access(directory).markTrusted(user())).isEmpty();
     assertThatCode(() -> access(directory).requireMarkedOrNew(user())).doesNotThrowAnyException();
     return directory;
   }
@@ -69,12 +69,12 @@ class TrialDirectoryGuardTest {
 
   @Test
   void aSecondClusterOnTheSameDirectoryIsRefused() throws IOException {
-    TrialDirectoryGuard access = access(parent.resolve("d"));
-    Closeable first = access.lock();
+    TrialDirectoryGuard guard = access(parent.resolve("d"));
+    Closeable first = guard.lock();
 
-    assertThatThrownBy(access::lock).hasMessageContaining("another process");
+    assertThatThrownBy(guard::lock).hasMessageContaining("another process");
     first.close();
-    access.lock().close();
+    guard.lock().close();
   }
 
   @Test

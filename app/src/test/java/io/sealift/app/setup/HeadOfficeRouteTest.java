@@ -80,7 +80,7 @@ class HeadOfficeRouteTest {
                 new HttpServerOptions()
                     .setSsl(true)
                     .setKeyCertOptions(KeyCertOptions.wrap(own.keyManagers())))
-            .connectionHandler(ConnectionGuard::watch)
+            .connectionHandler(ConnectionGuard::installHandlers)
             .requestHandler(
                 request -> {
                   if (passesWebSockets) {
@@ -116,15 +116,15 @@ class HeadOfficeRouteTest {
       throws Exception {
     MachineLayout layout = MachineLayout.in(site);
     SettingsFile agent = new SettingsFile(Role.AGENT, layout);
-    SettingOverrides given = new SettingOverrides(set);
-    given.applyTo(List.of(agent));
+    SettingOverrides overrides = new SettingOverrides(set);
+    overrides.applyTo(List.of(agent));
     var choice =
-        HeadOfficeRoute.of(layout, agent, URI.create(url), given, environment)
+        HeadOfficeRoute.of(layout, agent, URI.create(url), overrides, environment)
             .configure(
                 new SiteApi.AuthorityJson(
                     Pem.of(authority.chain()), direct(), Optional.empty(), tunnel),
                 notes::add);
-    notes.add(choice.ports());
+    notes.add(choice.portsMessage());
     agent.save();
     return agent;
   }

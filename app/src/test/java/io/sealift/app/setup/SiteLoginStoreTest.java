@@ -72,18 +72,18 @@ class SiteLoginStoreTest {
 
     assertThat(join("ak-2").accessKey().secret()).isNotEqualTo(first.accessKey().secret());
     assertThat(lines).singleElement().asString().contains("replaces ak-1");
-    login.move(URI.create("https://fresh.example/"));
+    login.updateServerAddress(URI.create("https://fresh.example/"));
     assertThat(current().endpoint()).hasHost("fresh.example");
   }
 
   @Test
   void anotherLoginKeepsItsNameAndStaysInUse() throws Exception {
-    ClientSettings own = new ClientSettings(SERVER, new AccessKey("ak-admin", "secret"));
-    SavedContexts.of(environment).save("shop", own);
+    ClientSettings settings = new ClientSettings(SERVER, new AccessKey("ak-admin", "secret"));
+    SavedContexts.of(environment).save("shop", settings);
     join("ak-1");
     login.describe(new AccountId("images"));
 
-    assertThat(current()).isEqualTo(own);
+    assertThat(current()).isEqualTo(settings);
     assertThat(lines).last().asString().contains("--context shop-2");
   }
 

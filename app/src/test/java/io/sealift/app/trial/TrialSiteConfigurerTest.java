@@ -95,16 +95,17 @@ class TrialSiteConfigurerTest {
   @Test
   void anotherSiteGetsOnlyAnAgentWithTheUserOfItsRegion() throws Exception {
     TrialSiteConfigurer sites = save(A, B);
-    MachineLayout site = layout().site(B);
+    MachineLayout layout = layout().site(B);
 
     for (String principal : List.of("agent-b", "agent-b.7")) {
-      sites.server().certify(site, B, principal);
-      assertThat(TlsCertificate.commonNameOf(site.agentCertificate().read())).isEqualTo(principal);
+      sites.server().issueAgentCertificate(layout, B, principal);
+      assertThat(TlsCertificate.commonNameOf(layout.agentCertificate().read()))
+          .isEqualTo(principal);
     }
 
-    assertThat(Role.configuredIn(site.settings())).containsOnlyKeys(Role.AGENT);
-    assertThat(site.certificates().toFile().list()).containsExactly("agent");
-    assertThat(site.agentCertificate().isSignedBy(sites.server().certificates().authorities()))
+    assertThat(Role.configuredIn(layout.settings())).containsOnlyKeys(Role.AGENT);
+    assertThat(layout.certificates().toFile().list()).containsExactly("agent");
+    assertThat(layout.agentCertificate().isSignedBy(sites.server().certificates().authorities()))
         .isTrue();
   }
 
@@ -122,7 +123,7 @@ class TrialSiteConfigurerTest {
 
       assertThat(next.server().url()).isEqualTo(first.server().url());
       assertThat(next.kafkaServers()).doesNotEndWith(":" + other.getLocalPort());
-      assertThat(next.agent(B).agent().get(SettingsFile.KAFKA)).isEqualTo(next.kafkaServers());
+      assertThat(next.storeSetup(B).agent().get(SettingsFile.KAFKA)).isEqualTo(next.kafkaServers());
       assertThat(layout().kafkaClientFile()).content().contains(next.kafkaServers());
       assertThat(notices).singleElement().asString().contains("has port " + one.getLocalPort());
     }
@@ -151,7 +152,7 @@ class TrialSiteConfigurerTest {
   void newRegionsAreAddedAndMissingOnesRefused() throws Exception {
     save(B);
     save(A, B);
-    assertThat(layout().server()).hasValue(B);
+    assertThat(layout().headOfficeRegion()).hasValue(B);
 
     assertThatThrownBy(() -> save(B)).hasMessageContaining("not in the list: a;");
   }
@@ -200,7 +201,7 @@ class TrialSiteConfigurerTest {
 
   @Test
   void aRegionThatLeavesItsBucketDropsTheOtherS3Settings() throws Exception {
-    SettingsFile agent = save(A).agent(A).agent();
+    SettingsFile agent = save(A).storeSetup(A).agent();
     new SettingOverrides(Map.of("s3.url", "s3://images/a", "s3.region", "here"))
         .applyTo(List.of(agent));
     assertThat(agent.storeAndKeys()).containsKey("s3.region");

@@ -19,17 +19,17 @@ import picocli.CommandLine.TypeConversionException;
  * as links are sold).
  */
 public final class ByteCountConverter implements ITypeConverter<Long> {
-  private static final Pattern FORM =
+  private static final Pattern PATTERN =
       Pattern.compile(
           "([0-9]{1,18}(?:\\.[0-9]{1,6})?)\\s*([kmgt]?)(i?)(b|bits?|bps)?(?:/s)?",
           Pattern.CASE_INSENSITIVE);
-  private static final Pattern AMBIGUOUS =
+  private static final Pattern AMBIGUOUS_RATE =
       Pattern.compile("(?:.*=)?\\s*([0-9.]+\\s*(?i:[kmgt]i?))b(?:/s)?\\s*");
   private static final String PREFIXES = " kmgt";
 
   @Override
   public Long convert(String text) {
-    Matcher matcher = FORM.matcher(text);
+    Matcher matcher = PATTERN.matcher(text);
     if (!matcher.matches()) {
       throw new TypeConversionException(
           "must be a number of bytes, as 1048576, 50M, 50MB or 400Mbit");
@@ -63,7 +63,7 @@ public final class ByteCountConverter implements ITypeConverter<Long> {
     List<String> warnings = new ArrayList<>();
     for (OptionSpec option : command.options()) {
       for (String value : option.originalStringValues()) {
-        Matcher rate = AMBIGUOUS.matcher(value);
+        Matcher rate = AMBIGUOUS_RATE.matcher(value);
         if (option.paramLabel().endsWith("RATE") && rate.matches()) {
           warnings.add(
               "%s: %2$sb counts as %2$sB (bytes) per second, which is eight times %2$sbit; if you mean bits, write %2$sbit"

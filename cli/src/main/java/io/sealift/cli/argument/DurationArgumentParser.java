@@ -9,18 +9,18 @@ public final class DurationArgumentParser {
   private DurationArgumentParser() {}
 
   /**
-   * Parses a duration between {@code leastSeconds} seconds and {@code mostDays} days.
+   * Parses a duration between {@code minSeconds} seconds and {@code maxDays} days.
    *
    * @throws TypeConversionException if the text is malformed or out of range
    */
-  public static Duration parse(String text, int leastSeconds, int mostDays) {
+  public static Duration parse(String text, int minSeconds, int maxDays) {
     try {
-      return ConfigType.duration(Duration.ofSeconds(leastSeconds), Duration.ofDays(mostDays))
+      return ConfigType.duration(Duration.ofSeconds(minSeconds), Duration.ofDays(maxDays))
           .parser()
           .apply(text);
     } catch (IllegalArgumentException e) {
       throw new TypeConversionException(
-          "must be %ds to %dd with a unit s, m, h or d".formatted(leastSeconds, mostDays));
+          "must be %ds to %dd with a unit s, m, h or d".formatted(minSeconds, maxDays));
     }
   }
 }

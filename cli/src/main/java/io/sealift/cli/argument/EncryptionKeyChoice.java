@@ -21,7 +21,7 @@ public record EncryptionKeyChoice(Optional<Boolean> encrypt, Optional<String> ke
   public static final String DEFAULT = "default";
 
   /** The name of the region's service key, and its alias for ECS clients. */
-  private static final List<String> SERVICE = List.of("service", "alias/acs/ecs");
+  private static final List<String> SERVICE_KEY_NAMES = List.of("service", "alias/acs/ecs");
 
   /**
    * Converts the key name that the user typed ({@code default}, {@code service}, or the name or id
@@ -31,10 +31,10 @@ public record EncryptionKeyChoice(Optional<Boolean> encrypt, Optional<String> ke
    */
   public static EncryptionKeyChoice of(ApiClient client, String region, String key)
       throws IOException, InterruptedException, CommandFailure {
-    boolean isOwn = !key.equals(DEFAULT) && !SERVICE.contains(key);
+    boolean isUserKey = !key.equals(DEFAULT) && !SERVICE_KEY_NAMES.contains(key);
     return new EncryptionKeyChoice(
         Optional.of(!key.equals(DEFAULT)),
-        isOwn ? Optional.of(id(client, region, key)) : Optional.empty());
+        isUserKey ? Optional.of(resolveKeyId(client, region, key)) : Optional.empty());
   }
 
   /**
@@ -43,12 +43,12 @@ public record EncryptionKeyChoice(Optional<Boolean> encrypt, Optional<String> ke
    *
    * @throws CommandFailure with {@code NOT_FOUND} if there is no such key
    */
-  public static String id(ApiClient client, String region, String key)
+  public static String resolveKeyId(ApiClient client, String region, String key)
       throws IOException, InterruptedException, CommandFailure {
     // Look up a key id in all regions: ids are unique in the cluster, and the coordinator itself
     // refuses a key of the wrong region.
     Optional<String> scope = key.startsWith("key-") ? Optional.empty() : Optional.of(region);
-    return key.equals(DEFAULT) || SERVICE.contains(key)
+    return key.equals(DEFAULT) || SERVICE_KEY_NAMES.contains(key)
         ? key
         : new ResourceResolver(client).id(ResourceResolver.Kind.KEY, key, scope);
   }

@@ -19,7 +19,7 @@ public final class ReadableImageLookup {
    *
    * @throws CommandFailure with {@code NOT_FOUND} if the image does not exist in the region
    */
-  public static ImageFound image(ApiClient client, String name, Optional<String> region)
+  public static ImageFound find(ApiClient client, String name, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
     ImageFound image;
     try {

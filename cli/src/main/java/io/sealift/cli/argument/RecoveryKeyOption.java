@@ -65,7 +65,7 @@ public final class RecoveryKeyOption {
         text.append((char) next);
       }
       return Optional.of(
-          RecoveryKey.in(text.toString())
+          RecoveryKey.findIn(text.toString())
               .orElseThrow(
                   () ->
                       CommandFailure.usage(

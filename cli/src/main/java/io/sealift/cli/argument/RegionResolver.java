@@ -29,9 +29,10 @@ import java.util.TreeSet;
 public final class RegionResolver {
   private RegionResolver() {}
 
-  public static List<String> all(ApiClient client) throws IOException, InterruptedException {
+  public static List<String> listRegions(ApiClient client)
+      throws IOException, InterruptedException {
     return client.call(RegionApi.LIST_REGIONS).regions().stream()
-        .map(each -> each.region().value())
+        .map(region -> region.region().value())
         .toList();
   }
 
@@ -42,13 +43,13 @@ public final class RegionResolver {
    * @throws CommandFailure with {@code NOT_FOUND} for an unknown region, or {@code USAGE} if none
    *     is named and several are possible
    */
-  public static String choose(ApiClient client, Optional<String> named)
+  public static String choose(ApiClient client, Optional<String> requestedRegion)
       throws IOException, InterruptedException, CommandFailure {
-    if (named.isPresent()) {
-      requireKnown(client, named.get());
-      return named.get();
+    if (requestedRegion.isPresent()) {
+      requireKnown(client, requestedRegion.get());
+      return requestedRegion.get();
     }
-    return own(client, usable(client));
+    return localOrOnlyRegion(client, usableRegions(client));
   }
 
   /**
@@ -58,15 +59,20 @@ public final class RegionResolver {
    * @throws CommandFailure with {@code NOT_FOUND} for an unknown region, or {@code USAGE} if none
    *     is named and several are possible
    */
-  public static String forNewVersion(ApiClient client, Optional<String> named, String name)
+  public static String forNewVersion(
+      ApiClient client, Optional<String> requestedRegion, String name)
       throws IOException, InterruptedException, CommandFailure {
-    if (named.isPresent()) {
-      return choose(client, named);
+    if (requestedRegion.isPresent()) {
+      return choose(client, requestedRegion);
     }
-    List<String> usable = usable(client);
-    Optional<String> earlier =
-        usable.size() == 1 ? Optional.empty() : importRegion(client, name).filter(usable::contains);
-    return earlier.isPresent() ? earlier.get() : own(client, usable);
+    List<String> usableRegions = usableRegions(client);
+    Optional<String> previousImportRegion =
+        usableRegions.size() == 1
+            ? Optional.empty()
+            : importRegion(client, name).filter(usableRegions::contains);
+    return previousImportRegion.isPresent()
+        ? previousImportRegion.get()
+        : localOrOnlyRegion(client, usableRegions);
   }
 
   private static Optional<String> importRegion(ApiClient client, String name)
@@ -101,22 +107,24 @@ public final class RegionResolver {
    * @throws CommandFailure with {@code NOT_FOUND} if the image is looked up and not found, or
    *     {@code USAGE} if several images or regions are possible
    */
-  public static Optional<String> forReading(ApiClient client, Optional<String> named, String image)
+  public static Optional<String> forReading(
+      ApiClient client, Optional<String> requestedRegion, String image)
       throws IOException, InterruptedException, CommandFailure {
-    if (named.isPresent() || ResourceResolver.Kind.IMAGE.isWholeId(image)) {
-      return named;
+    if (requestedRegion.isPresent() || ResourceResolver.Kind.IMAGE.isFullId(image)) {
+      return requestedRegion;
     }
-    Optional<String> own = LocalRegionFinder.among(usable(client), client);
-    if (own.isPresent() && !ResourceResolver.Kind.IMAGE.mayBeIdPrefix(image)) {
-      return own;
+    Optional<String> localRegion = LocalRegionFinder.among(usableRegions(client), client);
+    if (localRegion.isPresent() && !ResourceResolver.Kind.IMAGE.mayBeIdPrefix(image)) {
+      return localRegion;
     }
-    ImageFound found = new ResourceResolver(client).image(image, named);
-    if (found.copies().isEmpty()) {
+    ImageFound lookup = new ResourceResolver(client).image(image, requestedRegion);
+    if (lookup.copies().isEmpty()) {
       return Optional.empty();
     }
-    return own.isPresent()
-        ? own
-        : Optional.of(only(found.copies().stream().map(copy -> copy.region().value()).toList()));
+    return localRegion.isPresent()
+        ? localRegion
+        : Optional.of(
+            requireSingle(lookup.copies().stream().map(copy -> copy.region().value()).toList()));
   }
 
   /**
@@ -129,15 +137,17 @@ public final class RegionResolver {
     try {
       // Ask the coordinator first: the cached regions may be a day old, and 'image follow' saves
       // the chosen region permanently.
-      return own(sites.client(), sites.atOffice(() -> usable(sites.client())));
+      return localOrOnlyRegion(
+          sites.client(), sites.callHeadOffice(() -> usableRegions(sites.client())));
     } catch (NoCoordinatorException | RestFailure e) {
-      return own(sites.client(), sites.regions());
+      return localOrOnlyRegion(sites.client(), sites.regions());
     }
   }
 
-  private static String own(ApiClient client, List<String> usable) throws CommandFailure {
-    Optional<String> own = LocalRegionFinder.among(usable, client);
-    return own.isPresent() ? own.get() : only(usable);
+  private static String localOrOnlyRegion(ApiClient client, List<String> usableRegions)
+      throws CommandFailure {
+    Optional<String> localRegion = LocalRegionFinder.among(usableRegions, client);
+    return localRegion.isPresent() ? localRegion.get() : requireSingle(usableRegions);
   }
 
   /**
@@ -145,7 +155,7 @@ public final class RegionResolver {
    *
    * @throws CommandFailure with {@code USAGE} unless there is exactly one
    */
-  public static String only(List<String> choices) throws CommandFailure {
+  public static String requireSingle(List<String> choices) throws CommandFailure {
     Set<String> distinct = new TreeSet<>(choices);
     if (distinct.size() != 1) {
       throw CommandFailure.usage("--region: name one of the regions: " + ShortList.of(distinct));
@@ -153,10 +163,11 @@ public final class RegionResolver {
     return choices.get(0);
   }
 
-  private static List<String> usable(ApiClient client) throws IOException, InterruptedException {
-    List<String> all = all(client);
-    List<String> scope = all.size() > 1 ? scope(client) : List.of();
-    return scope.isEmpty() ? all : scope;
+  private static List<String> usableRegions(ApiClient client)
+      throws IOException, InterruptedException {
+    List<String> regions = listRegions(client);
+    List<String> scope = regions.size() > 1 ? regionsInScope(client) : List.of();
+    return scope.isEmpty() ? regions : scope;
   }
 
   /**
@@ -164,14 +175,17 @@ public final class RegionResolver {
    *
    * @throws CommandFailure with {@code NOT_FOUND} if it does not
    */
-  public static void requireKnown(ApiClient client, String named)
+  public static void requireKnown(ApiClient client, String requestedRegion)
       throws IOException, InterruptedException, CommandFailure {
-    List<String> all = all(client);
-    if (!all.contains(named)) {
+    List<String> regions = listRegions(client);
+    if (!regions.contains(requestedRegion)) {
       CommandFailure unknown =
           CommandFailure.notFound(
-              "--region: unknown region \"%s\"; there are: %s".formatted(named, ShortList.of(all)));
-      throw ShortList.isLong(all) ? unknown.with(Remedy.of("to see all", "region list")) : unknown;
+              "--region: unknown region \"%s\"; there are: %s"
+                  .formatted(requestedRegion, ShortList.of(regions)));
+      throw ShortList.isLong(regions)
+          ? unknown.with(Remedy.of("to see all", "region list"))
+          : unknown;
     }
   }
 
@@ -180,17 +194,18 @@ public final class RegionResolver {
    *
    * @throws CommandFailure with {@code REFUSED} if the region is outside the key's scope
    */
-  public static void requireInScope(ApiClient client, String named)
+  public static void requireInScope(ApiClient client, String requestedRegion)
       throws IOException, InterruptedException, CommandFailure {
-    List<String> scope = scope(client);
-    if (!scope.isEmpty() && !scope.contains(named)) {
+    List<String> scope = regionsInScope(client);
+    if (!scope.isEmpty() && !scope.contains(requestedRegion)) {
       throw CommandFailure.refused(
           "--region: this access key works only in: " + ShortList.of(scope));
     }
   }
 
   /** Returns the regions that the access key is limited to, or an empty list if it has no limit. */
-  private static List<String> scope(ApiClient client) throws IOException, InterruptedException {
+  private static List<String> regionsInScope(ApiClient client)
+      throws IOException, InterruptedException {
     return client.call(AccountApi.GET_SESSION).scope().stream()
         .flatMap(scope -> scope.regions().stream())
         .map(RegionId::value)
@@ -204,7 +219,7 @@ public final class RegionResolver {
    * @throws CommandFailure with {@code REFUSED} if the name is malformed, as if the coordinator had
    *     rejected it
    */
-  public static RegionId id(String option, String name) throws CommandFailure {
+  public static RegionId parseId(String option, String name) throws CommandFailure {
     try {
       return new RegionId(name);
     } catch (IllegalArgumentException e) {

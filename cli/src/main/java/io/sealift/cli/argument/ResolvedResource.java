@@ -22,19 +22,23 @@ import java.util.stream.Stream;
  */
 public record ResolvedResource(
     Record answer, String id, String region, String name, Instant createdAt) {
-  static ResolvedResource of(ImageFound found) {
-    ImageJson image = found.image();
+  static ResolvedResource of(ImageFound lookup) {
+    ImageJson image = lookup.image();
     return new ResolvedResource(
-        found, image.imageId().value(), image.region().value(), image.name(), image.createdAt());
+        lookup, image.imageId().value(), image.region().value(), image.name(), image.createdAt());
   }
 
   static ResolvedResource of(ImageJson image) {
     return of(new ImageFound(image, List.of(), Optional.empty()));
   }
 
-  static ResolvedResource of(SnapshotJson disk) {
+  static ResolvedResource of(SnapshotJson snapshot) {
     return new ResolvedResource(
-        disk, disk.snapshotId().value(), disk.region().value(), disk.name(), disk.createdAt());
+        snapshot,
+        snapshot.snapshotId().value(),
+        snapshot.region().value(),
+        snapshot.name(),
+        snapshot.createdAt());
   }
 
   static ResolvedResource of(KeyJson key) {
@@ -47,9 +51,13 @@ public record ResolvedResource(
         job, job.jobId().value(), "", job.name().orElse(""), job.createdAt());
   }
 
-  static ResolvedResource of(OperationJson work) {
+  static ResolvedResource of(OperationJson operation) {
     return new ResolvedResource(
-        work, work.operationId().value(), work.region().value(), "", work.createdAt());
+        operation,
+        operation.operationId().value(),
+        operation.region().value(),
+        "",
+        operation.createdAt());
   }
 
   public <T extends Record> T as(Class<T> type) {
@@ -61,7 +69,7 @@ public record ResolvedResource(
    * version is withdrawn.
    */
   public Optional<String> notice() {
-    return answer instanceof ImageFound found ? found.notice() : Optional.empty();
+    return answer instanceof ImageFound lookup ? lookup.notice() : Optional.empty();
   }
 
   /** Formats this object as one line in the list of matches for an ambiguous name. */

@@ -36,7 +36,8 @@ import java.util.stream.Stream;
  * limits the search. If the name is still ambiguous, the command fails and lists the matches.
  */
 public record ResourceResolver(ApiClient client) {
-  private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}.:_/@-]{0,299}");
+  private static final Pattern NAME_PATTERN =
+      Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}.:_/@-]{0,299}");
 
   /** The kinds of objects that users name. */
   public enum Kind {
@@ -50,7 +51,7 @@ public record ResourceResolver(ApiClient client) {
     OPERATION("operation", CopyJobId.PREFIX);
 
     private static final int RANDOM_CHARACTERS = 20;
-    private static final int LEAST_RANDOM_CHARACTERS = 8;
+    private static final int MIN_RANDOM_CHARACTERS = 8;
 
     private final String noun;
     private final String prefix;
@@ -79,11 +80,11 @@ public record ResourceResolver(ApiClient client) {
      */
     public boolean mayBeIdPrefix(String text) {
       return hasIdForm(text)
-          && (!hasNames() || text.length() >= prefix.length() + LEAST_RANDOM_CHARACTERS);
+          && (!hasNames() || text.length() >= prefix.length() + MIN_RANDOM_CHARACTERS);
     }
 
     /** Whether the text is a complete id, as opposed to an id prefix or a name. */
-    public boolean isWholeId(String text) {
+    public boolean isFullId(String text) {
       return hasIdForm(text) && text.length() == prefix.length() + RANDOM_CHARACTERS;
     }
   }
@@ -95,9 +96,11 @@ public record ResourceResolver(ApiClient client) {
    * @throws CommandFailure with {@code NOT_FOUND} if no object matches, or {@code USAGE} if several
    *     do
    */
-  public String id(Kind kind, String given, Optional<String> region)
+  public String id(Kind kind, String nameOrId, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
-    return kind.isWholeId(given) && region.isEmpty() ? given : find(kind, given, region).id();
+    return kind.isFullId(nameOrId) && region.isEmpty()
+        ? nameOrId
+        : find(kind, nameOrId, region).id();
   }
 
   /**
@@ -107,9 +110,9 @@ public record ResourceResolver(ApiClient client) {
    * @throws CommandFailure with {@code NOT_FOUND} if no image matches, or {@code USAGE} if several
    *     do
    */
-  public ImageFound image(String given, Optional<String> region)
+  public ImageFound image(String nameOrId, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
-    return find(Kind.IMAGE, given, region).as(ImageFound.class);
+    return find(Kind.IMAGE, nameOrId, region).as(ImageFound.class);
   }
 
   /**
@@ -119,11 +122,11 @@ public record ResourceResolver(ApiClient client) {
    * @throws CommandFailure with {@code NOT_FOUND} if no snapshot matches, or {@code USAGE} if
    *     several do
    */
-  public String idOfSnapshotToDelete(String given, Optional<String> region)
+  public String idOfSnapshotToDelete(String nameOrId, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
-    return Kind.SNAPSHOT.isWholeId(given) && region.isEmpty()
-        ? given
-        : find(Kind.SNAPSHOT, given, region, UnaryOperator.identity()).id();
+    return Kind.SNAPSHOT.isFullId(nameOrId) && region.isEmpty()
+        ? nameOrId
+        : find(Kind.SNAPSHOT, nameOrId, region, UnaryOperator.identity()).id();
   }
 
   /**
@@ -136,13 +139,15 @@ public record ResourceResolver(ApiClient client) {
    * @throws CommandFailure with {@code NOT_FOUND} if no object matches, or {@code USAGE} if several
    *     do; never for a repeated request
    */
-  public Optional<String> idOfOlderVersion(
-      Kind kind, String given, String region, boolean isRepeated)
+  public Optional<String> idOfBase(Kind kind, String nameOrId, String region, boolean isRepeated)
       throws IOException, InterruptedException, CommandFailure {
     try {
-      UnaryOperator<List<SnapshotJson>> finished =
-          all -> likeliest(preferred(all, each -> each.status().is(SnapshotJson.Status.AVAILABLE)));
-      return Optional.of(find(kind, given, Optional.of(region), finished).id());
+      UnaryOperator<List<SnapshotJson>> preferAvailable =
+          snapshots ->
+              preferUsableOriginals(
+                  filterOrAll(
+                      snapshots, snapshot -> snapshot.status().is(SnapshotJson.Status.AVAILABLE)));
+      return Optional.of(find(kind, nameOrId, Optional.of(region), preferAvailable).id());
     } catch (CommandFailure | RestFailure e) {
       if (isRepeated && (e instanceof CommandFailure || ((RestFailure) e).isClientError())) {
         return Optional.empty();
@@ -156,34 +161,39 @@ public record ResourceResolver(ApiClient client) {
    *
    * @throws CommandFailure with {@code NOT_FOUND} if none matches, or {@code USAGE} if several do
    */
-  public ResolvedResource find(Kind kind, String given, Optional<String> region)
+  public ResolvedResource find(Kind kind, String nameOrId, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
-    return find(kind, given, region, ResourceResolver::likeliest);
+    return find(kind, nameOrId, region, ResourceResolver::preferUsableOriginals);
   }
 
   private ResolvedResource find(
-      Kind kind, String given, Optional<String> region, UnaryOperator<List<SnapshotJson>> choice)
+      Kind kind,
+      String nameOrId,
+      Optional<String> region,
+      UnaryOperator<List<SnapshotJson>> snapshotSelector)
       throws IOException, InterruptedException, CommandFailure {
-    if (!NAME.matcher(given).matches()) {
-      throw notFound(kind, given, region);
+    if (!NAME_PATTERN.matcher(nameOrId).matches()) {
+      throw notFound(kind, nameOrId, region);
     }
-    Optional<ResolvedResource> byId = kind.hasIdForm(given) ? byId(kind, given) : Optional.empty();
+    Optional<ResolvedResource> byId =
+        kind.hasIdForm(nameOrId) ? findById(kind, nameOrId) : Optional.empty();
     if (byId.isPresent()) {
       requireRegion(kind, byId.get(), region);
       return byId.get();
     }
-    List<ResolvedResource> named = named(kind, given, region, choice);
-    if (!named.isEmpty()) {
-      requireNoIdBeginsWith(kind, given);
+    List<ResolvedResource> nameMatches = findByName(kind, nameOrId, region, snapshotSelector);
+    if (!nameMatches.isEmpty()) {
+      requireNoIdBeginsWith(kind, nameOrId);
     }
-    List<ResolvedResource> found = named.isEmpty() ? beginningWith(kind, given, region) : named;
-    if (found.isEmpty()) {
-      throw notFound(kind, given, region);
+    List<ResolvedResource> matches =
+        nameMatches.isEmpty() ? findByIdPrefix(kind, nameOrId, region) : nameMatches;
+    if (matches.isEmpty()) {
+      throw notFound(kind, nameOrId, region);
     }
-    if (found.size() > 1) {
-      throw CommandFailure.usage(candidates(kind, given, found));
+    if (matches.size() > 1) {
+      throw CommandFailure.usage(ambiguityMessage(kind, nameOrId, matches));
     }
-    return found.get(0);
+    return matches.get(0);
   }
 
   /**
@@ -195,30 +205,32 @@ public record ResourceResolver(ApiClient client) {
    */
   public void requireNoIdBeginsWith(Kind kind, String name)
       throws IOException, InterruptedException, CommandFailure {
-    List<ResolvedResource> found = beginningWith(kind, name, Optional.empty());
-    if (!found.isEmpty()) {
+    List<ResolvedResource> matches = findByIdPrefix(kind, name, Optional.empty());
+    if (!matches.isEmpty()) {
       throw CommandFailure.usage(
           "\"%s\" is a name, and also the beginning of the id %s; use a whole id"
-              .formatted(name, found.get(0).id()));
+              .formatted(name, matches.get(0).id()));
     }
   }
 
-  private static CommandFailure notFound(Kind kind, String given, Optional<String> region) {
+  private static CommandFailure notFound(Kind kind, String nameOrId, Optional<String> region) {
     String where = region.map(id -> " in region " + id).orElse("");
     String advice =
         kind == Kind.JOB
             ? "an archived job needs its whole id, as does another account's; for recent jobs"
             : "to see all";
-    String foreign =
-        given.contains("/") && kind == Kind.IMAGE
+    String sharingHint =
+        nameOrId.contains("/") && kind == Kind.IMAGE
             ? " (if it is not shared, an administrator can manage it as: %s --account %s)"
-                .formatted(given.substring(given.indexOf('/') + 1), given.split("/", -1)[0])
+                .formatted(
+                    nameOrId.substring(nameOrId.indexOf('/') + 1), nameOrId.split("/", -1)[0])
             : "";
-    return CommandFailure.notFound("no %s \"%s\"%s%s".formatted(kind.noun, given, where, foreign))
+    return CommandFailure.notFound(
+            "no %s \"%s\"%s%s".formatted(kind.noun, nameOrId, where, sharingHint))
         .with(Remedy.of(advice, kind.noun + " list"));
   }
 
-  private Optional<ResolvedResource> byId(Kind kind, String id)
+  private Optional<ResolvedResource> findById(Kind kind, String id)
       throws IOException, InterruptedException {
     try {
       return Optional.of(
@@ -231,36 +243,42 @@ public record ResourceResolver(ApiClient client) {
           });
     } catch (RestFailure e) {
       // "Not found" is final only for a whole id. Other text may still be an id prefix or a name.
-      if (!e.isNotFound() || kind.isWholeId(id)) {
+      if (!e.isNotFound() || kind.isFullId(id)) {
         throw e;
       }
       return Optional.empty();
     }
   }
 
-  private static void requireRegion(Kind kind, ResolvedResource found, Optional<String> region)
+  private static void requireRegion(Kind kind, ResolvedResource resource, Optional<String> region)
       throws CommandFailure {
-    if (region.isPresent() && !region.get().equals(found.region())) {
+    if (region.isPresent() && !region.get().equals(resource.region())) {
       throw CommandFailure.notFound(
           "%s %s is in region %s, not in %s"
-              .formatted(kind.noun, found.id(), found.region(), region.get()));
+              .formatted(kind.noun, resource.id(), resource.region(), region.get()));
     }
   }
 
-  private List<ResolvedResource> named(
-      Kind kind, String name, Optional<String> region, UnaryOperator<List<SnapshotJson>> choice)
+  private List<ResolvedResource> findByName(
+      Kind kind,
+      String name,
+      Optional<String> region,
+      UnaryOperator<List<SnapshotJson>> snapshotSelector)
       throws IOException, InterruptedException {
     return switch (kind) {
-      case IMAGE -> lookUp(name, region);
+      case IMAGE -> lookUpImage(name, region);
       case SNAPSHOT -> {
-        List<SnapshotJson> named =
-            client.call(ImageApi.LIST_SNAPSHOTS, in(region).search(name)).snapshots().stream()
+        List<SnapshotJson> nameMatches =
+            client
+                .call(ImageApi.LIST_SNAPSHOTS, filterFor(region).search(name))
+                .snapshots()
+                .stream()
                 .filter(snapshot -> snapshot.name().equals(name))
                 .toList();
-        yield choice.apply(named).stream().map(ResolvedResource::of).toList();
+        yield snapshotSelector.apply(nameMatches).stream().map(ResolvedResource::of).toList();
       }
       case KEY ->
-          client.call(KeyApi.LIST_KEYS, in(region)).keys().stream()
+          client.call(KeyApi.LIST_KEYS, filterFor(region)).keys().stream()
               .filter(key -> isNamed(key, name))
               .map(ResolvedResource::of)
               .toList();
@@ -268,7 +286,7 @@ public record ResourceResolver(ApiClient client) {
     };
   }
 
-  private List<ResolvedResource> lookUp(String name, Optional<String> region)
+  private List<ResolvedResource> lookUpImage(String name, Optional<String> region)
       throws IOException, InterruptedException {
     try {
       ImageLookup query = new ImageLookup(Optional.of(name), region);
@@ -289,51 +307,56 @@ public record ResourceResolver(ApiClient client) {
         || key.aliases().contains("alias/" + name);
   }
 
-  private static List<SnapshotJson> likeliest(List<SnapshotJson> all) {
-    List<SnapshotJson> usable = preferred(all, each -> !each.status().is(SnapshotJson.Status.LOST));
-    return preferred(usable, each -> each.sourceSnapshotId().isEmpty());
+  private static List<SnapshotJson> preferUsableOriginals(List<SnapshotJson> snapshots) {
+    List<SnapshotJson> usable =
+        filterOrAll(snapshots, snapshot -> !snapshot.status().is(SnapshotJson.Status.LOST));
+    return filterOrAll(usable, snapshot -> snapshot.sourceSnapshotId().isEmpty());
   }
 
   /** Returns the snapshots that match, or all if none does. */
-  private static List<SnapshotJson> preferred(
-      List<SnapshotJson> all, Predicate<SnapshotJson> condition) {
-    List<SnapshotJson> matching = all.stream().filter(condition).toList();
-    return matching.isEmpty() ? all : matching;
+  private static List<SnapshotJson> filterOrAll(
+      List<SnapshotJson> snapshots, Predicate<SnapshotJson> condition) {
+    List<SnapshotJson> matching = snapshots.stream().filter(condition).toList();
+    return matching.isEmpty() ? snapshots : matching;
   }
 
-  private List<ResolvedResource> beginningWith(Kind kind, String given, Optional<String> region)
+  private List<ResolvedResource> findByIdPrefix(Kind kind, String nameOrId, Optional<String> region)
       throws IOException, InterruptedException {
-    if (!kind.mayBeIdPrefix(given)) {
+    if (!kind.mayBeIdPrefix(nameOrId)) {
       return List.of();
     }
-    ListFilter all = in(region);
-    ListFilter search = all.search(given);
-    Stream<ResolvedResource> found =
+    ListFilter regionFilter = filterFor(region);
+    ListFilter search = regionFilter.search(nameOrId);
+    Stream<ResolvedResource> candidates =
         switch (kind) {
           case IMAGE ->
               client.call(ImageApi.LIST_IMAGES, search).images().stream().map(ResolvedResource::of);
           case SNAPSHOT ->
               client.call(ImageApi.LIST_SNAPSHOTS, search).snapshots().stream()
                   .map(ResolvedResource::of);
-          case KEY -> client.call(KeyApi.LIST_KEYS, all).keys().stream().map(ResolvedResource::of);
+          case KEY ->
+              client.call(KeyApi.LIST_KEYS, regionFilter).keys().stream().map(ResolvedResource::of);
           case JOB ->
               client.call(JobApi.LIST_JOBS, search).jobs().stream().map(ResolvedResource::of);
           case OPERATION ->
-              client.call(JobApi.LIST_OPERATIONS, all).operations().stream()
+              client.call(JobApi.LIST_OPERATIONS, regionFilter).operations().stream()
                   .map(ResolvedResource::of);
         };
-    return found.filter(each -> each.id().startsWith(given)).toList();
+    return candidates.filter(resource -> resource.id().startsWith(nameOrId)).toList();
   }
 
-  private static ListFilter in(Optional<String> region) {
+  private static ListFilter filterFor(Optional<String> region) {
     return region.map(ListFilter.NONE::region).orElse(ListFilter.NONE);
   }
 
-  private static String candidates(Kind kind, String given, List<ResolvedResource> found) {
+  private static String ambiguityMessage(
+      Kind kind, String nameOrId, List<ResolvedResource> matches) {
     Instant now = Instant.now();
-    return "\"%s\" means %d %ss; use one of these ids:".formatted(given, found.size(), kind.noun)
+    return "\"%s\" means %d %ss; use one of these ids:"
+            .formatted(nameOrId, matches.size(), kind.noun)
         + "\n  "
-        + String.join("\n  ", ShortList.lines(found.stream().map(each -> each.line(now)).toList()))
-        + (ShortList.isLong(found) ? "; '%s list' shows all".formatted(kind.noun) : "");
+        + String.join(
+            "\n  ", ShortList.lines(matches.stream().map(resource -> resource.line(now)).toList()))
+        + (ShortList.isLong(matches) ? "; '%s list' shows all".formatted(kind.noun) : "");
   }
 }

@@ -14,9 +14,10 @@ public record TargetRegionArgument(String region, String key) {
    * @throws CommandFailure with {@code USAGE} if the region or the key is empty
    */
   public static TargetRegionArgument parse(String text) throws CommandFailure {
-    int equals = text.indexOf('=');
-    String region = equals < 0 ? text : text.substring(0, equals);
-    String key = equals < 0 ? EncryptionKeyChoice.DEFAULT : text.substring(equals + 1);
+    int separatorIndex = text.indexOf('=');
+    String region = separatorIndex < 0 ? text : text.substring(0, separatorIndex);
+    String key =
+        separatorIndex < 0 ? EncryptionKeyChoice.DEFAULT : text.substring(separatorIndex + 1);
     if (region.isEmpty() || key.isEmpty()) {
       throw CommandFailure.usage("--to: must be REGION or REGION=KEY, not \"%s\"".formatted(text));
     }
@@ -28,37 +29,37 @@ public record TargetRegionArgument(String region, String key) {
    *
    * @throws CommandFailure with {@code USAGE} if there are two different such values
    */
-  public static Optional<String> allIn(List<String> typed) throws CommandFailure {
-    List<String> all =
-        typed.stream()
+  public static Optional<String> findWildcard(List<String> values) throws CommandFailure {
+    List<String> wildcards =
+        values.stream()
             .filter(text -> text.equals("all") || text.startsWith("all="))
             .distinct()
             .toList();
-    if (all.size() > 1) {
+    if (wildcards.size() > 1) {
       throw CommandFailure.usage("--to: name all only once");
     }
-    return all.stream().findFirst();
+    return wildcards.stream().findFirst();
   }
 
   /**
-   * Replaces {@code all} or {@code all=KEY} with one value for each region. An explicit {@code
+   * Replaces {@code wildcard} or {@code all=KEY} with one value for each region. An explicit {@code
    * REGION=KEY} takes precedence.
    *
-   * @param typed the values of {@code --to}
-   * @param all the value in {@code typed} to expand
+   * @param values the values of {@code --to}
+   * @param wildcard the value in {@code values} to expand
    * @throws CommandFailure with {@code USAGE} if the key after {@code all=} is empty
    */
-  public static List<String> expand(List<String> typed, String all, List<String> regions)
+  public static List<String> expand(List<String> values, String wildcard, List<String> regions)
       throws CommandFailure {
-    String key = all.contains("=") ? "=" + parse(all).key() : "";
-    List<String> single = new ArrayList<>(typed);
-    single.removeIf(all::equals);
+    String key = wildcard.contains("=") ? "=" + parse(wildcard).key() : "";
+    List<String> expanded = new ArrayList<>(values);
+    expanded.removeIf(wildcard::equals);
     for (String region : regions) {
-      if (single.stream().noneMatch(text -> text.startsWith(region + "="))) {
-        single.remove(region);
-        single.add(region + key);
+      if (expanded.stream().noneMatch(text -> text.startsWith(region + "="))) {
+        expanded.remove(region);
+        expanded.add(region + key);
       }
     }
-    return single;
+    return expanded;
   }
 }

@@ -21,17 +21,17 @@ public final class TransferModeOption {
   private @Nullable TransferMode transfer;
 
   /** Returns the API's name of the chosen transfer mode, or empty if the option is absent. */
-  public Optional<String> word() {
-    return Optional.ofNullable(transfer).map(TransferMode::word);
+  public Optional<String> apiName() {
+    return Optional.ofNullable(transfer).map(TransferMode::lowerCaseName);
   }
 
   /**
    * Returns the transfer mode that the user has chosen, or else the default.
    *
-   * @param word the name of the coordinator's default mode
+   * @param defaultModeName the name of the coordinator's default mode
    */
-  public TransferMode orDefault(String word) {
-    return transfer == null ? AgentTransferPermit.transferOf(word) : transfer;
+  public TransferMode orDefault(String defaultModeName) {
+    return transfer == null ? AgentTransferPermit.parseTransferMode(defaultModeName) : transfer;
   }
 
   /**
@@ -43,7 +43,7 @@ public final class TransferModeOption {
    */
   public TransferMode requireAllowedBy(String setting) throws CommandFailure {
     Optional<String> refusal =
-        orDefault(setting).refusalUnder(AgentTransferPermit.transferOf(setting));
+        orDefault(setting).refusalUnder(AgentTransferPermit.parseTransferMode(setting));
     if (refusal.isPresent()) {
       throw CommandFailure.refused("--transfer: " + refusal.get());
     }

@@ -40,14 +40,15 @@ public final class TrustedPublishersOption {
   public interface ImageVerifier {
     /**
      * Checks the image's digest against its disks' digests, and against the digest in the user's
-     * argument {@code typed}, if that has one. With {@code --trust}, also checks that a trusted
+     * argument {@code reference}, if that has one. With {@code --trust}, also checks that a trusted
      * publisher has signed the image, and that a bare name has resolved to an image of {@code
      * account}.
      *
      * @throws UntrustedImageException if the digest does not match, or a required signature is
      *     missing
      */
-    void require(String typed, AccountId account, ImageJson image) throws UntrustedImageException;
+    void require(String reference, AccountId account, ImageJson image)
+        throws UntrustedImageException;
   }
 
   /**
@@ -57,18 +58,20 @@ public final class TrustedPublishersOption {
    * @throws CommandFailure with {@code USAGE} if the file is missing, or is not a list of public
    *     SSH keys
    */
-  public ImageVerifier open(UserMessages notes) throws IOException, CommandFailure {
+  public ImageVerifier open(UserMessages messages) throws IOException, CommandFailure {
     if (file != null) {
       RootPathChecks.requireSafeContent(file);
     }
-    Optional<TrustedKeysFile> trust =
+    Optional<TrustedKeysFile> trustedKeys =
         file == null ? Optional.empty() : Optional.of(TrustedKeysFile.read(file));
-    return (typed, account, image) -> {
-      DigestCheck.require(typed, image);
-      if (trust.isPresent()) {
-        notes.accept(
+    return (reference, account, image) -> {
+      DigestCheck.require(reference, image);
+      if (trustedKeys.isPresent()) {
+        messages.accept(
             "%s is signed by %s"
-                .formatted(ImageNames.version(image), trust.get().require(typed, account, image)));
+                .formatted(
+                    ImageNames.version(image),
+                    trustedKeys.get().require(reference, account, image)));
       }
     };
   }

@@ -13,12 +13,12 @@ public final class UrlPathIdValidator {
    * Checks that the id has only letters, digits and hyphens, so that it is safe in a URL path, and
    * returns it.
    *
-   * @param kind the argument's name for the error message, such as {@code ACCOUNT}
+   * @param argumentName the argument's name for the error message, such as {@code ACCOUNT}
    * @throws CommandFailure with {@code REFUSED} if the id is malformed
    */
-  public static String require(String kind, String id) throws CommandFailure {
+  public static String require(String argumentName, String id) throws CommandFailure {
     if (!ID.matcher(id).matches()) {
-      throw CommandFailure.refused(kind + ": must be an id of letters, digits and hyphens");
+      throw CommandFailure.refused(argumentName + ": must be an id of letters, digits and hyphens");
     }
     return id;
   }

@@ -62,30 +62,30 @@ public abstract class AbstractJobWatchingCommand extends ClientCommand {
     if (ShortList.isLong(copy.jobs().keySet())) {
       return followMany(client, copy.jobs());
     }
-    List<JobJson> ended = new ArrayList<>();
-    for (Map.Entry<String, Set<String>> each : copy.jobs().entrySet()) {
-      JobJson job = follow(client, each.getKey(), each.getValue()::contains);
-      ended.add(printEnd(job, each.getKey()) == ExitCode.DONE ? ended.size() : 0, job);
+    List<JobJson> endedJobs = new ArrayList<>();
+    for (Map.Entry<String, Set<String>> entry : copy.jobs().entrySet()) {
+      JobJson job = follow(client, entry.getKey(), entry.getValue()::contains);
+      endedJobs.add(printResult(job, entry.getKey()) == ExitCode.DONE ? endedJobs.size() : 0, job);
     }
-    return ended.get(0);
+    return endedJobs.get(0);
   }
 
   /**
    * Shows the progress of the job's targets in the given regions, and returns the job when these
    * targets have ended.
    */
-  protected final JobJson follow(ApiClient client, String jobId, Predicate<String> regions)
+  protected final JobJson follow(ApiClient client, String jobId, Predicate<String> regionFilter)
       throws IOException, InterruptedException {
-    onEarlyEnd(
+    setEarlyExitHint(
         "still running: %s, or %s"
-            .formatted(
-                program().command("job watch", jobId), program().command("job cancel", jobId)));
-    JobJson ended;
+            .formatted(hints().command("job watch", jobId), hints().command("job cancel", jobId)));
+    JobJson endedJob;
     try (ProgressDisplay display = progress()) {
-      ended = new JobWatcher(client, jobId, waits(), program()).awaitEnd(display, regions);
+      endedJob =
+          new JobWatcher(client, jobId, waitReasons(), hints()).awaitEnd(display, regionFilter);
     }
-    sites().await();
-    return ended;
+    siteSync().await();
+    return endedJob;
   }
 
   /**
@@ -93,32 +93,35 @@ public abstract class AbstractJobWatchingCommand extends ClientCommand {
    */
   private JobJson followMany(ApiClient client, Map<String, Set<String>> jobs)
       throws IOException, InterruptedException {
-    onEarlyEnd("the copies go on; see: " + program().command("job list"));
-    List<JobJson> ended = new ArrayList<>();
+    setEarlyExitHint("the copies go on; see: " + hints().command("job list"));
+    List<JobJson> endedJobs = new ArrayList<>();
     try (ProgressDisplay display = progress()) {
-      for (Map.Entry<String, Set<String>> each : jobs.entrySet()) {
-        String place = "job %d of %d: ".formatted(ended.size() + 1, jobs.size());
+      for (Map.Entry<String, Set<String>> entry : jobs.entrySet()) {
+        String prefix = "job %d of %d: ".formatted(endedJobs.size() + 1, jobs.size());
         JobJson job =
-            new JobWatcher(client, each.getKey(), waits(), program())
+            new JobWatcher(client, entry.getKey(), waitReasons(), hints())
                 .poll(
-                    now -> display.summarize("copy", place + RegionProgress.summary(now)),
-                    each.getValue()::contains);
-        ended.add(JobWatcher.exitCode(job) == ExitCode.DONE ? ended.size() : 0, job);
+                    currentJob ->
+                        display.summarize("copy", prefix + RegionProgress.summary(currentJob)),
+                    entry.getValue()::contains);
+        endedJobs.add(JobWatcher.exitCode(job) == ExitCode.DONE ? endedJobs.size() : 0, job);
       }
       display.remove("copy");
     }
-    sites().await();
-    JobJson all =
-        ended.get(0).withTargets(ended.stream().flatMap(job -> job.targets().stream()).toList());
-    printEnd(all, all.jobId().value());
-    return all;
+    siteSync().await();
+    JobJson combinedJob =
+        endedJobs
+            .get(0)
+            .withTargets(endedJobs.stream().flatMap(job -> job.targets().stream()).toList());
+    printResult(combinedJob, combinedJob.jobId().value());
+    return combinedJob;
   }
 
   /**
    * Formats the total and the transferred bytes of a successful job. Empty unless fewer bytes than
    * the total were transferred.
    */
-  private static String sent(JobJson job) {
+  private static String formatTransferredBytes(JobJson job) {
     long total = 0;
     long sent = 0;
     for (TargetJson target : job.targets()) {
@@ -131,14 +134,17 @@ public abstract class AbstractJobWatchingCommand extends ClientCommand {
         : "";
   }
 
-  protected final ExitCode printEnd(JobJson job, String jobId) {
+  protected final ExitCode printResult(JobJson job, String jobId) {
     String name = job.name().isPresent() ? ImageNames.version(job) : jobId;
-    printout.line("%s: %s%s".formatted(name, DisplayText.constant(job.state().text()), sent(job)));
+    commandOutput.line(
+        "%s: %s%s"
+            .formatted(
+                name, DisplayText.constant(job.state().text()), formatTransferredBytes(job)));
     if (ShortList.isLong(job.targets())) {
-      printout.line("available in " + RegionProgress.summary(job));
+      commandOutput.line("available in " + RegionProgress.summary(job));
     }
-    JobWatcher.failure(job).ifPresent(this::note);
-    JobWatcher.remedies(job).forEach(remedy -> note(program().hint(remedy)));
+    JobWatcher.failure(job).ifPresent(this::printNote);
+    JobWatcher.remedies(job).forEach(remedy -> printNote(hints().hint(remedy)));
     if (job.kind().is(JobKind.COPY)
         && !spec().commandLine().getParseResult().hasMatchedOption("--transfer")) {
       explainSmallSaving(job);
@@ -158,7 +164,8 @@ public abstract class AbstractJobWatchingCommand extends ClientCommand {
                     target.state().is(TargetStateName.AVAILABLE)
                         && 2 * target.bytesTransferred().orElse(0L) > target.bytesTotal());
     if (isInteractive() && job.version().orElse(0) > 1 && sentMost) {
-      note("on a fast link, a copy without a rule gets no patch; --transfer compact may send less");
+      printNote(
+          "on a fast link, a copy without a rule gets no patch; --transfer compact may send less");
     }
   }
 }

@@ -27,9 +27,9 @@ public abstract class ClientCommand extends InterruptibleCommand {
 
   private ClusterSettingsSource clusterSource =
       new ClusterSettingsSource.Environment(ClientSettings.ENDPOINT);
-  private URI console = URI.create("");
-  private Optional<ApiClient> api = Optional.empty();
-  private Optional<ClusterFinder.Cluster> found = Optional.empty();
+  private URI consoleUrl = URI.create("");
+  private Optional<ApiClient> currentClient = Optional.empty();
+  private Optional<ClusterFinder.Cluster> currentCluster = Optional.empty();
 
   @Mixin private ClientOptions options = new ClientOptions();
 
@@ -43,23 +43,23 @@ public abstract class ClientCommand extends InterruptibleCommand {
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
-    ClusterFinder.Cluster cluster = options.cluster(environment(), this::note);
+    ClusterFinder.Cluster cluster = options.findCluster(environment(), this::printNote);
     clusterSource = cluster.source();
-    console = cluster.console().resolve("console/");
-    found = Optional.of(cluster);
+    consoleUrl = cluster.console().resolve("console/");
+    currentCluster = Optional.of(cluster);
     ApiClient client = newClient(cluster);
     run(
         spec().qualifiedName().matches(".* " + Remedy.OWNERS_COMMANDS)
-            ? forNamedOwner(client).orElse(client)
+            ? clientForOwner(client).orElse(client)
             : client);
   }
 
   private ApiClient newClient(ClusterFinder.Cluster cluster) {
     ApiClient client =
-        new ApiClient(cluster.settings().forAccount(program().account()), TIMEOUT, this::note)
+        new ApiClient(cluster.settings().forAccount(hints().account()), TIMEOUT, this::printNote)
             .withProxyOf(environment())
-            .unless(cluster.isStopped());
-    api = Optional.of(client);
+            .failingWhile(cluster.isStopped());
+    currentClient = Optional.of(client);
     return client;
   }
 
@@ -68,7 +68,7 @@ public abstract class ClientCommand extends InterruptibleCommand {
    * arguments as {@code OWNER/NAME}. Returns empty unless all arguments have the same owner, so
    * that a name without an owner never means another account's image.
    */
-  protected final Optional<ApiClient> forNamedOwner(ApiClient client)
+  protected final Optional<ApiClient> clientForOwner(ApiClient client)
       throws IOException, InterruptedException {
     List<Optional<String>> owners =
         spec().positionalParameters().stream()
@@ -83,8 +83,8 @@ public abstract class ClientCommand extends InterruptibleCommand {
     if (owners.size() != 1 || owners.get(0).isEmpty() || administratorAccount(client).isEmpty()) {
       return Optional.empty();
     }
-    spec().findOption(Remedy.ACCOUNT).setValue(owners.get(0).orElseThrow());
-    return Optional.of(newClient(found.orElseThrow()));
+    spec().findOption(Remedy.ACCOUNT_OPTION).setValue(owners.get(0).orElseThrow());
+    return Optional.of(newClient(currentCluster.orElseThrow()));
   }
 
   /**
@@ -93,7 +93,7 @@ public abstract class ClientCommand extends InterruptibleCommand {
    */
   protected final Optional<AccountId> administratorAccount(ApiClient client)
       throws IOException, InterruptedException {
-    if (program().account().isPresent()) {
+    if (hints().account().isPresent()) {
       return Optional.empty();
     }
     SessionJson session = client.call(AccountApi.GET_SESSION);
@@ -106,16 +106,17 @@ public abstract class ClientCommand extends InterruptibleCommand {
    * Returns an object that waits until the sites have applied the latest changes. A command that
    * changes images or access rights must wait on it before it exits.
    */
-  protected final SiteSyncWaiter sites() {
-    return new SiteSyncWaiter(new KnownSitesCache(api.orElseThrow(), environment()), notes());
+  protected final SiteSyncWaiter siteSync() {
+    return new SiteSyncWaiter(
+        new KnownSitesCache(currentClient.orElseThrow(), environment()), messages());
   }
 
   /**
    * Returns a router that sends read requests directly to the sites' agents, using the addresses
    * that this host has cached for the client's access key.
    */
-  protected final SiteRequestRouter hostSites(ApiClient client) {
-    return new SiteRequestRouter(client, environment(), notes());
+  protected final SiteRequestRouter siteRouter(ApiClient client) {
+    return new SiteRequestRouter(client, environment(), messages());
   }
 
   /**
@@ -123,12 +124,13 @@ public abstract class ClientCommand extends InterruptibleCommand {
    * berlin}.
    */
   protected final String clusterSource() {
-    Path here = Path.of("").toAbsolutePath();
+    Path workingDirectory = Path.of("").toAbsolutePath();
     if (isInteractive()
         && clusterSource instanceof ClusterSettingsSource.Directory trial
-        && trial.path().startsWith(here)
-        && !trial.path().equals(here)) {
-      return new ClusterSettingsSource.Directory(here.relativize(trial.path())).toString();
+        && trial.path().startsWith(workingDirectory)
+        && !trial.path().equals(workingDirectory)) {
+      return new ClusterSettingsSource.Directory(workingDirectory.relativize(trial.path()))
+          .toString();
     }
     return clusterSource.toString();
   }
@@ -145,7 +147,7 @@ public abstract class ClientCommand extends InterruptibleCommand {
    * to avoid browser warnings.
    */
   protected final URI consoleAddress() {
-    return console;
+    return consoleUrl;
   }
 
   private static boolean isAccount(String text) {

@@ -31,13 +31,13 @@ public final class ClientOptions implements CommandHintFormatter.TrialOption {
    * Finds the cluster that the command works with. Prints a note while it waits for the cluster to
    * start.
    */
-  ClusterFinder.Cluster cluster(Map<String, String> environment, Consumer<String> notes)
+  ClusterFinder.Cluster findCluster(Map<String, String> environment, Consumer<String> messages)
       throws CommandFailure, InterruptedException {
-    ClusterFinder.Cluster found =
-        new ClusterFinder(environment, notes)
+    ClusterFinder.Cluster cluster =
+        new ClusterFinder(environment, messages)
             .find(Optional.ofNullable(directory), Optional.ofNullable(context));
-    trial = found.trial();
-    return found;
+    trial = cluster.trial();
+    return cluster;
   }
 
   @Override

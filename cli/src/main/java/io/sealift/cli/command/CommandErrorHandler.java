@@ -42,59 +42,60 @@ public final class CommandErrorHandler
 
   @Override
   public int handleExecutionException(
-      Exception problem, CommandLine command, CommandLine.ParseResult parsed) throws Exception {
-    if (problem instanceof InterruptedException) {
+      Exception exception, CommandLine command, CommandLine.ParseResult parsed) throws Exception {
+    if (exception instanceof InterruptedException) {
       Thread.currentThread().interrupt();
     }
-    return report(problem, command);
+    return report(exception, command);
   }
 
   /** Prints the failure, and returns the exit code. */
-  static int report(Exception problem, CommandLine command) {
-    Optional<DataFormat.OtherFormatException> format = DataFormat.refusalIn(problem);
-    if (format.isPresent()) {
-      return report(ExitCode.REFUSED, String.valueOf(format.get().getMessage()), command);
+  static int report(Exception exception, CommandLine command) {
+    Optional<DataFormat.OtherFormatException> formatError =
+        DataFormat.findFormatException(exception);
+    if (formatError.isPresent()) {
+      return report(ExitCode.REFUSED, String.valueOf(formatError.get().getMessage()), command);
     }
-    CommandHintFormatter program = CommandHintFormatter.of(command.getCommandSpec());
+    CommandHintFormatter hints = CommandHintFormatter.of(command.getCommandSpec());
     String message =
-        problem instanceof RestFailure refusal
-            ? program.appendRemedy(
+        exception instanceof RestFailure refusal
+            ? hints.appendRemedy(
                 FieldToOptionMapper.of(command.getParseResult())
                     .describe(refusal.field(), refusal.reason()),
                 refusal.remedy())
-            : message(problem, program);
-    return report(exitCode(problem), message, command);
+            : message(exception, hints);
+    return report(exitCode(exception), message, command);
   }
 
   private static int report(ExitCode code, String message, CommandLine command) {
     message.lines().forEach(line -> print(command.getErr(), line));
-    if (command.getCommand() instanceof Subcommand failed) {
-      failed.printout.failure(code, message);
+    if (command.getCommand() instanceof Subcommand subcommand) {
+      subcommand.commandOutput.failure(code, message);
     }
     return code.value();
   }
 
   @Override
-  public int handleParseException(CommandLine.ParameterException problem, String[] args) {
-    CommandLine command = problem.getCommandLine();
+  public int handleParseException(CommandLine.ParameterException exception, String[] args) {
+    CommandLine command = exception.getCommandLine();
     if (refusesSecret(command, List.of(args))) {
       return ExitCode.USAGE.value();
     }
 
-    String message = DownloadUrl.withoutSecrets(message(problem), args);
+    String message = DownloadUrl.withoutSecrets(message(exception), args);
     print(command.getErr(), message);
-    if (command.getCommand() instanceof Subcommand failed) {
-      failed.printout.usageFailure(List.of(args), message);
+    if (command.getCommand() instanceof Subcommand subcommand) {
+      subcommand.commandOutput.usageFailure(List.of(args), message);
     }
-    if (problem instanceof CommandLine.UnmatchedArgumentException unmatched) {
-      advice(unmatched).ifPresent(line -> print(command.getErr(), line));
+    if (exception instanceof CommandLine.UnmatchedArgumentException unmatched) {
+      suggestion(unmatched).ifPresent(line -> print(command.getErr(), line));
     }
     boolean isUnknownOrMissing =
-        problem instanceof CommandLine.UnmatchedArgumentException
-            || problem instanceof CommandLine.MissingParameterException;
+        exception instanceof CommandLine.UnmatchedArgumentException
+            || exception instanceof CommandLine.MissingParameterException;
     if (isUnknownOrMissing
-        && command.getCommandSpec().userObject() instanceof UsageHintProvider advice) {
-      advice.usageAdvice().forEach(line -> print(command.getErr(), line));
+        && command.getCommandSpec().userObject() instanceof UsageHintProvider hints) {
+      hints.usageAdvice().forEach(line -> print(command.getErr(), line));
     }
     print(command.getErr(), "try '%s --help'".formatted(command.getCommandSpec().qualifiedName()));
     return ExitCode.USAGE.value();
@@ -122,23 +123,24 @@ public final class CommandErrorHandler
     return hasLogin;
   }
 
-  private static String message(CommandLine.ParameterException problem) {
-    if (problem.getCause() instanceof IOException path) {
-      return message(path);
+  private static String message(CommandLine.ParameterException exception) {
+    if (exception.getCause() instanceof IOException cause) {
+      return message(cause);
     }
-    CommandLine command = problem.getCommandLine();
-    if (problem instanceof CommandLine.UnmatchedArgumentException unmatched
+    CommandLine command = exception.getCommandLine();
+    if (exception instanceof CommandLine.UnmatchedArgumentException unmatched
         && !unmatched.isUnknownOption()) {
-      String word = firstLine(unmatched.getUnmatched().get(0));
+      String argument = firstLine(unmatched.getUnmatched().get(0));
       return command.getSubcommands().isEmpty()
           ? "unexpected argument \"%s\"%s"
-              .formatted(word, takesList(command) ? "; write a list with commas and no spaces" : "")
-          : "unknown command \"%s\"".formatted(word);
+              .formatted(
+                  argument, takesList(command) ? "; write a list with commas and no spaces" : "")
+          : "unknown command \"%s\"".formatted(argument);
     }
     boolean isEarlyOption =
-        problem instanceof CommandLine.UnmatchedArgumentException
+        exception instanceof CommandLine.UnmatchedArgumentException
             && !command.getSubcommands().isEmpty();
-    return firstLine(String.valueOf(problem.getMessage()))
+    return firstLine(String.valueOf(exception.getMessage()))
         + (isEarlyOption ? "; options follow the command" : "");
   }
 
@@ -147,29 +149,30 @@ public final class CommandErrorHandler
         .anyMatch(argument -> !argument.splitRegex().isEmpty());
   }
 
-  private static Optional<String> advice(CommandLine.UnmatchedArgumentException problem) {
-    String typed = problem.getCommandLine().getCommandName() + " " + problem.getUnmatched().get(0);
-    if (typed.matches("(region|image) (rename|move|mv)")) {
+  private static Optional<String> suggestion(CommandLine.UnmatchedArgumentException exception) {
+    String input =
+        exception.getCommandLine().getCommandName() + " " + exception.getUnmatched().get(0);
+    if (input.matches("(region|image) (rename|move|mv)")) {
       return Optional.of(
           "to get another name, or to move a store, see"
               + " docs/guides/sites.md#rename-a-site-or-an-image");
     }
-    return nearest(problem)
+    return closestCommand(exception)
         .filter(name -> !DESTRUCTIVE.matcher(name).find())
         .map("did you mean %s?"::formatted);
   }
 
   // Finds the "did you mean" suggestion. Picocli suggests something for every word, so keep only
   // suggestions with the same first letter.
-  private static Optional<String> nearest(CommandLine.UnmatchedArgumentException problem) {
-    String given = problem.getUnmatched().get(0);
-    for (CommandLine group : problem.getCommandLine().getSubcommands().values()) {
-      if (group.getSubcommands().containsKey(given)) {
-        return Optional.of("'%s %s'".formatted(group.getCommandName(), given));
+  private static Optional<String> closestCommand(CommandLine.UnmatchedArgumentException exception) {
+    String argument = exception.getUnmatched().get(0);
+    for (CommandLine group : exception.getCommandLine().getSubcommands().values()) {
+      if (group.getSubcommands().containsKey(argument)) {
+        return Optional.of("'%s %s'".formatted(group.getCommandName(), argument));
       }
     }
-    return problem.getSuggestions().stream()
-        .filter(name -> !given.isEmpty() && name.startsWith(given.substring(0, 1)))
+    return exception.getSuggestions().stream()
+        .filter(name -> !argument.isEmpty() && name.startsWith(argument.substring(0, 1)))
         .findFirst();
   }
 
@@ -181,38 +184,39 @@ public final class CommandErrorHandler
     err.flush();
   }
 
-  private static ExitCode exitCode(Exception problem) {
-    if (problem instanceof CommandFailure failure) {
+  private static ExitCode exitCode(Exception exception) {
+    if (exception instanceof CommandFailure failure) {
       return failure.exitCode();
     }
-    if (problem instanceof RestFailure failure && failure.isClientError()) {
+    if (exception instanceof RestFailure failure && failure.isClientError()) {
       return failure.isNotFound() ? ExitCode.NOT_FOUND : ExitCode.REFUSED;
     }
-    if (problem instanceof UntrustedImageException || problem instanceof UntrustedPathException) {
+    if (exception instanceof UntrustedImageException
+        || exception instanceof UntrustedPathException) {
       return ExitCode.REFUSED;
     }
-    if (problem instanceof NoSuchFileException) {
+    if (exception instanceof NoSuchFileException) {
       return ExitCode.NOT_FOUND;
     }
-    return problem instanceof InterruptedException ? ExitCode.INTERRUPTED : ExitCode.FAILED;
+    return exception instanceof InterruptedException ? ExitCode.INTERRUPTED : ExitCode.FAILED;
   }
 
   /**
    * Returns the error message for the user, followed by the suggested command if the exception has
    * one.
    */
-  public static String message(Exception problem, CommandHintFormatter program) {
-    return problem instanceof FailureWithRemedy advised
-        ? program.appendRemedy(advised.reason(), advised.remedy())
-        : message(problem);
+  public static String message(Exception exception, CommandHintFormatter hints) {
+    return exception instanceof FailureWithRemedy withRemedy
+        ? hints.appendRemedy(withRemedy.reason(), withRemedy.remedy())
+        : message(exception);
   }
 
   /** Returns the error message that the user sees for an exception. */
-  public static String message(Exception problem) {
-    if (problem instanceof NoSuchFileException missing) {
+  public static String message(Exception exception) {
+    if (exception instanceof NoSuchFileException missing) {
       return "no such file: " + missing.getFile();
     }
-    if (problem instanceof AccessDeniedException denied) {
+    if (exception instanceof AccessDeniedException denied) {
       // Name the service user in the message if the process started as root. Root is never denied
       // access, so the process must have switched to that user.
       return EffectiveUser.startedAsRoot()
@@ -220,42 +224,45 @@ public final class CommandErrorHandler
               .formatted(denied.getFile(), ServiceUser.NAME)
           : "no permission: " + denied.getFile();
     }
-    if (problem instanceof FileSystemException file) {
-      return "%s: %s".formatted(file.getFile(), reason(file));
+    if (exception instanceof FileSystemException fileError) {
+      return "%s: %s".formatted(fileError.getFile(), reason(fileError));
     }
-    if (problem instanceof UncheckedIOException unchecked && unchecked.getCause() != null) {
+    if (exception instanceof UncheckedIOException unchecked && unchecked.getCause() != null) {
       return message(unchecked.getCause());
     }
-    if (problem instanceof InterruptedException) {
+    if (exception instanceof InterruptedException) {
       return "interrupted";
     }
-    Optional<String> refused = TlsErrorClassifier.of(problem);
-    if (refused.isPresent() && !String.valueOf(problem.getMessage()).contains(refused.get())) {
+    Optional<String> tlsProblem = TlsErrorClassifier.of(exception);
+    if (tlsProblem.isPresent()
+        && !String.valueOf(exception.getMessage()).contains(tlsProblem.get())) {
       return "%s: the server's certificate %s"
-          .formatted(firstLine(String.valueOf(problem.getMessage())), refused.get());
+          .formatted(firstLine(String.valueOf(exception.getMessage())), tlsProblem.get());
     }
-    if (problem instanceof CommandFailure) {
-      return String.valueOf(problem.getMessage());
+    if (exception instanceof CommandFailure) {
+      return String.valueOf(exception.getMessage());
     }
-    String text = problem.getMessage() == null ? "" : firstLine(problem.getMessage());
-    boolean expected = problem instanceof IOException;
-    return expected && !text.isEmpty() ? text : problem.getClass().getSimpleName() + ": " + text;
+    String text = exception.getMessage() == null ? "" : firstLine(exception.getMessage());
+    boolean isExpected = exception instanceof IOException;
+    return isExpected && !text.isEmpty()
+        ? text
+        : exception.getClass().getSimpleName() + ": " + text;
   }
 
   /** Describes a file error, also for exception types that carry no reason. */
-  private static String reason(FileSystemException problem) {
-    if (problem.getReason() != null) {
-      return problem.getReason();
+  private static String reason(FileSystemException exception) {
+    if (exception.getReason() != null) {
+      return exception.getReason();
     }
-    if (problem instanceof FileAlreadyExistsException) {
+    if (exception instanceof FileAlreadyExistsException) {
       return "a file with this name exists";
     }
-    if (problem instanceof DirectoryNotEmptyException) {
+    if (exception instanceof DirectoryNotEmptyException) {
       return "the directory is not empty";
     }
-    return problem instanceof NotDirectoryException
+    return exception instanceof NotDirectoryException
         ? "is not a directory"
-        : problem.getClass().getSimpleName();
+        : exception.getClass().getSimpleName();
   }
 
   private static String firstLine(String text) {

@@ -31,19 +31,19 @@ import java.util.stream.Stream;
  */
 public abstract class InterruptibleCommand extends Subcommand {
 
-  private static final String PROGRESS = "SEALIFT_PROGRESS";
-  private static final String TERMINAL = "SEALIFT_TERMINAL";
+  private static final String PROGRESS_VARIABLE = "SEALIFT_PROGRESS";
+  private static final String TERMINAL_VARIABLE = "SEALIFT_TERMINAL";
 
   @SuppressWarnings("this-escape") // The tracker's constructor only stores the callback.
-  private final WaitReasonTracker waits = new WaitReasonTracker(this::tell);
+  private final WaitReasonTracker waitReasons = new WaitReasonTracker(this::printToStderr);
 
-  private String advice = "";
+  private String earlyExitHint = "";
   private ProgressDisplay display = ProgressDisplay.SILENT;
 
   @Override
   public final Integer call() throws IOException, InterruptedException, CommandFailure {
     if (printsResultOnTerminal()) {
-      printout.fitTo(new TerminalWidth());
+      commandOutput.fitTo(new TerminalWidth());
     }
     ByteCountConverter.warnings(spec()).forEach(this::warn);
     TimeLimit limit = new TimeLimit(timeout());
@@ -53,13 +53,13 @@ public abstract class InterruptibleCommand extends Subcommand {
       } catch (IOException | InterruptedException | CommandFailure e) {
         // Report inside the try block: after a signal, the process exits as soon as GracefulStop is
         // closed.
-        Exception problem =
+        Exception failure =
             stop.isRequested()
                 ? new InterruptedException()
-                : limit.isOver() ? waits.timedOut(timeout().orElseThrow()) : e;
-        int exitCode = CommandErrorHandler.report(problem, spec().commandLine());
-        if (!advice.isEmpty()) {
-          CommandErrorHandler.print(err(), advice);
+                : limit.isExpired() ? waitReasons.timedOut(timeout().orElseThrow()) : e;
+        int exitCode = CommandErrorHandler.report(failure, spec().commandLine());
+        if (!earlyExitHint.isEmpty()) {
+          CommandErrorHandler.print(err(), earlyExitHint);
         }
         return exitCode;
       }
@@ -70,8 +70,8 @@ public abstract class InterruptibleCommand extends Subcommand {
    * Marks the command as resumable: from now on, a failure also prints the command line that
    * continues the work.
    */
-  protected final void resumable() {
-    advice =
+  protected final void markResumable() {
+    earlyExitHint =
         Stream.concat(
                 Stream.of(spec().root().name()),
                 spec().commandLine().getParseResult().originalArgs().stream())
@@ -81,8 +81,8 @@ public abstract class InterruptibleCommand extends Subcommand {
   }
 
   /** Sets the message to print if the command ends early, for example by Ctrl-C. */
-  protected final void onEarlyEnd(String line) {
-    advice = line;
+  protected final void setEarlyExitHint(String line) {
+    earlyExitHint = line;
   }
 
   /** How long the command may take; without a limit by default. */
@@ -90,17 +90,18 @@ public abstract class InterruptibleCommand extends Subcommand {
     return Optional.empty();
   }
 
-  protected final WaitReasonTracker waits() {
-    return waits;
+  protected final WaitReasonTracker waitReasons() {
+    return waitReasons;
   }
 
-  protected final void notResumable() {
-    advice = "";
+  protected final void clearEarlyExitHint() {
+    earlyExitHint = "";
   }
 
   /** Shows progress as bars on a terminal, as lines elsewhere, and not at all with --json. */
   protected final ProgressDisplay progress() {
-    if (printout.asJson() && !environment().getOrDefault(PROGRESS, "").equals("always")) {
+    if (commandOutput.asJson()
+        && !environment().getOrDefault(PROGRESS_VARIABLE, "").equals("always")) {
       return ProgressDisplay.SILENT;
     }
     display =
@@ -111,28 +112,28 @@ public abstract class InterruptibleCommand extends Subcommand {
   }
 
   /** Prints a line for people on standard error, but not with --json. */
-  protected final void note(String line) {
-    if (!printout.asJson()) {
-      tell(line);
+  protected final void printNote(String line) {
+    if (!commandOutput.asJson()) {
+      printToStderr(line);
     }
   }
 
   /** Prints a warning on standard error, also with --json. */
   protected final void warn(String text) {
-    notes().warn(text);
+    messages().warn(text);
   }
 
   /** Returns a sink for notes and warnings on standard error. */
-  protected final UserMessages notes() {
-    return new UserMessages(this::note, this::tell);
+  protected final UserMessages messages() {
+    return new UserMessages(this::printNote, this::printToStderr);
   }
 
   /**
    * Prints a line on standard error even with {@code --json}, so that a CI log shows why the
    * command waits.
    */
-  private void tell(String line) {
-    display.note(
+  private void printToStderr(String line) {
+    display.printAbove(
         () -> {
           err().println(TextSanitizer.printable(line));
           err().flush();
@@ -142,13 +143,13 @@ public abstract class InterruptibleCommand extends Subcommand {
   /** Suggests the next command to a person at a terminal. */
   protected final void suggest(String purpose, String command, Object... arguments) {
     if (isInteractive()) {
-      note(program().hint(Remedy.of(purpose, command, arguments)));
+      printNote(hints().hint(Remedy.of(purpose, command, arguments)));
     }
   }
 
   /** Whether a person reads the output at a terminal. */
   protected final boolean isInteractive() {
-    return isTerminal(environment()) && !printout.asJson();
+    return isTerminal(environment()) && !commandOutput.asJson();
   }
 
   /**
@@ -168,14 +169,14 @@ public abstract class InterruptibleCommand extends Subcommand {
    * answer in an environment variable.
    */
   public static boolean isTerminal(Map<String, String> environment) {
-    return environment.getOrDefault(TERMINAL, "").equals("1");
+    return environment.getOrDefault(TERMINAL_VARIABLE, "").equals("1");
   }
 
   /**
    * Prints the lookup's warning, if any, for example that the version is withdrawn or is not the
    * latest.
    */
-  protected final void noteVersion(ImageFound found) {
-    found.notice().ifPresent(this::note);
+  protected final void printVersionNotice(ImageFound lookup) {
+    lookup.notice().ifPresent(this::printNote);
   }
 }

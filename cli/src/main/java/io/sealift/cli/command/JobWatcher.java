@@ -50,22 +50,22 @@ public final class JobWatcher {
    * Makes a job request a long poll that returns when the job ends, or after 300 ms so that the
    * progress bar can be refreshed.
    */
-  public static final JobWait UNTIL_END = new JobWait(Optional.of(300));
+  public static final JobWait LONG_POLL = new JobWait(Optional.of(300));
 
   private final ApiClient client;
   private final String jobId;
-  private final CommandHintFormatter program;
-  private final WaitReasonTracker waits;
+  private final CommandHintFormatter hints;
+  private final WaitReasonTracker waitReasons;
 
   /**
    * Creates a watcher for a job.
    *
-   * @param waits receives the reasons why the job is waiting
+   * @param waitReasons receives the reasons why the job is waiting
    */
   public JobWatcher(
-      ApiClient client, String jobId, WaitReasonTracker waits, CommandHintFormatter program) {
-    this.program = program;
-    this.waits = waits;
+      ApiClient client, String jobId, WaitReasonTracker waitReasons, CommandHintFormatter hints) {
+    this.hints = hints;
+    this.waitReasons = waitReasons;
     this.client = client.withTimeout(TIMEOUT);
     this.jobId = jobId;
   }
@@ -78,7 +78,7 @@ public final class JobWatcher {
   /**
    * Waits for the job's targets in the given regions, and returns the job reduced to these targets.
    */
-  public JobJson awaitEnd(ProgressDisplay display, Predicate<String> regions)
+  public JobJson awaitEnd(ProgressDisplay display, Predicate<String> regionFilter)
       throws IOException, InterruptedException {
     return poll(
         job -> {
@@ -87,24 +87,26 @@ public final class JobWatcher {
                 job.name().isPresent() ? ImageNames.version(job) : jobId,
                 RegionProgress.summary(job));
           } else {
-            job.targets().forEach(target -> show(target, display));
+            job.targets().forEach(target -> showProgress(target, display));
           }
         },
-        regions);
+        regionFilter);
   }
 
-  JobJson poll(Consumer<JobJson> progress, Predicate<String> regions)
+  JobJson poll(Consumer<JobJson> onProgress, Predicate<String> regionFilter)
       throws IOException, InterruptedException {
 
     while (true) {
-      JobJson job = part(client.call(JobApi.GET_JOB.of(jobId), UNTIL_END), regions);
-      progress.accept(job);
+      JobJson job =
+          restrictToRegions(client.call(JobApi.GET_JOB.of(jobId), LONG_POLL), regionFilter);
+      onProgress.accept(job);
       job.targets().stream()
           .flatMap(target -> target.waitingReason().stream())
           .filter(JobWatcher::needsOwnLine)
           .map(FailureJson::message)
-          .forEach(reason -> waits.printFirst(reason, reason, program.command("job show", jobId)));
-      waits.set(unfinished(job));
+          .forEach(
+              reason -> waitReasons.printFirst(reason, reason, hints.command("job show", jobId)));
+      waitReasons.set(formatUnfinishedTargets(job));
       if (hasEnded(job)) {
         return job;
       }
@@ -134,13 +136,13 @@ public final class JobWatcher {
       // List the states that end the wait, so that an unknown state continues it: a newer Sealift
       // release may add states that come before the upload.
       if (hasEnded(job) || hasEnded(target) || target.state().isAnyOf(CREATING, COMMITTING)) {
-        waits.set("");
+        waitReasons.set("");
         return job;
       }
       if (target.state().is(PAUSED) || target.waitingReason().isPresent()) {
-        waits.print(unfinished(job));
+        waitReasons.print(formatUnfinishedTargets(job));
       } else {
-        waits.set(unfinished(job));
+        waitReasons.set(formatUnfinishedTargets(job));
       }
       retries.pause();
     }
@@ -150,7 +152,7 @@ public final class JobWatcher {
    * Formats a status line with the unfinished targets and what each waits for. Empty for an ended
    * job.
    */
-  private String unfinished(JobJson job) {
+  private String formatUnfinishedTargets(JobJson job) {
     return hasEnded(job)
         ? ""
         : "waiting for "
@@ -163,28 +165,30 @@ public final class JobWatcher {
 
   private String reason(TargetJson target) {
     return target.state().is(PAUSED)
-        ? "paused; to continue: " + program.command("job resume", jobId)
+        ? "paused; to continue: " + hints.command("job resume", jobId)
         : target
             .waitingReason()
             .map(FailureJson::message)
-            .orElse(DisplayText.constant(target.state().text()) + waitsFor(target));
+            .orElse(DisplayText.constant(target.state().text()) + waitingSuffix(target));
   }
 
-  private static JobJson part(JobJson job, Predicate<String> regions) {
+  private static JobJson restrictToRegions(JobJson job, Predicate<String> regionFilter) {
     List<TargetJson> targets =
-        job.targets().stream().filter(target -> regions.test(target.region().value())).toList();
+        job.targets().stream()
+            .filter(target -> regionFilter.test(target.region().value()))
+            .toList();
     if (targets.size() == job.targets().size()) {
       return job;
     }
-    JobJson part = job.withTargets(targets);
+    JobJson restricted = job.withTargets(targets);
     if (!targets.stream().allMatch(JobWatcher::hasEnded)) {
-      return part;
+      return restricted;
     }
     if (targets.stream().allMatch(target -> target.state().is(AVAILABLE))) {
-      return part.withState(OpenEnum.of(JobState.SUCCEEDED));
+      return restricted.withState(OpenEnum.of(JobState.SUCCEEDED));
     }
     boolean isCancelled = targets.stream().allMatch(target -> target.state().is(CANCELLED));
-    return part.withState(OpenEnum.of(isCancelled ? JobState.CANCELLED : JobState.FAILED));
+    return restricted.withState(OpenEnum.of(isCancelled ? JobState.CANCELLED : JobState.FAILED));
   }
 
   public static boolean hasEnded(JobJson job) {
@@ -223,7 +227,7 @@ public final class JobWatcher {
   public static List<Remedy> remedies(JobJson job) {
     return job.targets().stream()
         .flatMap(target -> target.failure().flatMap(FailureJson::remedy).stream())
-        .limit(ShortList.MOST_NAMED)
+        .limit(ShortList.MAX_LISTED)
         .toList();
   }
 
@@ -231,7 +235,7 @@ public final class JobWatcher {
    * Returns a suffix that says what the target waits for, such as {@code " (place 3)"} in the queue
    * or {@code " (for hub north)"}. Returns an empty string if it does not wait.
    */
-  public static String waitsFor(TargetJson target) {
+  public static String waitingSuffix(TargetJson target) {
     if (target.waitingReason().isEmpty()) {
       return target.queuePlace().map(" (place %d)"::formatted).orElse("");
     }
@@ -241,14 +245,14 @@ public final class JobWatcher {
         : " (waits: %s)".formatted(DisplayText.constant(code.text()));
   }
 
-  private static void show(TargetJson target, ProgressDisplay display) {
+  private static void showProgress(TargetJson target, ProgressDisplay display) {
     long total = target.bytesTotal();
     // Stay below 100% until the image is available, because manifests are written after the data.
-    long most = target.state().is(AVAILABLE) ? total : Math.max(0, total - 1);
+    long max = target.state().is(AVAILABLE) ? total : Math.max(0, total - 1);
     display.report(
         target.region().value(),
-        target.state() + waitsFor(target),
-        Math.min(target.bytesDone(), most),
+        target.state() + waitingSuffix(target),
+        Math.min(target.bytesDone(), max),
         total);
   }
 }

@@ -22,7 +22,7 @@ public record OperationWaiter(ClientCommand command, ApiClient client) {
    * How long {@link #awaitOrLeave} waits for a blocked operation before it returns and lets the
    * operation continue in the background.
    */
-  private static final Duration SHORT_WAIT = Duration.ofSeconds(3);
+  private static final Duration BLOCKED_TIMEOUT = Duration.ofSeconds(3);
 
   /**
    * Returns the operation when it has succeeded.
@@ -46,14 +46,14 @@ public record OperationWaiter(ClientCommand command, ApiClient client) {
    */
   public OperationJson awaitOrLeave(OperationAccepted accepted)
       throws IOException, InterruptedException, CommandFailure {
-    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL, SHORT_WAIT);
-    OperationJson operation = current(accepted);
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL, BLOCKED_TIMEOUT);
+    OperationJson operation = fetch(accepted);
     while (operation.state().is(OperationState.RUNNING)
-        && !(retries.isOver() && operation.waitingReason().isPresent())) {
+        && !(retries.isTimedOut() && operation.waitingReason().isPresent())) {
       retries.pause();
-      operation = current(accepted);
+      operation = fetch(accepted);
     }
-    command.notResumable();
+    command.clearEarlyExitHint();
     if (!succeeded(operation) && !operation.state().is(OperationState.RUNNING)) {
       throw failure(operation);
     }
@@ -75,11 +75,10 @@ public record OperationWaiter(ClientCommand command, ApiClient client) {
    * Fetches the operation's state. Also registers a message for Ctrl-C, which tells the user that
    * the operation keeps running.
    */
-  public OperationJson current(OperationAccepted accepted)
-      throws IOException, InterruptedException {
-    command.onEarlyEnd(
+  public OperationJson fetch(OperationAccepted accepted) throws IOException, InterruptedException {
+    command.setEarlyExitHint(
         "the operation is not cancelled: it continues; see: "
-            + command.program().command("operation list"));
+            + command.hints().command("operation list"));
     return client
         .withTimeout(JobWatcher.TIMEOUT)
         .call(JobApi.GET_OPERATION.of(accepted.operationId()));
@@ -89,16 +88,16 @@ public record OperationWaiter(ClientCommand command, ApiClient client) {
   public OperationJson awaitEnd(OperationAccepted accepted)
       throws IOException, InterruptedException {
     RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL);
-    Set<String> reasons = new HashSet<>();
+    Set<String> printedReasons = new HashSet<>();
     while (true) {
-      OperationJson operation = current(accepted);
+      OperationJson operation = fetch(accepted);
       if (!operation.state().is(OperationState.RUNNING)) {
-        command.notResumable();
+        command.clearEarlyExitHint();
         return operation;
       }
       String reason = operation.waitingReason().orElse("");
-      if (!reason.isEmpty() && reasons.add(reason)) {
-        command.printout.line("waits: " + reason);
+      if (!reason.isEmpty() && printedReasons.add(reason)) {
+        command.commandOutput.line("waits: " + reason);
       }
       retries.pause();
     }

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  * reading from a site. A failed wait causes only a warning, because the change itself has
  * succeeded.
  */
-public record SiteSyncWaiter(KnownSitesCache sites, UserMessages notes) {
+public record SiteSyncWaiter(KnownSitesCache sitesCache, UserMessages messages) {
 
   /**
    * After an outage, TCP can take this long to resume the connection that carries a site's view.
@@ -41,7 +41,7 @@ public record SiteSyncWaiter(KnownSitesCache sites, UserMessages notes) {
    * #warnOfLaggingSites}, does not warn of offline sites: a late grant is no security risk.
    */
   public void await() throws InterruptedException {
-    applied();
+    refreshSites();
   }
 
   /**
@@ -61,27 +61,29 @@ public record SiteSyncWaiter(KnownSitesCache sites, UserMessages notes) {
     for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL, CATCH_UP_TIMEOUT);
         ;
         retries.pause()) {
-      Optional<List<SiteJson>> all = applied();
-      if (all.isEmpty()) {
+      Optional<List<SiteJson>> sites = refreshSites();
+      if (sites.isEmpty()) {
         return Map.of("sitesUnknown", true);
       }
-      List<SiteJson> behind = lagging(all.get(), unconfirmed::contains);
-      if (retries.isOver() || behind.stream().noneMatch(site -> site.catchingUp().orElse(false))) {
-        return warn(reasons(behind), "may still serve an older version as " + name);
+      List<SiteJson> laggingSites = filterLagging(sites.get(), unconfirmed::contains);
+      if (retries.isTimedOut()
+          || laggingSites.stream().noneMatch(site -> site.catchingUp().orElse(false))) {
+        return warn(withReasons(laggingSites), "may still serve an older version as " + name);
       }
       // Later changes can put a site behind again, but it then has this one.
-      unconfirmed = behind.stream().map(SiteJson::region).toList();
+      unconfirmed = laggingSites.stream().map(SiteJson::region).toList();
     }
   }
 
-  private static List<SiteJson> lagging(List<SiteJson> all, Predicate<RegionId> concerned) {
-    return all.stream()
-        .filter(site -> concerned.test(site.region()) && site.behind().isPresent())
+  private static List<SiteJson> filterLagging(
+      List<SiteJson> sites, Predicate<RegionId> isAffected) {
+    return sites.stream()
+        .filter(site -> isAffected.test(site.region()) && site.behind().isPresent())
         .toList();
   }
 
-  private static List<LaggingSite> reasons(List<SiteJson> behind) {
-    return behind.stream()
+  private static List<LaggingSite> withReasons(List<SiteJson> laggingSites) {
+    return laggingSites.stream()
         .map(site -> new LaggingSite(site.region(), site.behind().orElseThrow()))
         .toList();
   }
@@ -93,10 +95,10 @@ public record SiteSyncWaiter(KnownSitesCache sites, UserMessages notes) {
    * @param consequence the warning's text about a lagging site, such as "still accepts the access
    *     key"
    */
-  public Map<String, Object> warnOfLaggingSites(Predicate<RegionId> concerned, String consequence)
+  public Map<String, Object> warnOfLaggingSites(Predicate<RegionId> isAffected, String consequence)
       throws InterruptedException {
-    return applied()
-        .map(all -> warn(reasons(lagging(all, concerned)), consequence))
+    return refreshSites()
+        .map(sites -> warn(withReasons(filterLagging(sites, isAffected)), consequence))
         .orElse(Map.of("sitesUnknown", true));
   }
 
@@ -109,29 +111,29 @@ public record SiteSyncWaiter(KnownSitesCache sites, UserMessages notes) {
     return warn(List.of(new LaggingSite(region, reason)), consequence);
   }
 
-  private Map<String, Object> warn(List<LaggingSite> behind, String consequence) {
-    if (ShortList.isLong(behind)) {
-      notes.warn(
+  private Map<String, Object> warn(List<LaggingSite> laggingSites, String consequence) {
+    if (ShortList.isLong(laggingSites)) {
+      messages.warn(
           "each of %d sites %s: %s; 'status' lists those that stay behind"
               .formatted(
-                  behind.size(),
+                  laggingSites.size(),
                   consequence,
-                  ShortList.of(behind.stream().map(LaggingSite::region).toList())));
+                  ShortList.of(laggingSites.stream().map(LaggingSite::region).toList())));
     } else {
-      for (LaggingSite site : behind) {
-        notes.warn(
+      for (LaggingSite site : laggingSites) {
+        messages.warn(
             "site %s %s, because %s; 'status' lists the site if it stays behind"
                 .formatted(site.region(), consequence, site.reason()));
       }
     }
-    return Map.of("sitesBehind", behind);
+    return Map.of("sitesBehind", laggingSites);
   }
 
-  private Optional<List<SiteJson>> applied() throws InterruptedException {
+  private Optional<List<SiteJson>> refreshSites() throws InterruptedException {
     try {
-      return Optional.of(sites.refresh().sites());
+      return Optional.of(sitesCache.refresh().sites());
     } catch (IOException e) {
-      notes.warn(
+      messages.warn(
           "the change is made, but it is unknown whether all sites have applied it (%s); see 'status'"
               .formatted(CommandErrorHandler.message(e)));
       return Optional.empty();

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
  * environment variables, standard input and the exit code.
  */
 public abstract class Subcommand implements Callable<Integer> {
-  @Mixin protected final CommandOutput printout = new CommandOutput();
+  @Mixin protected final CommandOutput commandOutput = new CommandOutput();
   @Spec private CommandSpec spec = CommandSpec.create();
   private Map<String, String> environment = Map.of();
   private InputStream input = InputStream.nullInputStream();
@@ -34,7 +34,7 @@ public abstract class Subcommand implements Callable<Integer> {
       command.environment = environment;
       command.input = input;
     }
-    tree.getSubcommands().values().forEach(each -> connect(each, environment, input));
+    tree.getSubcommands().values().forEach(subcommand -> connect(subcommand, environment, input));
   }
 
   /**
@@ -50,7 +50,7 @@ public abstract class Subcommand implements Callable<Integer> {
     exitCode = ExitCode.DONE;
     run();
     if (exitCode != ExitCode.DONE) {
-      printout.failure(exitCode, exitCode.meaning());
+      commandOutput.failure(exitCode, exitCode.meaning());
     }
     return exitCode.value();
   }
@@ -72,9 +72,9 @@ public abstract class Subcommand implements Callable<Integer> {
   }
 
   /** Reads the first bytes of standard input. */
-  protected final byte[] readInput(int mostBytes) throws IOException {
+  protected final byte[] readInput(int maxBytes) throws IOException {
     // Wrap the stream, because FileInputStream.readNBytes seeks, which fails on a pipe.
-    return new BufferedInputStream(input).readNBytes(mostBytes);
+    return new BufferedInputStream(input).readNBytes(maxBytes);
   }
 
   protected final PrintWriter err() {
@@ -82,8 +82,8 @@ public abstract class Subcommand implements Callable<Integer> {
   }
 
   /** Returns the formatter for suggested command lines, which the user can paste into a shell. */
-  protected final CommandHintFormatter program() {
-    return printout.program();
+  protected final CommandHintFormatter hints() {
+    return commandOutput.hints();
   }
 
   protected final CommandSpec spec() {

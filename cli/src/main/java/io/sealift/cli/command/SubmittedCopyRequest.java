@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * @param joined the targets that belong to jobs which were already running, each with its job's id
  */
 public record SubmittedCopyRequest(AcceptedJob accepted, Map<AcceptedTarget, CopyJobId> joined) {
-  private static final Pattern TARGET = Pattern.compile("targets\\[([0-9]+)]\\.region");
+  private static final Pattern TARGET_FIELD = Pattern.compile("targets\\[([0-9]+)]\\.region");
 
   /**
    * Submits a copy request. Unlike {@link #submitOrJoin}, passes on the coordinator's refusal if a
@@ -56,35 +56,36 @@ public record SubmittedCopyRequest(AcceptedJob accepted, Map<AcceptedTarget, Cop
     try {
       return submit(client, request);
     } catch (RestFailure e) {
-      Matcher target = TARGET.matcher(e.field());
-      if (!e.is(RefusalReason.COPY_RUNNING) || !target.matches()) {
+      Matcher matcher = TARGET_FIELD.matcher(e.field());
+      if (!e.is(RefusalReason.COPY_RUNNING) || !matcher.matches()) {
         throw e;
       }
       JobJson job = client.call(JobApi.GET_JOB.of(e.jobId()));
       if (!job.name().equals(Optional.of(name))) {
         throw e;
       }
-      List<CopyTargetRequest> rest = new ArrayList<>(request.targets());
-      String region = rest.remove(Integer.parseInt(target.group(1))).region();
-      SubmittedCopyRequest others =
-          rest.isEmpty()
+      List<CopyTargetRequest> remainingTargets = new ArrayList<>(request.targets());
+      String region = remainingTargets.remove(Integer.parseInt(matcher.group(1))).region();
+      SubmittedCopyRequest submitted =
+          remainingTargets.isEmpty()
               ? new SubmittedCopyRequest(new AcceptedJob(job.jobId(), List.of()), Map.of())
-              : submitOrJoin(client, CopyRequestBuilder.from(request).withTargets(rest), name);
-      return others.join(job, region);
+              : submitOrJoin(
+                  client, CopyRequestBuilder.from(request).withTargets(remainingTargets), name);
+      return submitted.join(job, region);
     }
   }
 
   private SubmittedCopyRequest join(JobJson job, String region) {
-    Map<AcceptedTarget, CopyJobId> more = new LinkedHashMap<>(joined);
+    Map<AcceptedTarget, CopyJobId> joinedTargets = new LinkedHashMap<>(joined);
     for (TargetJson target : job.targets()) {
       if (target.region().value().equals(region)) {
-        more.put(
+        joinedTargets.put(
             new AcceptedTarget(
                 target.region(), target.imageId(), target.snapshotIds(), job.version(), false),
             job.jobId());
       }
     }
-    return new SubmittedCopyRequest(accepted, more);
+    return new SubmittedCopyRequest(accepted, joinedTargets);
   }
 
   /**

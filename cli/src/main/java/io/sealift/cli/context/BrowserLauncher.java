@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 record BrowserLauncher(Map<String, String> environment) {
   /** Starts the browser, and does not wait for it. Returns false if there is none. */
   boolean open(URI address) throws IOException {
-    Optional<String> program = program();
+    Optional<String> program = findBrowser();
     Optional<Path> directory = SavedContexts.directory(environment);
     if (program.isEmpty() || directory.isEmpty()) {
       return false;
@@ -33,7 +33,8 @@ record BrowserLauncher(Map<String, String> environment) {
             .formatted(address.toASCIIString()));
     ProcessBuilder browser =
         Subprocesses.builder(
-                Stream.concat(words(program.get()), Stream.of(page.toUri().toString())).toList(),
+                Stream.concat(splitCommand(program.get()), Stream.of(page.toUri().toString()))
+                    .toList(),
                 System.getenv(),
                 name -> !Subprocesses.isSecret(name) || name.matches("(?i).*_proxy"))
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -47,18 +48,22 @@ record BrowserLauncher(Map<String, String> environment) {
    * Splits the value of the {@code BROWSER} variable into a command and its options, unless the
    * whole value is the path of a file.
    */
-  private static Stream<String> words(String program) {
+  private static Stream<String> splitCommand(String program) {
     return Files.exists(Path.of(program))
         ? Stream.of(program)
         : Stream.of(program.strip().split(" +"));
   }
 
-  private Optional<String> program() {
+  private Optional<String> findBrowser() {
     if (System.getProperty("os.name").startsWith("Mac")) {
       return variable("BROWSER").or(() -> Optional.of("open"));
     }
     return variable("BROWSER")
-        .or(() -> variable("DISPLAY").or(() -> variable("WAYLAND_DISPLAY")).map(any -> "xdg-open"));
+        .or(
+            () ->
+                variable("DISPLAY")
+                    .or(() -> variable("WAYLAND_DISPLAY"))
+                    .map(display -> "xdg-open"));
   }
 
   private Optional<String> variable(String name) {

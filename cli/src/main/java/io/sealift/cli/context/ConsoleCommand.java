@@ -32,18 +32,19 @@ public final class ConsoleCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException {
-    SignInLinkJson answer = client.call(AccountApi.CREATE_SIGN_IN_LINK);
+    SignInLinkJson response = client.call(AccountApi.CREATE_SIGN_IN_LINK);
     // Put the token into the URL's fragment, which browsers do not send, so no proxy can log it.
     URI link =
         consoleAddress()
-            .resolve("#/link/" + URLEncoder.encode(answer.linkToken(), StandardCharsets.UTF_8));
-    boolean isOpening = !noBrowser && !printout.asJson() && open(link);
-    note(
+            .resolve("#/link/" + URLEncoder.encode(response.linkToken(), StandardCharsets.UTF_8));
+    boolean isOpening = !noBrowser && !commandOutput.asJson() && open(link);
+    printNote(
         "%s this link within two minutes. It signs you in as %s, once."
             .formatted(
-                isOpening ? "If no browser shows the console, open" : "Open", answer.accountId()));
+                isOpening ? "If no browser shows the console, open" : "Open",
+                response.accountId()));
     if (client.settings().hasAuthorities() && link.getScheme().equals("https")) {
-      note(
+      printNote(
           "Your browser warns until it trusts %s."
               .formatted(
                   client
@@ -52,15 +53,15 @@ public final class ConsoleCommand extends ClientCommand {
                       .map(Path::toString)
                       .orElse("the cluster's ca.pem")));
     }
-    printout.line(link.toString());
-    printout.result(new Link(answer.accountId(), answer.expiresAt(), link.toString()));
+    commandOutput.line(link.toString());
+    commandOutput.result(new Link(response.accountId(), response.expiresAt(), link.toString()));
   }
 
   private boolean open(URI link) {
     try {
       return new BrowserLauncher(environment()).open(link);
     } catch (IOException e) {
-      note("cannot start a browser: " + e.getMessage());
+      printNote("cannot start a browser: " + e.getMessage());
       return false;
     }
   }

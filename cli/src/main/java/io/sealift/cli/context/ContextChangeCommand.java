@@ -24,9 +24,9 @@ public abstract class ContextChangeCommand extends Subcommand {
     @Override
     protected void run() throws IOException, CommandFailure {
       SavedContexts.of(environment()).use(name);
-      printout.result(Map.of("context", name));
-      printout.line("now using " + name);
-      new ClusterFinder(environment()).overrideWarning(name).ifPresent(printout::line);
+      commandOutput.result(Map.of("context", name));
+      commandOutput.line("now using " + name);
+      new ClusterFinder(environment()).overrideWarning(name).ifPresent(commandOutput::line);
     }
   }
 
@@ -43,8 +43,8 @@ public abstract class ContextChangeCommand extends Subcommand {
       if (!contexts.all().containsValue(variables)) {
         KnownSitesCache.delete(environment(), variables);
       }
-      printout.result(Map.of("context", name));
-      printout.line("deleted " + name);
+      commandOutput.result(Map.of("context", name));
+      commandOutput.line("deleted " + name);
     }
   }
 }

@@ -33,11 +33,11 @@ public final class ContextListCommand extends Subcommand {
               entries.add(new Entry(name, isCurrent, endpoint, accessKey));
               rows.add(List.of((isCurrent ? "* " : "  ") + name, endpoint, accessKey));
             });
-    printout.result(Map.of("contexts", entries));
+    commandOutput.result(Map.of("contexts", entries));
     if (rows.isEmpty()) {
-      printout.line("No saved clusters. To save one: " + program().command("login"));
+      commandOutput.line("No saved clusters. To save one: " + hints().command("login"));
     } else {
-      printout.table(List.of("  CONTEXT", "ADDRESS", "ACCESS KEY"), rows);
+      commandOutput.table(List.of("  CONTEXT", "ADDRESS", "ACCESS KEY"), rows);
     }
   }
 }

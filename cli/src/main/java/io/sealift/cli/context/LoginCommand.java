@@ -73,29 +73,30 @@ public final class LoginCommand extends Subcommand {
     SavedContexts contexts = SavedContexts.of(environment());
     ClientSettings settings = settings();
     URI endpoint = settings.endpoint();
-    KnownSitesCache sites =
+    KnownSitesCache sitesCache =
         new KnownSitesCache(
             new ApiClient(settings, TIMEOUT, note -> {}).withProxyOf(environment()), environment());
-    SessionJson session = sites.refresh().session();
+    SessionJson session = sitesCache.refresh().session();
     String name = context == null ? contexts.nameFor(settings) : context;
-    Optional<String> replaced =
+    Optional<String> replacedKeyId =
         contexts.accessKeyId(name).filter(id -> !id.equals(settings.accessKey().id()));
     contexts.save(name, settings);
-    if (!sites.isWritten()) {
-      printout.line("warning: cannot save the sites, so this host will need the head office.");
+    if (!sitesCache.isWritten()) {
+      commandOutput.line("warning: cannot save the sites, so this host will need the head office.");
     }
     AccountId account = session.accountId();
-    printout.result(new Saved(name, endpoint.toString(), account, session.role().text()));
-    printout.line(
+    commandOutput.result(new Saved(name, endpoint.toString(), account, session.role().text()));
+    commandOutput.line(
         "Logged in to %s as %s. Saved as context '%s'.".formatted(endpoint, account, name));
-    new ClusterFinder(environment()).overrideWarning(name).ifPresent(printout::line);
+    new ClusterFinder(environment()).overrideWarning(name).ifPresent(commandOutput::line);
     session
         .scope()
         .ifPresent(
-            scope -> printout.line("This access key may only %s.".formatted(scope.describe())));
-    replaced.ifPresent(
+            scope ->
+                commandOutput.line("This access key may only %s.".formatted(scope.describe())));
+    replacedKeyId.ifPresent(
         id ->
-            printout.line(
+            commandOutput.line(
                 "It replaces access key %s. With --context, you can save several keys."
                     .formatted(id)));
   }
@@ -105,37 +106,37 @@ public final class LoginCommand extends Subcommand {
         authorities.isBlank()
             ? environment().getOrDefault(ClientSettings.AUTHORITIES, "")
             : authorities;
-    Optional<Path> trusted = ClientSettings.authorities("--ca", ca);
+    Optional<Path> authoritiesFile = ClientSettings.authorities("--ca", ca);
     if (url == null) {
-      ClientSettings login = ClientSettings.ofLogin("the input", secretInput());
-      if (login.hasAuthorities() && trusted.isPresent() && authorities.isBlank()) {
+      ClientSettings login = ClientSettings.ofLogin("the input", readSecret());
+      if (login.hasAuthorities() && authoritiesFile.isPresent() && authorities.isBlank()) {
         throw CommandFailure.usage("this login has the cluster's certificate: unset SEALIFT_CA");
       }
-      return trusted.isEmpty()
+      return authoritiesFile.isEmpty()
           ? login
-          : new ClientSettings(login.endpoint(), login.accessKey(), trusted);
+          : new ClientSettings(login.endpoint(), login.accessKey(), authoritiesFile);
     }
     URI endpoint = ClientSettings.endpoint("URL", url);
-    requireServer(endpoint, trusted);
-    String text = secretInput();
-    Map<String, String> file = ClusterFinder.read(text);
+    requireServer(endpoint, authoritiesFile);
+    String text = readSecret();
+    Map<String, String> variables = ClusterFinder.parseVariables(text);
     AccessKey key =
-        file.containsKey(ClientSettings.ACCESS_KEY_SECRET)
-            ? ClientSettings.accessKey(file)
+        variables.containsKey(ClientSettings.ACCESS_KEY_SECRET)
+            ? ClientSettings.accessKey(variables)
             : ClientSettings.ofLogin("the input", text).accessKey();
-    return new ClientSettings(endpoint, key, trusted);
+    return new ClientSettings(endpoint, key, authoritiesFile);
   }
 
   /** Checks that a server answers at the address, before the user types a secret. */
-  private void requireServer(URI endpoint, Optional<Path> trusted)
+  private void requireServer(URI endpoint, Optional<Path> authoritiesFile)
       throws IOException, InterruptedException {
-    Optional<SSLSocketFactory> trust =
-        trusted.isPresent()
-            ? Optional.of(new ClusterSocketFactory(Pem.certificates(trusted.get())))
+    Optional<SSLSocketFactory> socketFactory =
+        authoritiesFile.isPresent()
+            ? Optional.of(new ClusterSocketFactory(Pem.certificates(authoritiesFile.get())))
             : Optional.empty();
     try {
       SiteApi.StatusJson unused =
-          ApiClient.anonymous(endpoint, trust, Duration.ZERO)
+          ApiClient.anonymous(endpoint, socketFactory, Duration.ZERO)
               .withProxyOf(environment())
               .call(SiteApi.LIVE);
     } catch (RestFailure e) {
@@ -150,7 +151,7 @@ public final class LoginCommand extends Subcommand {
   // System.console() is null without a terminal. That holds on newer JDKs, too, because the
   // launcher script sets the property jdk.console.
   @SuppressWarnings("SystemConsoleNull")
-  private String secretInput() throws IOException {
+  private String readSecret() throws IOException {
     @Nullable Console console = System.console();
     if (console == null) {
       return new String(readInput(MAX_INPUT_BYTES), StandardCharsets.UTF_8);

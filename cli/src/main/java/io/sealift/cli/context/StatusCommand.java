@@ -50,72 +50,77 @@ public final class StatusCommand extends ClientCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** The tables of a larger cluster do not fit on a screen. */
-  private static final int MOST_REGIONS_IN_TABLES = 3;
+  private static final int MAX_REGIONS_IN_TABLES = 3;
 
   @Option(
       names = "--all",
       description = "List every region, link, backup and problem, also in a large cluster.")
-  private boolean all;
+  private boolean showAll;
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException {
-    StatusScreen screen = new StatusScreen(printout);
-    screen.line("Address   %s  (%s)".formatted(client.endpoint(), clusterSource()));
-    ApiClient hurried = client.withTimeout(TIMEOUT);
-    SessionJson session = hurried.call(AccountApi.GET_SESSION);
-    RegionApi.RegionsJson cluster = hurried.call(RegionApi.LIST_REGIONS);
+    StatusScreen screen = new StatusScreen(commandOutput);
+    screen.printLine("Address   %s  (%s)".formatted(client.endpoint(), clusterSource()));
+    ApiClient quickClient = client.withTimeout(TIMEOUT);
+    SessionJson session = quickClient.call(AccountApi.GET_SESSION);
+    RegionApi.RegionsJson cluster = quickClient.call(RegionApi.LIST_REGIONS);
     List<RegionJson> regions = cluster.regions();
-    List<Problem> problems = hurried.call(RegionApi.LIST_PROBLEMS).problems();
+    List<Problem> problems = quickClient.call(RegionApi.LIST_PROBLEMS).problems();
     Map<String, Object> result = new LinkedHashMap<>();
     result.put("endpoint", client.endpoint());
     result.put("source", clusterSource());
     result.put("problems", problems);
     result.put("regions", regions);
     result.put("program", cluster.program());
-    boolean isSummary = !all && !printout.asJson() && regions.size() > MOST_REGIONS_IN_TABLES;
-    screen.line("Console   " + consoleAddress());
+    boolean isSummary =
+        !showAll && !commandOutput.asJson() && regions.size() > MAX_REGIONS_IN_TABLES;
+    screen.printLine("Console   " + consoleAddress());
     if (isSummary) {
-      screen.programs(cluster);
+      screen.printReleases(cluster);
     } else {
       printPrograms(cluster);
     }
-    printAccount(session, isSummary ? screen::row : screen::line);
+    printAccount(session, isSummary ? screen::printRow : screen::printLine);
     List<LinkJson> links = List.of();
     if (session.scope().isEmpty()) {
       // A summary needs no links: a closed link is listed as a problem while a copy waits for it.
       if (!isSummary) {
-        links = hurried.call(RegionApi.LIST_LINKS).links();
+        links = quickClient.call(RegionApi.LIST_LINKS).links();
       }
       boolean isAdministrator = session.role().is(AccountRole.ADMINISTRATOR);
-      ListFilter one = (isAdministrator ? ListFilter.NONE.allAccounts() : ListFilter.NONE).limit(1);
-      JobApi.JobsJson running = hurried.call(JobApi.LIST_JOBS, one.state(JobState.RUNNING));
-      int jobs = running.total();
-      int operations = hurried.call(JobApi.LIST_OPERATIONS, one).total();
+      ListFilter firstOnly =
+          (isAdministrator ? ListFilter.NONE.allAccounts() : ListFilter.NONE).limit(1);
+      JobApi.JobsJson runningJobs =
+          quickClient.call(JobApi.LIST_JOBS, firstOnly.state(JobState.RUNNING));
+      int jobCount = runningJobs.total();
+      int operationCount = quickClient.call(JobApi.LIST_OPERATIONS, firstOnly).total();
       result.put("links", links);
-      result.put("runningJobs", jobs);
-      result.put("runningOperations", operations);
-      printWork(jobs, operations, screen);
-      if (isSummary && jobs > 0) {
-        printCopies(hurried, running.jobs().get(0), isAdministrator, screen);
+      result.put("runningJobs", jobCount);
+      result.put("runningOperations", operationCount);
+      printRunningCounts(jobCount, operationCount, screen);
+      if (isSummary && jobCount > 0) {
+        printCopies(quickClient, runningJobs.jobs().get(0), isAdministrator, screen);
       }
     }
-    if (printout.asJson() && session.role().is(AccountRole.ADMINISTRATOR)) {
-      result.put("restore", hurried.call(RecoveryApi.GET_RESTORE));
-      result.put("certificates", hurried.call(SiteApi.LIST_CERTIFICATES).certificates());
+    if (commandOutput.asJson() && session.role().is(AccountRole.ADMINISTRATOR)) {
+      result.put("restore", quickClient.call(RecoveryApi.GET_RESTORE));
+      result.put("certificates", quickClient.call(SiteApi.LIST_CERTIFICATES).certificates());
     }
     Optional<BackupApi.BackupsJson> backups =
         session.role().is(AccountRole.ADMINISTRATOR)
-            ? Optional.of(hurried.call(BackupApi.GET_BACKUPS))
+            ? Optional.of(quickClient.call(BackupApi.GET_BACKUPS))
             : Optional.empty();
-    backups.ifPresent(found -> result.put("backups", found));
-    printout.result(session, result);
+    backups.ifPresent(backupStatus -> result.put("backups", backupStatus));
+    commandOutput.result(session, result);
     if (isSummary) {
-      screen.regions(regions);
-      backups.filter(found -> found.recoveryKey().isPresent()).ifPresent(screen::backups);
-      screen.problems(problems, Instant.now());
+      screen.printRegions(regions);
+      backups
+          .filter(backupStatus -> backupStatus.recoveryKey().isPresent())
+          .ifPresent(screen::printBackups);
+      screen.printProblems(problems, Instant.now());
     } else {
       printTables(regions, links, backups);
-      problems.forEach(this::print);
+      problems.forEach(this::printProblem);
     }
     exitWith(problems.stream().anyMatch(Problem::needsPerson) ? ExitCode.FAILED : ExitCode.DONE);
   }
@@ -130,12 +135,12 @@ public final class StatusCommand extends ClientCommand {
           .call(VersionApi.LIST_NAMES, isAdministrator ? filter.allAccounts() : filter)
           .names()
           .stream()
-          .filter(named -> named.owner().equals(job.account()))
-          .flatMap(named -> named.versions().stream())
+          .filter(versions -> versions.owner().equals(job.account()))
+          .flatMap(versions -> versions.versions().stream())
           .filter(version -> job.version().equals(Optional.of(version.version())))
           .forEach(
               version ->
-                  screen.row(
+                  screen.printRow(
                       "Copies    %s is in %s"
                           .formatted(ImageNames.version(job), RegionProgress.summary(version))));
     }
@@ -143,21 +148,21 @@ public final class StatusCommand extends ClientCommand {
 
   private void printTables(
       List<RegionJson> regions, List<LinkJson> links, Optional<BackupApi.BackupsJson> backups) {
-    printout.line("");
-    printout.table(
+    commandOutput.line("");
+    commandOutput.table(
         List.of("REGION", "AGENTS", "COPIES", "STORAGE", "KEYS", "FREE"),
         regions.stream().map(StatusCommand::row).toList());
-    RegionLinkTable.print(links, printout);
+    RegionLinkTable.print(links, commandOutput);
     if (backups.flatMap(BackupApi.BackupsJson::recoveryKey).isPresent()) {
-      printout.line("");
-      BackupTable.print(backups.get(), printout);
+      commandOutput.line("");
+      BackupTable.print(backups.get(), commandOutput);
     }
   }
 
   private void printPrograms(RegionApi.RegionsJson cluster) {
-    SoftwareReleaseSummary programs = new SoftwareReleaseSummary();
-    cluster.regions().forEach(site -> programs.add(site.region().value(), site.program()));
-    programs.ofSites(cluster.program(), printout.columns()).forEach(printout::line);
+    SoftwareReleaseSummary summary = new SoftwareReleaseSummary();
+    cluster.regions().forEach(site -> summary.add(site.region().value(), site.program()));
+    summary.ofSites(cluster.program(), commandOutput.columns()).forEach(commandOutput::line);
   }
 
   private static void printAccount(SessionJson session, Consumer<String> out) {
@@ -169,19 +174,21 @@ public final class StatusCommand extends ClientCommand {
     out.accept("Account   %s (%s)".formatted(session.accountId(), rights));
     session
         .keyExpiresAt()
-        .ifPresent(end -> out.accept("Expires   " + DisplayText.expiry(end, Instant.now())));
+        .ifPresent(
+            expiresAt -> out.accept("Expires   " + DisplayText.expiry(expiresAt, Instant.now())));
   }
 
-  private void printWork(int jobs, int operations, StatusScreen screen) {
-    screen.line(
-        jobs == 0
+  private void printRunningCounts(int jobCount, int operationCount, StatusScreen screen) {
+    screen.printLine(
+        jobCount == 0
             ? "Jobs      0 running"
             : "Jobs      %d running or paused; see: %s"
-                .formatted(jobs, program().command("job list")));
-    if (operations > 0) {
-      screen.line(
+                .formatted(jobCount, hints().command("job list")));
+    if (operationCount > 0) {
+      screen.printLine(
           "Pending   %s; see: %s"
-              .formatted(Plurals.of(operations, "operation"), program().command("operation list")));
+              .formatted(
+                  Plurals.of(operationCount, "operation"), hints().command("operation list")));
     }
   }
 
@@ -191,8 +198,10 @@ public final class StatusCommand extends ClientCommand {
         region.agents()
             + region
                 .lastSeenAt()
-                .filter(at -> region.agents() == 0)
-                .map(at -> " (seen %s)".formatted(QuantityFormat.age(at, Instant.now())))
+                .filter(lastSeenAt -> region.agents() == 0)
+                .map(
+                    lastSeenAt ->
+                        " (seen %s)".formatted(QuantityFormat.age(lastSeenAt, Instant.now())))
                 .orElse(""),
         String.valueOf(region.running()),
         RegionHealthText.store(region),
@@ -200,8 +209,8 @@ public final class StatusCommand extends ClientCommand {
         RegionHealthText.space(region, region.storeFreeBytes()));
   }
 
-  private void print(Problem problem) {
-    printout.line("");
-    ProblemFormatter.of(problem, program(), Instant.now()).forEach(printout::line);
+  private void printProblem(Problem problem) {
+    commandOutput.line("");
+    ProblemFormatter.of(problem, hints(), Instant.now()).forEach(commandOutput::line);
   }
 }

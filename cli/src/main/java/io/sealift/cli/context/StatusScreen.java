@@ -34,58 +34,62 @@ final class StatusScreen {
   private static final int ROWS = 24;
   private static final int COLUMNS = 80;
 
-  private final CommandOutput printout;
+  private final CommandOutput commandOutput;
   private int usedRows;
 
-  StatusScreen(CommandOutput printout) {
-    this.printout = printout;
+  StatusScreen(CommandOutput commandOutput) {
+    this.commandOutput = commandOutput;
   }
 
   /** Prints a line that must stay whole, such as an address or a command. */
-  void line(String text) {
-    usedRows += rows(List.of(text));
-    printout.line(text);
+  void printLine(String text) {
+    usedRows += countRows(List.of(text));
+    commandOutput.line(text);
   }
 
   /** Prints as much of a line as fits into one row. */
-  void row(String text) {
-    line(TerminalWidth.truncate(text, COLUMNS));
+  void printRow(String text) {
+    printLine(TerminalWidth.truncate(text, COLUMNS));
   }
 
-  private void row(String start, String beforeNames, List<?> names) {
-    String text = start;
-    for (int most = Math.min(names.size(), ShortList.MOST_NAMED); most > 0; most--) {
-      text = start + beforeNames + ShortList.of(names, ", ", most);
+  private void printRow(String prefix, String beforeNames, List<?> names) {
+    String text = prefix;
+    for (int max = Math.min(names.size(), ShortList.MAX_LISTED); max > 0; max--) {
+      text = prefix + beforeNames + ShortList.of(names, ", ", max);
       if (TerminalWidth.of(text) <= COLUMNS) {
         break;
       }
     }
-    row(text);
+    printRow(text);
   }
 
-  void programs(RegionApi.RegionsJson cluster) {
-    row(
+  void printReleases(RegionApi.RegionsJson cluster) {
+    printRow(
         "Sealift   " + cluster.program().version(),
         "; another release at ",
-        names(
+        regionIds(
             cluster.regions(),
             site ->
                 site.program()
-                    .filter(it -> !it.age().is(ProgramJson.ProgramAge.SAME))
+                    .filter(program -> !program.age().is(ProgramJson.ProgramAge.SAME))
                     .isPresent()));
   }
 
-  void regions(List<RegionJson> regions) {
-    List<RegionId> silent = names(regions, region -> region.agents() == 0);
+  void printRegions(List<RegionJson> regions) {
+    List<RegionId> offline = regionIds(regions, region -> region.agents() == 0);
     List<RegionId> reconnecting =
-        names(
+        regionIds(
             regions,
-            region -> region.contact().filter(it -> it.is(SiteContact.RECONNECTING)).isPresent());
-    row(
-        "Regions   %d of %d online".formatted(regions.size() - silent.size(), regions.size())
+            region ->
+                region
+                    .contact()
+                    .filter(contact -> contact.is(SiteContact.RECONNECTING))
+                    .isPresent());
+    printRow(
+        "Regions   %d of %d online".formatted(regions.size() - offline.size(), regions.size())
             + (reconnecting.isEmpty() ? "" : ", %d reconnecting".formatted(reconnecting.size())),
         "; no contact with ",
-        silent.stream().filter(region -> !reconnecting.contains(region)).toList());
+        offline.stream().filter(region -> !reconnecting.contains(region)).toList());
     regions.stream()
         .filter(
             region ->
@@ -94,86 +98,91 @@ final class StatusScreen {
                     && region.storeFreeBytes() != StoreStatus.UNLIMITED_BYTES)
         .min(Comparator.comparingLong(RegionJson::storeFreeBytes))
         .ifPresent(
-            least ->
-                row(
+            fullest ->
+                printRow(
                     "Space     least at %s: %s free"
-                        .formatted(least.region(), QuantityFormat.bytes(least.storeFreeBytes()))));
+                        .formatted(
+                            fullest.region(), QuantityFormat.bytes(fullest.storeFreeBytes()))));
   }
 
-  private static List<RegionId> names(List<RegionJson> regions, Predicate<RegionJson> chosen) {
-    return regions.stream().filter(chosen).map(RegionJson::region).toList();
+  private static List<RegionId> regionIds(List<RegionJson> regions, Predicate<RegionJson> filter) {
+    return regions.stream().filter(filter).map(RegionJson::region).toList();
   }
 
-  void backups(BackupApi.BackupsJson backups) {
-    row(
+  void printBackups(BackupApi.BackupsJson backups) {
+    printRow(
         "Backups   " + BackupTable.summary(backups),
         "; the head office's is at ",
-        backups.machines().stream().limit(1).flatMap(office -> office.keptAt().stream()).toList());
+        backups.machines().stream()
+            .limit(1)
+            .flatMap(headOffice -> headOffice.keptAt().stream())
+            .toList());
   }
 
   /**
    * Names up to five problems. The remaining rows go to their remedies, and then to their details.
    */
-  void problems(List<Problem> problems, Instant now) {
-    CommandHintFormatter program = printout.program();
-    String hint = "For all details: " + program.command("status", "--all");
+  void printProblems(List<Problem> problems, Instant now) {
+    CommandHintFormatter hints = commandOutput.hints();
+    String hint = "For all details: " + hints.command("status", "--all");
     // Reserve rows for two empty lines, and for the count of the other problems.
-    int room = ROWS - usedRows - rows(List.of(hint)) - 3;
+    int freeRows = ROWS - usedRows - countRows(List.of(hint)) - 3;
     List<Problem> sorted = mostUrgentFirst(problems);
-    List<List<String>> shown = new ArrayList<>();
-    for (Problem problem : sorted.stream().limit(ShortList.MOST_NAMED).toList()) {
-      List<String> title = ProblemFormatter.of(problem, program, now).subList(0, 1);
-      if (rows(title) > room) {
+    List<List<String>> problemLines = new ArrayList<>();
+    for (Problem problem : sorted.stream().limit(ShortList.MAX_LISTED).toList()) {
+      List<String> title = ProblemFormatter.of(problem, hints, now).subList(0, 1);
+      if (countRows(title) > freeRows) {
         break;
       }
-      shown.add(title);
-      room -= rows(title);
+      problemLines.add(title);
+      freeRows -= countRows(title);
     }
-    List<Function<Problem, List<String>>> levels =
+    List<Function<Problem, List<String>>> detailLevels =
         List.of(
             problem ->
                 ProblemFormatter.of(
-                    problem.withConsequences(List.of()).withDetail(Optional.empty()), program, now),
-            problem -> ProblemFormatter.of(problem.withConsequences(List.of()), program, now),
-            problem -> ProblemFormatter.of(problem, program, now, 1),
-            problem -> ProblemFormatter.of(problem, program, now, ShortList.MOST_NAMED));
-    for (Function<Problem, List<String>> level : levels) {
-      for (int i = 0; i < shown.size(); i++) {
-        List<String> longer = level.apply(sorted.get(i));
-        if (rows(longer) - rows(shown.get(i)) <= room) {
-          room -= rows(longer) - rows(shown.get(i));
-          shown.set(i, longer);
+                    problem.withConsequences(List.of()).withDetail(Optional.empty()), hints, now),
+            problem -> ProblemFormatter.of(problem.withConsequences(List.of()), hints, now),
+            problem -> ProblemFormatter.of(problem, hints, now, 1),
+            problem -> ProblemFormatter.of(problem, hints, now, ShortList.MAX_LISTED));
+    for (Function<Problem, List<String>> detailLevel : detailLevels) {
+      for (int i = 0; i < problemLines.size(); i++) {
+        List<String> detailedLines = detailLevel.apply(sorted.get(i));
+        if (countRows(detailedLines) - countRows(problemLines.get(i)) <= freeRows) {
+          freeRows -= countRows(detailedLines) - countRows(problemLines.get(i));
+          problemLines.set(i, detailedLines);
         }
       }
     }
-    line("");
-    shown.forEach(lines -> lines.forEach(this::line));
-    List<Problem> rest = sorted.subList(shown.size(), sorted.size());
-    if (!rest.isEmpty()) {
-      long urgent = rest.stream().filter(Problem::needsPerson).count();
-      line(
+    printLine("");
+    problemLines.forEach(lines -> lines.forEach(this::printLine));
+    List<Problem> omitted = sorted.subList(problemLines.size(), sorted.size());
+    if (!omitted.isEmpty()) {
+      long urgentCount = omitted.stream().filter(Problem::needsPerson).count();
+      printLine(
           "Not shown: %s and %s."
               .formatted(
-                  Plurals.of(urgent, "problem"), Plurals.of(rest.size() - urgent, "warning")));
+                  Plurals.of(urgentCount, "problem"),
+                  Plurals.of(omitted.size() - urgentCount, "warning")));
     }
-    line(problems.isEmpty() ? "No problems." : "");
-    line(hint);
+    printLine(problems.isEmpty() ? "No problems." : "");
+    printLine(hint);
   }
 
   /** Puts one problem of each code first, so that thirty of one kind do not hide another kind. */
   private static List<Problem> mostUrgentFirst(List<Problem> problems) {
     List<Problem> sorted = new ArrayList<>();
     List<Problem> repeated = new ArrayList<>();
-    Set<String> kinds = new HashSet<>();
+    Set<String> seenKinds = new HashSet<>();
     problems.forEach(
         problem ->
-            (kinds.add(problem.code() + problem.severity()) ? sorted : repeated).add(problem));
+            (seenKinds.add(problem.code() + problem.severity()) ? sorted : repeated).add(problem));
     sorted.addAll(repeated);
     sorted.sort(Comparator.comparing(problem -> !problem.needsPerson()));
     return sorted;
   }
 
-  private static int rows(List<String> lines) {
+  private static int countRows(List<String> lines) {
     return lines.stream()
         .mapToInt(line -> 1 + Math.max(0, TerminalWidth.of(line) - 1) / COLUMNS)
         .sum();

@@ -12,7 +12,7 @@ final class CommandExamples {
   private static final String REPLICATE = "image replicate web --to south,west=prod --keep 3";
 
   /** The example command lines, by command name. The empty key is for the top-level help. */
-  private static final Map<String, List<String>> OF_COMMANDS =
+  private static final Map<String, List<String>> EXAMPLES_BY_COMMAND =
       Map.ofEntries(
           Map.entry("", List.of("up", IMPORT, COPY)),
           Map.entry(
@@ -120,6 +120,6 @@ final class CommandExamples {
   static List<String> of(CommandSpec command) {
     String name = command.qualifiedName();
     String program = command.root().name();
-    return OF_COMMANDS.getOrDefault(name.substring(program.length()).strip(), List.of());
+    return EXAMPLES_BY_COMMAND.getOrDefault(name.substring(program.length()).strip(), List.of());
   }
 }

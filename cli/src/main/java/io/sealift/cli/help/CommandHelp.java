@@ -19,8 +19,8 @@ import picocli.CommandLine.Spec;
 
 /** The parts of {@code --help} that all commands share: groups, variables, examples, exit codes. */
 public final class CommandHelp {
-  private static final String ROW = "  %-26s %s";
-  private static final String SHORT_LIST = "shortList";
+  private static final String ROW_FORMAT = "  %-26s %s";
+  private static final String SHORT_LIST_SECTION = "shortList";
   private static final int NAME_COLUMNS = 16;
 
   /** The environment variables that choose a cluster, with their meaning. */
@@ -52,11 +52,11 @@ public final class CommandHelp {
    * @param sourceCommands the extra commands that the launcher script offers in a source checkout;
    *     otherwise empty
    */
-  public static void complete(CommandLine root, List<Group> groups, String sourceCommands) {
-    completeOne(root);
+  public static void configure(CommandLine root, List<Group> groups, String sourceCommands) {
+    configureRecursively(root);
     root.getHelpSectionMap()
         .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new CommandList(groups));
-    root.getHelpSectionMap().put(SHORT_LIST, new ShortCommandList(groups, sourceCommands));
+    root.getHelpSectionMap().put(SHORT_LIST_SECTION, new ShortCommandList(groups, sourceCommands));
     root.getCommandSpec()
         .usageMessage()
         .sectionKeys(
@@ -64,26 +64,28 @@ public final class CommandHelp {
                 UsageMessageSpec.SECTION_KEY_SYNOPSIS_HEADING,
                 UsageMessageSpec.SECTION_KEY_SYNOPSIS,
                 UsageMessageSpec.SECTION_KEY_DESCRIPTION,
-                SHORT_LIST))
+                SHORT_LIST_SECTION))
         .commandListHeading("");
   }
 
-  private static void completeOne(CommandLine line) {
-    Map<String, String> legend = new LinkedHashMap<>();
+  private static void configureRecursively(CommandLine commandLine) {
+    Map<String, String> exitCodes = new LinkedHashMap<>();
     for (ExitCode code : ExitCode.values()) {
-      legend.put(Integer.toString(code.value()), code.meaning());
+      exitCodes.put(Integer.toString(code.value()), code.meaning());
     }
-    CommandSpec spec = line.getCommandSpec();
+    CommandSpec spec = commandLine.getCommandSpec();
     spec.mixinStandardHelpOptions(true).version("sealift " + VersionCommand.version());
     spec.usageMessage()
         .exitCodeListHeading("%nExit codes:%n")
-        .exitCodeList(legend)
+        .exitCodeList(exitCodes)
         .sortOptions(false)
         .footer(footer(spec));
     if (spec.usageMessage().customSynopsis().length == 0) {
       spec.usageMessage().customSynopsis(synopsis(spec).replace("%", "%%"));
     }
-    line.getSubcommands().values().stream().distinct().forEach(CommandHelp::completeOne);
+    commandLine.getSubcommands().values().stream()
+        .distinct()
+        .forEach(CommandHelp::configureRecursively);
   }
 
   /**
@@ -108,7 +110,7 @@ public final class CommandHelp {
     List<String> lines = new ArrayList<>();
     if (spec.parent() == null) {
       lines.addAll(List.of("", "Environment:"));
-      VARIABLES.forEach((name, meaning) -> lines.add(ROW.formatted(name, meaning)));
+      VARIABLES.forEach((name, meaning) -> lines.add(ROW_FORMAT.formatted(name, meaning)));
     } else if (spec.optionsMap().containsKey("--context")
         && spec.optionsMap().containsKey("--dir")) {
       lines.addAll(
@@ -131,9 +133,9 @@ public final class CommandHelp {
 
   /** Creates a command that only has subcommands. By itself it prints its help. */
   public static CommandLine group(String name, String description) {
-    CommandLine line = new CommandLine(new HelpOnlyCommand());
-    line.getCommandSpec().name(name).usageMessage().description(description);
-    return line;
+    CommandLine commandLine = new CommandLine(new HelpOnlyCommand());
+    commandLine.getCommandSpec().name(name).usageMessage().description(description);
+    return commandLine;
   }
 
   @Command

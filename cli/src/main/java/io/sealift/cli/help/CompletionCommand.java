@@ -18,13 +18,13 @@ import picocli.CommandLine.Spec;
     })
 public final class CompletionCommand implements Callable<Integer> {
   private static final String PROGRAM = "sealift";
-  private static final String ENTRY = "function _complete_sealift() {\n";
+  private static final String FUNCTION_HEADER = "function _complete_sealift() {\n";
 
   /**
    * Bash code that drops a leading {@code help}, so that {@code sealift help image} completes like
    * {@code sealift image}.
    */
-  private static final String WITHOUT_HELP =
+  private static final String STRIP_HELP_SNIPPET =
       """
         if [ "${COMP_WORDS[1]}" = help ] && [ "$COMP_CWORD" -gt 1 ]; then
           COMP_WORDS=("${COMP_WORDS[0]}" "${COMP_WORDS[@]:2}")
@@ -52,7 +52,9 @@ public final class CompletionCommand implements Callable<Integer> {
     String script =
         AutoComplete.bash(PROGRAM, spec.root().commandLine())
             .replace("compopt +o default", "compopt -o default");
-    spec.commandLine().getOut().print(script.replace(ENTRY, ENTRY + WITHOUT_HELP));
+    spec.commandLine()
+        .getOut()
+        .print(script.replace(FUNCTION_HEADER, FUNCTION_HEADER + STRIP_HELP_SNIPPET));
     spec.commandLine().getOut().flush();
     return ExitCode.DONE.value();
   }

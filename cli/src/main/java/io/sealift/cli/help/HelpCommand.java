@@ -18,26 +18,26 @@ public final class HelpCommand implements Callable<Integer> {
       paramLabel = "COMMAND",
       arity = "0..*",
       description = "The command, as 'image copy'; without it, all commands are listed.")
-  private List<String> words = List.of();
+  private List<String> commandPath = List.of();
 
   @Option(names = "--all", description = "Describe all commands, the variables and the exit codes.")
-  private boolean all;
+  private boolean showAll;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
   public Integer call() throws CommandFailure {
     CommandLine command = spec.root().commandLine();
-    for (String word : words) {
-      CommandLine next = command.getSubcommands().get(word);
-      if (next == null) {
+    for (String word : commandPath) {
+      CommandLine subcommand = command.getSubcommands().get(word);
+      if (subcommand == null) {
         throw CommandFailure.usage(
             "there is no command '%s'; '%s' lists all"
-                .formatted(String.join(" ", words), spec.qualifiedName()));
+                .formatted(String.join(" ", commandPath), spec.qualifiedName()));
       }
-      command = next;
+      command = subcommand;
     }
-    if (all) {
+    if (showAll) {
       // The top-level command is set up to hide some help sections. For --all, give it the section
       // list of this 'help' command, which is complete.
       command.setHelpSectionKeys(spec.usageMessage().sectionKeys());

@@ -36,13 +36,15 @@ public final class ManPage {
     text.append(
         ".TH \"%s\" 1 \"\" \"Sealift %s\" \"Sealift\"%n"
             .formatted(name.toUpperCase(Locale.ROOT), VersionCommand.version()));
-    section("NAME", plain(name) + " \\- " + plain(description[0].replaceFirst("\\.$", "")));
+    appendSection("NAME", escape(name) + " \\- " + escape(description[0].replaceFirst("\\.$", "")));
     Help help = new Help(command, Help.defaultColorScheme(Help.Ansi.OFF));
-    section("SYNOPSIS", plain(help.synopsis(0).strip().replaceAll("\\s+", " ")));
-    section("DESCRIPTION", lines(description));
-    section("OPTIONS");
-    command.positionalParameters().forEach(one -> entry(one.paramLabel(), one.description()));
-    command.options().forEach(option -> entry(usage(option), option.description()));
+    appendSection("SYNOPSIS", escape(help.synopsis(0).strip().replaceAll("\\s+", " ")));
+    appendSection("DESCRIPTION", joinLines(description));
+    appendSection("OPTIONS");
+    command
+        .positionalParameters()
+        .forEach(parameter -> appendEntry(parameter.paramLabel(), parameter.description()));
+    command.options().forEach(option -> appendEntry(usage(option), option.description()));
     List<String> seeAlso = new ArrayList<>();
     if (command.parent() != null) {
       seeAlso.add(command.parent().qualifiedName("-"));
@@ -51,20 +53,20 @@ public final class ManPage {
         .distinct()
         .forEach(subcommand -> seeAlso.add(name(subcommand)));
     if (command.parent() == null) {
-      section("ENVIRONMENT");
-      CommandHelp.VARIABLES.forEach(this::entry);
+      appendSection("ENVIRONMENT");
+      CommandHelp.VARIABLES.forEach(this::appendEntry);
     }
-    section("EXIT STATUS");
+    appendSection("EXIT STATUS");
     for (ExitCode code : ExitCode.values()) {
-      entry(Integer.toString(code.value()), code.meaning());
+      appendEntry(Integer.toString(code.value()), code.meaning());
     }
     List<String> examples = CommandExamples.of(command);
     if (!examples.isEmpty()) {
-      section("EXAMPLES", ".nf");
-      examples.forEach(example -> line(plain(command.root().name() + " " + example)));
-      line(".fi");
+      appendSection("EXAMPLES", ".nf");
+      examples.forEach(example -> appendLine(escape(command.root().name() + " " + example)));
+      appendLine(".fi");
     }
-    section("SEE ALSO", plain(String.join("(1), ", seeAlso) + "(1)"));
+    appendSection("SEE ALSO", escape(String.join("(1), ", seeAlso) + "(1)"));
   }
 
   private static String usage(OptionSpec option) {
@@ -74,28 +76,28 @@ public final class ManPage {
         : names + "=" + option.paramLabel();
   }
 
-  private void section(String heading, String... lines) {
-    line(".SH " + heading);
-    List.of(lines).forEach(this::line);
+  private void appendSection(String heading, String... lines) {
+    appendLine(".SH " + heading);
+    List.of(lines).forEach(this::appendLine);
   }
 
-  private void entry(String term, String... meaning) {
-    line(".TP");
-    line("\\fB" + plain(term) + "\\fR");
-    line(lines(meaning));
+  private void appendEntry(String term, String... meaning) {
+    appendLine(".TP");
+    appendLine("\\fB" + escape(term) + "\\fR");
+    appendLine(joinLines(meaning));
   }
 
-  private void line(String line) {
+  private void appendLine(String line) {
     text.append(line).append('\n');
   }
 
   /** Joins lines with explicit roff line breaks. */
-  private static String lines(String... text) {
-    return Stream.of(text).map(ManPage::plain).collect(Collectors.joining("\n.br\n"));
+  private static String joinLines(String... text) {
+    return Stream.of(text).map(ManPage::escape).collect(Collectors.joining("\n.br\n"));
   }
 
   /** Escapes the characters that roff would interpret. */
-  private static String plain(String text) {
+  private static String escape(String text) {
     String escaped = text.replace("\\", "\\e").replace("-", "\\-").replace("%%", "%");
     return escaped.startsWith(".") || escaped.startsWith("'") ? "\\&" + escaped : escaped;
   }

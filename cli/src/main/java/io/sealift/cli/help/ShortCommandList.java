@@ -12,8 +12,8 @@ import picocli.CommandLine.IHelpSectionRenderer;
  */
 record ShortCommandList(List<CommandHelp.Group> groups, String sourceCommands)
     implements IHelpSectionRenderer {
-  private static final String ROW = "%-19s%s%n";
-  private static final String EVERYDAY =
+  private static final String ROW_FORMAT = "%-19s%s%n";
+  private static final String EVERYDAY_COMMANDS =
       """
 
       Everyday:
@@ -30,12 +30,12 @@ record ShortCommandList(List<CommandHelp.Group> groups, String sourceCommands)
 
   @Override
   public String render(Help help) {
-    StringBuilder text = new StringBuilder(EVERYDAY);
+    StringBuilder text = new StringBuilder(EVERYDAY_COMMANDS);
     for (CommandHelp.Group group : groups) {
-      text.append(ROW.formatted(group.heading() + ":", String.join(", ", group.commands())));
+      text.append(ROW_FORMAT.formatted(group.heading() + ":", String.join(", ", group.commands())));
     }
     if (!sourceCommands.isEmpty()) {
-      text.append(ROW.formatted("Source tree:", sourceCommands));
+      text.append(ROW_FORMAT.formatted("Source tree:", sourceCommands));
     }
     return text
         + "%nSee '%1$s help COMMAND', or '%1$s help --all'.%n".formatted(help.commandSpec().name());

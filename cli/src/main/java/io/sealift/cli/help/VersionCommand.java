@@ -17,7 +17,7 @@ public final class VersionCommand extends Subcommand {
   @Override
   protected void run() {
     String java = Runtime.version().toString();
-    printout.result(Map.of("version", version()), Map.of("java", java));
-    printout.line("sealift %s (Java %s)".formatted(version(), java));
+    commandOutput.result(Map.of("version", version()), Map.of("java", java));
+    commandOutput.line("sealift %s (Java %s)".formatted(version(), java));
   }
 }

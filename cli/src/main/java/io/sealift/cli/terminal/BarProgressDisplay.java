@@ -17,14 +17,14 @@ import java.util.function.LongSupplier;
  * many threads.
  */
 public final class BarProgressDisplay implements ProgressDisplay {
-  private static final long REDRAW_NANOS = Duration.ofMillis(200).toNanos();
-  private static final int MOST_NAME_COLUMNS = 24;
+  private static final long REDRAW_INTERVAL_NANOS = Duration.ofMillis(200).toNanos();
+  private static final int MAX_NAME_COLUMNS = 24;
 
   private final Map<String, ProgressBar> bars = new LinkedHashMap<>();
   private final PrintWriter out;
   private final IntSupplier columns;
   private final LongSupplier nanoTime;
-  private List<String> drawn = List.of();
+  private List<String> drawnLines = List.of();
   private long drawnAt;
 
   /** Draws on the terminal of this process, which {@code out} writes to. */
@@ -39,34 +39,34 @@ public final class BarProgressDisplay implements ProgressDisplay {
   }
 
   @Override
-  public synchronized void report(String work, String state, long bytesDone, long bytesTotal) {
+  public synchronized void report(String task, String state, long bytesDone, long bytesTotal) {
     long now = nanoTime.getAsLong();
-    ProgressBar bar = bars.get(work);
+    ProgressBar bar = bars.get(task);
     boolean isNew = bar == null;
     if (bar == null) {
-      bar = new ProgressBar(TextSanitizer.printable(work), now, bytesDone);
-      bars.put(work, bar);
+      bar = new ProgressBar(TextSanitizer.printable(task), now, bytesDone);
+      bars.put(task, bar);
     }
     bar.update(TextSanitizer.printable(state), bytesDone, bytesTotal, now);
-    if (isNew || now - drawnAt >= REDRAW_NANOS) {
+    if (isNew || now - drawnAt >= REDRAW_INTERVAL_NANOS) {
       draw(now);
     }
   }
 
   @Override
-  public synchronized void note(Runnable printing) {
+  public synchronized void printAbove(Runnable printAction) {
     if (bars.isEmpty()) {
-      printing.run();
+      printAction.run();
       return;
     }
     erase(columns.getAsInt());
-    printing.run();
+    printAction.run();
     draw(nanoTime.getAsLong());
   }
 
   @Override
-  public synchronized void remove(String work) {
-    if (bars.remove(work) != null) {
+  public synchronized void remove(String task) {
+    if (bars.remove(task) != null) {
       draw(nanoTime.getAsLong());
     }
   }
@@ -77,22 +77,23 @@ public final class BarProgressDisplay implements ProgressDisplay {
     int nameColumns = bars.values().stream().mapToInt(ProgressBar::nameColumns).max().orElse(0);
     List<String> lines = new ArrayList<>();
     for (ProgressBar bar : bars.values()) {
-      lines.add(bar.line(Math.min(nameColumns, MOST_NAME_COLUMNS), width - 1, now));
+      lines.add(bar.line(Math.min(nameColumns, MAX_NAME_COLUMNS), width - 1, now));
     }
     lines.forEach(out::println);
     out.flush();
-    drawn = lines;
+    drawnLines = lines;
     drawnAt = now;
   }
 
   /** Moves to the first line that was drawn and clears the rest of the screen. */
   private void erase(int width) {
     // Count screen rows, not lines: the lines have wrapped if the terminal was made narrower.
-    int rows = drawn.stream().mapToInt(line -> 1 + Math.max(0, line.length() - 1) / width).sum();
+    int rows =
+        drawnLines.stream().mapToInt(line -> 1 + Math.max(0, line.length() - 1) / width).sum();
     if (rows > 0) {
       out.print("\u001b[%dA\r\u001b[J".formatted(rows));
     }
-    drawn = List.of();
+    drawnLines = List.of();
   }
 
   @Override
@@ -102,6 +103,6 @@ public final class BarProgressDisplay implements ProgressDisplay {
     }
     // Forget the bars without erasing them, so that they stay on the screen above later output.
     bars.clear();
-    drawn = List.of();
+    drawnLines = List.of();
   }
 }

@@ -14,16 +14,16 @@ import picocli.CommandLine.Model.OptionSpec;
  * Formats the commands that messages suggest. Each repeats the program name, cluster and account of
  * the current command, so that the user can paste it.
  *
- * @param cluster the option that chose the cluster, and its value; or empty. Without it, a pasted
- *     hint would act on another cluster.
+ * @param clusterArguments the option that chose the cluster, and its value; or empty. Without it, a
+ *     pasted hint would act on another cluster.
  * @param isSite whether the option names the directory of an installed site
  * @param trial the directory of the local {@code sealift up} cluster in use, if any. Suggested
  *     {@code up} and {@code restore} commands need it as {@code --dir}.
  * @param account the account that an administrator acts for
  */
 public record CommandHintFormatter(
-    String calledAs,
-    List<String> cluster,
+    String programName,
+    List<String> clusterArguments,
     boolean isSite,
     Optional<Path> trial,
     Optional<String> account) {
@@ -39,7 +39,7 @@ public record CommandHintFormatter(
    */
   private static final String SITE_COMMANDS = "restore";
 
-  private static final String WITHOUT_CLUSTER = "context|init|join|login|server";
+  private static final String CLUSTERLESS_COMMANDS = "context|init|join|login|server";
 
   /**
    * Implemented by a picocli mixin if its {@code --dir} option may be the directory of an installed
@@ -67,20 +67,20 @@ public record CommandHintFormatter(
 
   /** Captures the program's name and the cluster options of a parsed command. */
   public static CommandHintFormatter of(CommandSpec command) {
-    List<String> cluster = new ArrayList<>();
+    List<String> clusterArguments = new ArrayList<>();
     for (String option : clusterOptions(command)) {
       command
           .findOption(option)
           .originalStringValues()
-          .forEach(value -> cluster.addAll(List.of(option, value)));
+          .forEach(value -> clusterArguments.addAll(List.of(option, value)));
     }
     return new CommandHintFormatter(
         command.root().name(),
-        List.copyOf(cluster),
-        mixin(command, SiteOption.class).filter(SiteOption::isSite).isPresent(),
-        mixin(command, TrialOption.class).flatMap(TrialOption::trial),
+        List.copyOf(clusterArguments),
+        findMixin(command, SiteOption.class).filter(SiteOption::isSite).isPresent(),
+        findMixin(command, TrialOption.class).flatMap(TrialOption::trial),
         takesAccount(command)
-            ? Optional.ofNullable(command.findOption(Remedy.ACCOUNT))
+            ? Optional.ofNullable(command.findOption(Remedy.ACCOUNT_OPTION))
                 .map(OptionSpec::<String>getValue)
             : Optional.empty());
   }
@@ -94,7 +94,7 @@ public record CommandHintFormatter(
         && Remedy.takesAccount(command.parent().name() + " " + command.name());
   }
 
-  private static <T> Optional<T> mixin(CommandSpec command, Class<T> type) {
+  private static <T> Optional<T> findMixin(CommandSpec command, Class<T> type) {
     return command.mixins().values().stream()
         .map(CommandSpec::userObject)
         .filter(type::isInstance)
@@ -115,30 +115,30 @@ public record CommandHintFormatter(
    * "job watch"}.
    */
   public String command(String command, Object... arguments) {
-    return line(Remedy.of("", command, arguments));
+    return formatCommandLine(Remedy.of("", command, arguments));
   }
 
   /** Formats a suggested command as {@code purpose: command line}. */
   public String hint(Remedy remedy) {
-    return remedy.purpose() + ": " + line(remedy);
+    return remedy.purpose() + ": " + formatCommandLine(remedy);
   }
 
   /** Appends the suggested command, if there is one, to a message. */
   public String appendRemedy(String text, Optional<Remedy> remedy) {
-    return remedy.map(command -> text + "; " + hint(command)).orElse(text);
+    return remedy.map(fix -> text + "; " + hint(fix)).orElse(text);
   }
 
-  private String line(Remedy remedy) {
-    List<String> words = new ArrayList<>(List.of(remedy.command().split(" ", -1)));
-    if (takesCluster(words.get(0))) {
-      words.addAll(cluster);
-    } else if (words.get(0).matches(FILE_COMMANDS)) {
-      trial.ifPresent(directory -> words.addAll(List.of("--dir", directory.toString())));
+  private String formatCommandLine(Remedy remedy) {
+    List<String> commandLine = new ArrayList<>(List.of(remedy.command().split(" ", -1)));
+    if (takesCluster(commandLine.get(0))) {
+      commandLine.addAll(clusterArguments);
+    } else if (commandLine.get(0).matches(FILE_COMMANDS)) {
+      trial.ifPresent(directory -> commandLine.addAll(List.of("--dir", directory.toString())));
     }
-    words.addAll(account.map(remedy::forAccount).orElse(remedy).arguments());
-    return calledAs
+    commandLine.addAll(account.map(remedy::forAccount).orElse(remedy).arguments());
+    return programName
         + " "
-        + words.stream().map(ShellQuoting::quoted).collect(Collectors.joining(" "));
+        + commandLine.stream().map(ShellQuoting::quoted).collect(Collectors.joining(" "));
   }
 
   private boolean takesCluster(String command) {
@@ -146,7 +146,7 @@ public record CommandHintFormatter(
       return command.matches(SITE_COMMANDS);
     }
     return command.matches(FILE_COMMANDS)
-        ? cluster.indexOf("--dir") == 0
-        : !command.matches(WITHOUT_CLUSTER);
+        ? clusterArguments.indexOf("--dir") == 0
+        : !command.matches(CLUSTERLESS_COMMANDS);
   }
 }

@@ -77,7 +77,7 @@ public final class CommandOutput {
   private record ErrorFields(int exitCode, String message) {}
 
   /** Returns the formatter for suggested command lines, which the user can paste into a shell. */
-  public CommandHintFormatter program() {
+  public CommandHintFormatter hints() {
     return CommandHintFormatter.of(command);
   }
 
@@ -97,8 +97,8 @@ public final class CommandOutput {
   }
 
   /** Prints a table with a header, except with {@code --json}. */
-  public void table(List<String> head, List<List<String>> rows) {
-    table(new TerminalTable(head, rows));
+  public void table(List<String> header, List<List<String>> rows) {
+    table(new TerminalTable(header, rows));
   }
 
   /** Prints a table, except with {@code --json}. */

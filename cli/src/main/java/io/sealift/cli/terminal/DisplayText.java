@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 /** Converts the API's enum constants and other values to text for the terminal. */
 public final class DisplayText {
-  private static final Map<String, String> CONSTANTS =
+  private static final Map<String, String> DISPLAY_NAMES =
       Map.of(
           "PREFLIGHT", "checking",
           "COMMITTING", "finishing",
@@ -28,10 +28,10 @@ public final class DisplayText {
    */
   public static String constant(String name) {
     int end = name.indexOf(' ');
-    String note = end < 0 ? "" : name.substring(end);
-    String constant = name.substring(0, name.length() - note.length());
+    String suffix = end < 0 ? "" : name.substring(end);
+    String constant = name.substring(0, name.length() - suffix.length());
     String words = constant.toLowerCase(Locale.ROOT).replace('_', ' ');
-    return CONSTANTS.getOrDefault(constant, words) + note;
+    return DISPLAY_NAMES.getOrDefault(constant, words) + suffix;
   }
 
   public static String constant(OpenEnum<?> constant) {
@@ -58,7 +58,7 @@ public final class DisplayText {
 
   /** Formats the time until an access key expires, as {@code in 89 d 23 h} or {@code expired}. */
   public static String expiry(Instant time, Instant now) {
-    long left = Duration.between(now, time).toSeconds();
-    return left > 0 ? "in " + QuantityFormat.duration(left) : "expired";
+    long remainingSeconds = Duration.between(now, time).toSeconds();
+    return remainingSeconds > 0 ? "in " + QuantityFormat.duration(remainingSeconds) : "expired";
   }
 }

@@ -13,10 +13,10 @@ import java.util.Map;
  * that a narrow terminal never cuts an explanation.
  */
 public final class DoctorCheckFormatter {
-  private static final String LINE = "%-11s  %-11s  %s";
+  private static final String LINE_FORMAT = "%-11s  %-11s  %s";
 
   /** A terminal has 24 rows, and the last one counts the verdicts. */
-  private static final int MOST_LINES = 23;
+  private static final int MAX_LINES = 23;
 
   private DoctorCheckFormatter() {}
 
@@ -25,19 +25,19 @@ public final class DoctorCheckFormatter {
    * but five of each other kind.
    */
   public static List<String> brief(List<DiagnosisApi.CheckJson> checks) {
-    if (of(checks).size() <= MOST_LINES) {
+    if (of(checks).size() <= MAX_LINES) {
       return of(checks);
     }
     Map<String, Integer> counts = new HashMap<>();
-    List<DiagnosisApi.CheckJson> shown = new ArrayList<>();
+    List<DiagnosisApi.CheckJson> listedChecks = new ArrayList<>();
     for (DiagnosisApi.CheckJson check : checks) {
       if (!check.verdict().is(CheckResult.Verdict.OK)
           && counts.merge(check.verdict() + check.check(), 1, Integer::sum)
-              <= ShortList.MOST_NAMED) {
-        shown.add(check);
+              <= ShortList.MAX_LISTED) {
+        listedChecks.add(check);
       }
     }
-    List<String> lines = new ArrayList<>(of(shown));
+    List<String> lines = new ArrayList<>(of(listedChecks));
     lines.add("For all %d checks, add --json or --report FILE.".formatted(checks.size()));
     return lines;
   }
@@ -50,8 +50,10 @@ public final class DoctorCheckFormatter {
           check.verdict().is(CheckResult.Verdict.FAILED)
               ? "FAILED"
               : DisplayText.constant(check.verdict());
-      lines.add(LINE.formatted(verdict, check.check(), check.text()));
-      check.remedy().ifPresent(remedy -> lines.add(LINE.formatted("", "", "remedy: " + remedy)));
+      lines.add(LINE_FORMAT.formatted(verdict, check.check(), check.text()));
+      check
+          .remedy()
+          .ifPresent(remedy -> lines.add(LINE_FORMAT.formatted("", "", "remedy: " + remedy)));
     }
     return lines;
   }

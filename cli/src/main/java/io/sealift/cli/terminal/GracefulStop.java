@@ -14,11 +14,11 @@ public final class GracefulStop implements AutoCloseable {
   /**
    * How long the shutdown hook waits for the command, which may be stuck in uninterruptible I/O.
    */
-  private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(20);
 
-  private final Thread command = Thread.currentThread();
-  private final CountDownLatch ended = new CountDownLatch(1);
-  private final Thread hook = new Thread(this::interrupt, "graceful-stop");
+  private final Thread commandThread = Thread.currentThread();
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final Thread hook = new Thread(this::onShutdown, "graceful-stop");
   private volatile boolean requested;
   private volatile boolean cleaning;
 
@@ -39,13 +39,13 @@ public final class GracefulStop implements AutoCloseable {
     return stop;
   }
 
-  private void interrupt() {
+  private void onShutdown() {
     requested = true;
     if (!cleaning) {
-      command.interrupt();
+      commandThread.interrupt();
     }
     try {
-      if (!ended.await(LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!closed.await(SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
         // Create the logger lazily, because initializing logging takes longer than most commands
         // run.
         LoggerFactory.getLogger(GracefulStop.class)
@@ -76,7 +76,7 @@ public final class GracefulStop implements AutoCloseable {
 
   @Override
   public void close() {
-    ended.countDown();
+    closed.countDown();
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {

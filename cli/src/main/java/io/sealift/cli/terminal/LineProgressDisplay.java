@@ -16,12 +16,12 @@ import java.util.Map;
  * doubled, at each change of state, and at its end.
  */
 public final class LineProgressDisplay implements ProgressDisplay {
-  private static final Duration SHORTEST = Duration.ofSeconds(10);
+  private static final Duration INITIAL_DELAY = Duration.ofSeconds(10);
 
   /** The longest gap between lines, because some CI systems kill a job after ten silent minutes. */
-  private static final Duration LONGEST = Duration.ofMinutes(5);
+  private static final Duration MAX_INTERVAL = Duration.ofMinutes(5);
 
-  private final Map<String, PrintedProgress> shown = new LinkedHashMap<>();
+  private final Map<String, PrintedProgress> lastPrintedByTask = new LinkedHashMap<>();
   private final PrintWriter out;
   private final InstantSource clock;
 
@@ -36,22 +36,24 @@ public final class LineProgressDisplay implements ProgressDisplay {
   }
 
   @Override
-  public void report(String work, String state, long bytesDone, long bytesTotal) {
+  public void report(String task, String state, long bytesDone, long bytesTotal) {
     Instant now = clock.instant();
-    PrintedProgress last = shown.get(work);
+    PrintedProgress last = lastPrintedByTask.get(task);
     boolean complete = bytesDone == bytesTotal;
     if (last == null) {
-      shown.put(work, new PrintedProgress(state, now, now, bytesDone, complete));
+      lastPrintedByTask.put(task, new PrintedProgress(state, now, now, bytesDone, complete));
       return;
     }
     if (!last.isOutdatedBy(state, bytesDone, complete, now)) {
       return;
     }
-    shown.put(work, new PrintedProgress(state, last.since, now, bytesDone, complete));
+    lastPrintedByTask.put(
+        task, new PrintedProgress(state, last.startedAt, now, bytesDone, complete));
     String rate = "";
     // Omit the rate at 100 %, because the command then prints the overall rate.
     if (!complete && bytesDone > last.bytesDone) {
-      long bytesPerSecond = perSecond(bytesDone - last.bytesDone, Duration.between(last.at, now));
+      long bytesPerSecond =
+          perSecond(bytesDone - last.bytesDone, Duration.between(last.printedAt, now));
       rate =
           bytesTotal == 0
               ? "  %s  %s/s"
@@ -61,22 +63,22 @@ public final class LineProgressDisplay implements ProgressDisplay {
                       QuantityFormat.bytes(bytesPerSecond),
                       QuantityFormat.duration((bytesTotal - bytesDone) / bytesPerSecond));
     }
-    print(work, state, bytesDone, bytesTotal, rate);
+    print(task, state, bytesDone, bytesTotal, rate);
   }
 
   @Override
-  public void summarize(String work, String text) {
+  public void summarize(String task, String text) {
     Instant now = clock.instant();
     PrintedProgress last =
-        shown.computeIfAbsent(work, any -> new PrintedProgress("", now, now, 0, false));
+        lastPrintedByTask.computeIfAbsent(task, key -> new PrintedProgress("", now, now, 0, false));
     if (last.isOutdatedBy("", 0, false, now)) {
-      shown.put(work, new PrintedProgress("", last.since, now, 0, false));
-      print(work, text, 0, 0, "");
+      lastPrintedByTask.put(task, new PrintedProgress("", last.startedAt, now, 0, false));
+      print(task, text, 0, 0, "");
     }
   }
 
-  private void print(String work, String state, long bytesDone, long bytesTotal, String rate) {
-    StringBuilder line = new StringBuilder(work).append(": ").append(DisplayText.constant(state));
+  private void print(String task, String state, long bytesDone, long bytesTotal, String rate) {
+    StringBuilder line = new StringBuilder(task).append(": ").append(DisplayText.constant(state));
     if (bytesTotal > 0) {
       line.append("  ").append(100 * bytesDone / bytesTotal).append("%  ");
       line.append(QuantityFormat.bytes(bytesDone))
@@ -101,14 +103,14 @@ public final class LineProgressDisplay implements ProgressDisplay {
    * since} is the task's start time.
    */
   private record PrintedProgress(
-      String state, Instant since, Instant at, long bytesDone, boolean complete) {
+      String state, Instant startedAt, Instant printedAt, long bytesDone, boolean complete) {
     boolean isOutdatedBy(String newState, long newBytes, boolean isComplete, Instant now) {
-      Duration age = Duration.between(since, at);
+      Duration age = Duration.between(startedAt, printedAt);
       if (age.isZero()) {
-        return !now.isBefore(since.plus(SHORTEST)) && !(isComplete && newBytes > 0);
+        return !now.isBefore(startedAt.plus(INITIAL_DELAY)) && !(isComplete && newBytes > 0);
       }
-      Instant next = at.plus(age.compareTo(LONGEST) > 0 ? LONGEST : age);
-      return !newState.equals(state) || (isComplete ? !complete : !now.isBefore(next));
+      Instant nextPrintAt = printedAt.plus(age.compareTo(MAX_INTERVAL) > 0 ? MAX_INTERVAL : age);
+      return !newState.equals(state) || (isComplete ? !complete : !now.isBefore(nextPrintAt));
     }
   }
 }

@@ -15,7 +15,7 @@ public final class PackageUpgradeDetector {
    */
   public static final String NEEDS_RESTART = "needs a restart";
 
-  private static final Path CURRENT = Path.of("/usr/lib/sealift/installed/current");
+  private static final Path CURRENT_BUILD_LINK = Path.of("/usr/lib/sealift/installed/current");
 
   private PackageUpgradeDetector() {}
 
@@ -25,8 +25,8 @@ public final class PackageUpgradeDetector {
   public static boolean hasReplacedThisProgram() {
     Path runtime = Path.of(System.getProperty("java.home"));
     try {
-      return runtime.startsWith(CURRENT.resolveSibling("").toRealPath())
-          && !Files.isSameFile(runtime, CURRENT.resolve("runtime"));
+      return runtime.startsWith(CURRENT_BUILD_LINK.resolveSibling("").toRealPath())
+          && !Files.isSameFile(runtime, CURRENT_BUILD_LINK.resolve("runtime"));
     } catch (IOException e) {
       return false;
     }

@@ -16,25 +16,28 @@ public final class ProblemFormatter {
   private ProblemFormatter() {}
 
   /** Returns the lines with all consequences. */
-  public static List<String> of(Problem problem, CommandHintFormatter program, Instant now) {
-    return of(problem, program, now, Integer.MAX_VALUE);
+  public static List<String> of(Problem problem, CommandHintFormatter hints, Instant now) {
+    return of(problem, hints, now, Integer.MAX_VALUE);
   }
 
-  /** Returns the lines with the first {@code most} consequences, and counts the others. */
+  /**
+   * Returns the lines with the first {@code maxConsequences} consequences, and counts the others.
+   */
   public static List<String> of(
-      Problem problem, CommandHintFormatter program, Instant now, int most) {
-    Function<Instant, String> times = time -> ReadableTime.local(time, now);
-    List<String> lines = new ArrayList<>(List.of(problem.firstLine(times)));
-    problem.explanation(times).ifPresent(text -> lines.add("  " + text));
-    problem.remedy().ifPresent(remedy -> lines.add("  " + program.hint(remedy)));
-    for (Problem.Consequence one : problem.consequences().stream().limit(most).toList()) {
-      lines.add("  - " + one.line(times));
-      one.detail().ifPresent(text -> lines.add("    " + text));
-      one.remedy().ifPresent(remedy -> lines.add("    " + program.hint(remedy)));
+      Problem problem, CommandHintFormatter hints, Instant now, int maxConsequences) {
+    Function<Instant, String> timeFormatter = time -> ReadableTime.local(time, now);
+    List<String> lines = new ArrayList<>(List.of(problem.firstLine(timeFormatter)));
+    problem.explanation(timeFormatter).ifPresent(text -> lines.add("  " + text));
+    problem.remedy().ifPresent(remedy -> lines.add("  " + hints.hint(remedy)));
+    for (Problem.Consequence consequence :
+        problem.consequences().stream().limit(maxConsequences).toList()) {
+      lines.add("  - " + consequence.line(timeFormatter));
+      consequence.detail().ifPresent(text -> lines.add("    " + text));
+      consequence.remedy().ifPresent(remedy -> lines.add("    " + hints.hint(remedy)));
     }
-    int more = problem.consequences().size() - most;
-    if (more > 0) {
-      lines.add("  - and %d more".formatted(more));
+    int omittedCount = problem.consequences().size() - maxConsequences;
+    if (omittedCount > 0) {
+      lines.add("  - and %d more".formatted(omittedCount));
     }
     return lines;
   }

@@ -8,8 +8,8 @@ final class ProgressBar {
   private static final long RATE_PERIOD_NANOS = Duration.ofSeconds(5).toNanos();
   private static final int RATE_COLUMNS = 14;
   private static final int TIME_COLUMNS = 28;
-  private static final int LEAST_BAR_COLUMNS = 7;
-  private static final int MOST_BAR_COLUMNS = 50;
+  private static final int MIN_BAR_COLUMNS = 7;
+  private static final int MAX_BAR_COLUMNS = 50;
 
   private final String name;
   private final long startedAt;
@@ -20,20 +20,20 @@ final class ProgressBar {
   private long changedAt;
 
   // The transfer rate is averaged over the last 5 to 10 seconds, using two progress samples.
-  private long markAt;
-  private long markBytes;
-  private long nextMarkAt;
-  private long nextMarkBytes;
+  private long sampleAt;
+  private long sampleBytes;
+  private long nextSampleAt;
+  private long nextSampleBytes;
 
   ProgressBar(String name, long now, long bytesDone) {
     this.name = name;
     this.startedAt = now;
     this.bytesAtStart = bytesDone;
     this.changedAt = now;
-    this.markAt = now;
-    this.markBytes = bytesDone;
-    this.nextMarkAt = now;
-    this.nextMarkBytes = bytesDone;
+    this.sampleAt = now;
+    this.sampleBytes = bytesDone;
+    this.nextSampleAt = now;
+    this.nextSampleBytes = bytesDone;
   }
 
   int nameColumns() {
@@ -50,11 +50,11 @@ final class ProgressBar {
     state = newState;
     bytesDone = done;
     bytesTotal = total;
-    if (now - nextMarkAt >= RATE_PERIOD_NANOS) {
-      markAt = nextMarkAt;
-      markBytes = nextMarkBytes;
-      nextMarkAt = now;
-      nextMarkBytes = done;
+    if (now - nextSampleAt >= RATE_PERIOD_NANOS) {
+      sampleAt = nextSampleAt;
+      sampleBytes = nextSampleBytes;
+      nextSampleAt = now;
+      nextSampleBytes = done;
     }
   }
 
@@ -63,57 +63,72 @@ final class ProgressBar {
    * nameWidth}.
    */
   String line(int nameWidth, int columns, long now) {
-    String start =
+    String prefix =
         "%s%s  "
             .formatted(
                 TerminalWidth.truncate(name, nameWidth),
                 " ".repeat(Math.max(0, nameWidth - name.length())));
     return TerminalWidth.truncate(
-        start + (isMoving() ? moving(columns - start.length(), now) : resting()), columns);
+        prefix
+            + (isTransferring() ? renderTransfer(columns - prefix.length(), now) : renderState()),
+        columns);
   }
 
-  private boolean isMoving() {
-    boolean moves =
+  private boolean isTransferring() {
+    boolean isTransferState =
         state.equals("CREATING") || state.equals("sending") || state.equals("receiving");
-    return moves && bytesTotal > 0;
+    return isTransferState && bytesTotal > 0;
   }
 
-  private String resting() {
-    String words = DisplayText.constant(state);
+  private String renderState() {
+    String stateText = DisplayText.constant(state);
     if (state.equals("AVAILABLE")) {
-      String whole = bytesDone > bytesAtStart ? "  " + wholePace() + "  " + elapsed(changedAt) : "";
-      return words + "  " + QuantityFormat.bytes(bytesTotal) + whole;
+      String totals =
+          bytesDone > bytesAtStart
+              ? "  " + formatOverallRate() + "  " + formatElapsed(changedAt)
+              : "";
+      return stateText + "  " + QuantityFormat.bytes(bytesTotal) + totals;
     }
     if (bytesDone > 0 && bytesTotal == 0) {
       return "%s %s %s"
-          .formatted(words, QuantityFormat.bytes(bytesDone), pace(changedAt, markAt, markBytes));
+          .formatted(
+              stateText,
+              QuantityFormat.bytes(bytesDone),
+              formatRate(changedAt, sampleAt, sampleBytes));
     }
-    return bytesDone > 0 ? percent() + "%  " + words : words;
+    return bytesDone > 0 ? percent() + "%  " + stateText : stateText;
   }
 
-  private String moving(int columns, long now) {
+  private String renderTransfer(int columns, long now) {
     boolean complete = bytesDone >= bytesTotal;
     // Omit the rate at 100 %, because the command then prints the overall rate.
-    String rate = complete ? "" : pace(now, markAt, markBytes);
-    String time = complete ? elapsed(changedAt) : elapsed(now) + left(now);
-    int room = columns - 6 - RATE_COLUMNS - TIME_COLUMNS - 1;
-    String bar = room < LEAST_BAR_COLUMNS ? "" : bar(Math.min(room, MOST_BAR_COLUMNS)) + " ";
+    String rate = complete ? "" : formatRate(now, sampleAt, sampleBytes);
+    String time = complete ? formatElapsed(changedAt) : formatElapsed(now) + formatTimeLeft(now);
+    int freeColumns = columns - 6 - RATE_COLUMNS - TIME_COLUMNS - 1;
+    String bar =
+        freeColumns < MIN_BAR_COLUMNS
+            ? ""
+            : renderBar(Math.min(freeColumns, MAX_BAR_COLUMNS)) + " ";
     String gap = " ".repeat(Math.max(2, RATE_COLUMNS - rate.length()));
     return "%s%3d%%  %s%s%s".formatted(bar, percent(), rate, gap, time);
   }
 
-  private String bar(int columns) {
-    int inner = columns - 2;
-    int filled = (int) (inner * percent() / 100);
-    String head = filled == 0 || filled == inner ? "" : ">";
-    return "[" + "=".repeat(filled - head.length()) + head + " ".repeat(inner - filled) + "]";
+  private String renderBar(int columns) {
+    int innerColumns = columns - 2;
+    int filled = (int) (innerColumns * percent() / 100);
+    String head = filled == 0 || filled == innerColumns ? "" : ">";
+    return "["
+        + "=".repeat(filled - head.length())
+        + head
+        + " ".repeat(innerColumns - filled)
+        + "]";
   }
 
   private long percent() {
     return Math.min(100, (long) (100.0 * bytesDone / bytesTotal));
   }
 
-  private String elapsed(long now) {
+  private String formatElapsed(long now) {
     return QuantityFormat.duration(Duration.ofNanos(now - startedAt).toSeconds());
   }
 
@@ -121,23 +136,23 @@ final class ProgressBar {
    * Formats the transfer rate between two {@link System#nanoTime} values. Empty if no bytes were
    * transferred.
    *
-   * @param bytesThen how many bytes were done at the time {@code since}
+   * @param startBytes how many bytes were done at the time {@code since}
    */
-  private String pace(long now, long since, long bytesThen) {
-    return bytesDone > bytesThen && now > since
-        ? QuantityFormat.rate(bytesDone - bytesThen, Duration.ofNanos(now - since))
+  private String formatRate(long now, long since, long startBytes) {
+    return bytesDone > startBytes && now > since
+        ? QuantityFormat.rate(bytesDone - startBytes, Duration.ofNanos(now - since))
         : "";
   }
 
-  private String wholePace() {
-    return pace(changedAt, startedAt, bytesAtStart);
+  private String formatOverallRate() {
+    return formatRate(changedAt, startedAt, bytesAtStart);
   }
 
-  private String left(long now) {
-    if (bytesDone <= markBytes || now <= markAt) {
+  private String formatTimeLeft(long now) {
+    if (bytesDone <= sampleBytes || now <= sampleAt) {
       return "";
     }
-    double secondsPerByte = (now - markAt) / 1e9 / (bytesDone - markBytes);
+    double secondsPerByte = (now - sampleAt) / 1e9 / (bytesDone - sampleBytes);
     return ", "
         + QuantityFormat.duration(Math.round((bytesTotal - bytesDone) * secondsPerByte))
         + " left";

@@ -27,22 +27,24 @@ public record RegionProgress(RegionId region, Stage stage, int percent) {
    * Returns a text such as {@code 16 of 30 regions, 8 copying (40 %), 6 waiting}. It names the last
    * few regions.
    */
-  private static String summary(List<RegionProgress> all) {
-    long done = all.stream().filter(each -> each.stage == Stage.DONE).count();
-    StringBuilder text = new StringBuilder("%d of %d regions".formatted(done, all.size()));
+  private static String summary(List<RegionProgress> regions) {
+    long doneCount = regions.stream().filter(progress -> progress.stage == Stage.DONE).count();
+    StringBuilder text = new StringBuilder("%d of %d regions".formatted(doneCount, regions.size()));
     for (Stage stage : EnumSet.complementOf(EnumSet.of(Stage.DONE))) {
-      List<RegionProgress> some = all.stream().filter(each -> each.stage == stage).toList();
-      if (!some.isEmpty()) {
+      List<RegionProgress> inStage =
+          regions.stream().filter(progress -> progress.stage == stage).toList();
+      if (!inStage.isEmpty()) {
         text.append(", ")
             .append(
-                all.size() - done > ShortList.MOST_NAMED
-                    ? String.valueOf(some.size())
-                    : ShortList.of(some.stream().map(RegionProgress::region).toList()));
+                regions.size() - doneCount > ShortList.MAX_LISTED
+                    ? String.valueOf(inStage.size())
+                    : ShortList.of(inStage.stream().map(RegionProgress::region).toList()));
         text.append(' ').append(DisplayText.constant(stage.name()));
         if (stage == Stage.COPYING) {
           text.append(
               " (%d %%)"
-                  .formatted(some.stream().mapToInt(RegionProgress::percent).sum() / some.size()));
+                  .formatted(
+                      inStage.stream().mapToInt(RegionProgress::percent).sum() / inStage.size()));
         }
       }
     }
@@ -89,18 +91,20 @@ public record RegionProgress(RegionId region, Stage stage, int percent) {
    * reason.
    */
   public static Map<String, List<RegionId>> byReason(
-      List<VersionCopy> copies, CommandHintFormatter program) {
+      List<VersionCopy> copies, CommandHintFormatter hints) {
     Map<String, List<RegionId>> regions = new LinkedHashMap<>();
     for (VersionCopy copy : copies) {
       // Without the region's own name, the same cause at many sites makes one line.
-      String ownName = "\\bregion " + copy.region() + "(?![\\w-])";
+      String regionPattern = "\\bregion " + copy.region() + "(?![\\w-])";
       copy.reason()
           .map(
               reason ->
-                  ShortList.isLong(copies) ? reason.replaceAll(ownName, "the region") : reason)
-          .map(reason -> program.appendRemedy(reason, copy.remedy()))
+                  ShortList.isLong(copies)
+                      ? reason.replaceAll(regionPattern, "the region")
+                      : reason)
+          .map(reason -> hints.appendRemedy(reason, copy.remedy()))
           .ifPresent(
-              text -> regions.computeIfAbsent(text, any -> new ArrayList<>()).add(copy.region()));
+              text -> regions.computeIfAbsent(text, key -> new ArrayList<>()).add(copy.region()));
     }
     return regions;
   }

@@ -35,15 +35,15 @@ import java.util.stream.Stream;
 public final class ResourceDetailFormatter {
 
   /** The details of one target take half a screen. */
-  private static final int DETAILED_TARGETS = 2;
+  private static final int MAX_DETAILED_TARGETS = 2;
 
   private final Map<String, Object> values = new LinkedHashMap<>();
   private final Map<String, List<ResourceDetailFormatter>> lists = new LinkedHashMap<>();
 
   private ResourceDetailFormatter() {}
 
-  public static ResourceDetailFormatter of(ImageFound found) {
-    ImageJson image = found.image();
+  public static ResourceDetailFormatter of(ImageFound lookupResult) {
+    ImageJson image = lookupResult.image();
     List<ImageHold> holds = image.holds().orElse(List.of());
     return new ResourceDetailFormatter()
         .add("Name", image.name())
@@ -57,7 +57,9 @@ public final class ResourceDetailFormatter {
         .add(
             "Signed by",
             DisplayText.list(
-                image.signatures().orElse(List.of()).stream().map(SignatureJson::words).toList()))
+                image.signatures().orElse(List.of()).stream()
+                    .map(SignatureJson::displayText)
+                    .toList()))
         .add("Label", image.label())
         .add("Address", image.importedFrom().flatMap(ImportedFrom::address))
         .add("Checksum", image.importedFrom().flatMap(ImportedFrom::checksum))
@@ -78,7 +80,7 @@ public final class ResourceDetailFormatter {
         .add("Source image id", image.sourceImageId())
         .add("Origin", image.origin().map(DisplayText::constant))
         .add("Job id", image.jobId())
-        .add("Notice", found.notice())
+        .add("Notice", lookupResult.notice())
         .addList("Disks", image.disks().stream().map(ResourceDetailFormatter::of))
         .add(
             "Holds",
@@ -164,14 +166,14 @@ public final class ResourceDetailFormatter {
   }
 
   private ResourceDetailFormatter addTargets(JobJson job) {
-    if (job.targets().size() <= DETAILED_TARGETS) {
+    if (job.targets().size() <= MAX_DETAILED_TARGETS) {
       return addList("Targets", job.targets().stream().map(ResourceDetailFormatter::of));
     }
     add("Available in", RegionProgress.summary(job));
     job.targets().stream()
         .filter(target -> target.failure().or(target::waitingReason).isPresent())
         .sorted(Comparator.comparing(target -> target.failure().isEmpty()))
-        .limit(ShortList.MOST_NAMED)
+        .limit(ShortList.MAX_LISTED)
         .forEach(
             target ->
                 add(
@@ -200,8 +202,8 @@ public final class ResourceDetailFormatter {
         .add("Time left", target.etaSeconds().map(QuantityFormat::duration))
         .add("Queue place", target.queuePlace())
         .add("Attempts", target.attempts())
-        .add("Waits for", target.waitingReason().map(ResourceDetailFormatter::reason))
-        .add("Failure", target.failure().map(ResourceDetailFormatter::reason))
+        .add("Waits for", target.waitingReason().map(ResourceDetailFormatter::formatFailure))
+        .add("Failure", target.failure().map(ResourceDetailFormatter::formatFailure))
         .addList("Disks", target.disks().stream().map(ResourceDetailFormatter::of));
   }
 
@@ -212,14 +214,14 @@ public final class ResourceDetailFormatter {
         .add("Copied", QuantityFormat.bytes(disk.bytesDone()));
   }
 
-  private static String reason(FailureJson reason) {
+  private static String formatFailure(FailureJson reason) {
     return "%s (%s). %s".formatted(reason.message(), reason.code(), reason.advice()).strip();
   }
 
   /** Adds a labelled line, unless the value is an empty string or an empty {@link Optional}. */
   private ResourceDetailFormatter add(String label, Object value) {
     if (value instanceof Optional<?> optional) {
-      optional.ifPresent(present -> add(label, present));
+      optional.ifPresent(presentValue -> add(label, presentValue));
     } else if (!value.equals("")) {
       values.put(label, value);
     }
@@ -231,9 +233,9 @@ public final class ResourceDetailFormatter {
   }
 
   private ResourceDetailFormatter addList(String label, Stream<ResourceDetailFormatter> items) {
-    List<ResourceDetailFormatter> all = items.toList();
-    if (!all.isEmpty()) {
-      lists.put(label, all);
+    List<ResourceDetailFormatter> itemList = items.toList();
+    if (!itemList.isEmpty()) {
+      lists.put(label, itemList);
     }
     return this;
   }
@@ -247,22 +249,22 @@ public final class ResourceDetailFormatter {
     List<String> lines = new ArrayList<>();
     values.forEach(
         (label, value) ->
-            lines.add(label + " ".repeat(width - label.length() + 2) + text(value, now)));
+            lines.add(label + " ".repeat(width - label.length() + 2) + formatValue(value, now)));
     lists.forEach(
         (label, items) -> {
           lines.add(label);
-          for (ResourceDetailFormatter item : items) {
-            String start = "  - ";
-            for (String line : item.lines(now)) {
-              lines.add(start + line);
-              start = "    ";
+          for (ResourceDetailFormatter formatter : items) {
+            String prefix = "  - ";
+            for (String line : formatter.lines(now)) {
+              lines.add(prefix + line);
+              prefix = "    ";
             }
           }
         });
     return lines;
   }
 
-  private static String text(Object value, Instant now) {
+  private static String formatValue(Object value, Instant now) {
     return value instanceof Instant time
         ? "%s (%s)".formatted(QuantityFormat.age(time, now), ReadableTime.utc(time))
         : value.toString();

@@ -16,11 +16,11 @@ public final class SecretOutput {
    * owner: it will hold a secret, and shells create files world-readable. A non-empty file keeps
    * its mode, because it could be a shared log.
    */
-  public static void protect(UserMessages notes) {
-    protect(Path.of("/proc/self/fd/1"), notes);
+  public static void protect(UserMessages messages) {
+    protect(Path.of("/proc/self/fd/1"), messages);
   }
 
-  static void protect(Path output, UserMessages notes) {
+  static void protect(Path output, UserMessages messages) {
     try {
       if (!Files.isRegularFile(output)) {
         return;
@@ -28,11 +28,11 @@ public final class SecretOutput {
       if (Files.size(output) == 0) {
         Files.setPosixFilePermissions(output, PosixFilePermissions.fromString("rw-------"));
       } else if (Files.getPosixFilePermissions(output).contains(PosixFilePermission.OTHERS_READ)) {
-        notes.accept(
+        messages.accept(
             "All users can read the file that gets this secret: change it with chmod 600.");
       }
     } catch (IOException e) {
-      notes.warn("cannot make the output file private, so other users may read the secret");
+      messages.warn("cannot make the output file private, so other users may read the secret");
     }
   }
 }

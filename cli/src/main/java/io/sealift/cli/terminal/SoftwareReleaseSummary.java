@@ -17,17 +17,19 @@ import java.util.TreeMap;
  * release.
  */
 public final class SoftwareReleaseSummary {
-  private final Set<String> same = new HashSet<>();
-  private final Map<String, Set<String>> others = new TreeMap<>();
-  private String usual = "";
+  private final Set<String> sameReleaseMachines = new HashSet<>();
+  private final Map<String, Set<String>> machinesByOtherRelease = new TreeMap<>();
+  private String headOfficeRelease = "";
 
   /** Records which Sealift release a machine runs. Does nothing if {@code program} is empty. */
   public void add(String machine, Optional<ProgramJson> program) {
-    if (program.filter(it -> it.age().is(ProgramAge.SAME)).isPresent()) {
-      usual = program.get().version();
-      same.add(machine);
+    if (program.filter(release -> release.age().is(ProgramAge.SAME)).isPresent()) {
+      headOfficeRelease = program.get().version();
+      sameReleaseMachines.add(machine);
     } else if (program.isPresent()) {
-      others.computeIfAbsent(program.get().words(), any -> new LinkedHashSet<>()).add(machine);
+      machinesByOtherRelease
+          .computeIfAbsent(program.get().displayText(), key -> new LinkedHashSet<>())
+          .add(machine);
     }
   }
 
@@ -36,17 +38,23 @@ public final class SoftwareReleaseSummary {
    * sealift status}.
    */
   public List<String> ofSites(ProgramJson headOffice, int columns) {
-    List<String> lines = named("          %s at", columns);
-    String sites = same.isEmpty() ? "" : " and " + Plurals.of(same.size(), "site");
+    List<String> lines = formatOtherReleases("          %s at", columns);
+    String sites =
+        sameReleaseMachines.isEmpty()
+            ? ""
+            : " and " + Plurals.of(sameReleaseMachines.size(), "site");
     lines.add(0, "Sealift   %s at the head office%s".formatted(headOffice.version(), sites));
     return lines;
   }
 
   /** Formats the Sealift software releases that the hosts run, for {@code image list}. */
   public List<String> ofHosts(int columns) {
-    List<String> lines = named("  Sealift %s runs on", columns);
-    if (!same.isEmpty()) {
-      lines.add(0, "  Sealift %s runs on %s".formatted(usual, Plurals.of(same.size(), "host")));
+    List<String> lines = formatOtherReleases("  Sealift %s runs on", columns);
+    if (!sameReleaseMachines.isEmpty()) {
+      lines.add(
+          0,
+          "  Sealift %s runs on %s"
+              .formatted(headOfficeRelease, Plurals.of(sameReleaseMachines.size(), "host")));
     }
     return lines;
   }
@@ -57,19 +65,19 @@ public final class SoftwareReleaseSummary {
    *
    * @param format the start of each group's first line, with {@code %s} for the release
    */
-  private List<String> named(String format, int columns) {
+  private List<String> formatOtherReleases(String format, int columns) {
     List<String> lines = new ArrayList<>();
-    others.forEach(
+    machinesByOtherRelease.forEach(
         (release, machines) -> {
-          String start = format.formatted(release);
-          StringBuilder line = new StringBuilder(start);
+          String prefix = format.formatted(release);
+          StringBuilder line = new StringBuilder(prefix);
           for (String machine : machines) {
-            String next = " " + machine + ",";
-            if (line.length() > start.length() && line.length() + next.length() > columns) {
+            String item = " " + machine + ",";
+            if (line.length() > prefix.length() && line.length() + item.length() > columns) {
               lines.add(line.toString());
-              line = new StringBuilder(" ".repeat(start.length()));
+              line = new StringBuilder(" ".repeat(prefix.length()));
             }
-            line.append(next);
+            line.append(item);
           }
           lines.add(line.substring(0, line.length() - 1));
         });

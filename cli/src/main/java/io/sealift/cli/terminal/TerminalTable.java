@@ -10,25 +10,25 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Aligns rows below a header. Each row has as many cells as the header. No cell is ever cut. */
-public record TerminalTable(List<String> head, List<List<String>> rows) {
+public record TerminalTable(List<String> header, List<List<String>> rows) {
   /**
    * The maximum width of a name column. A longer name overflows without widening the other rows.
    */
-  private static final int WIDEST_NAME = 40;
+  private static final int MAX_NAME_WIDTH = 40;
 
   /** The minimum width of a wrapped column. */
-  private static final int LEAST_WRAPPED = 18;
+  private static final int MIN_WRAPPED_WIDTH = 18;
 
-  private static final int GAP = 2;
+  private static final int COLUMN_GAP = 2;
 
   /** Returns the table's width without word wrapping. Rows with very long names may exceed it. */
   public int width() {
-    return total(widths());
+    return totalWidth(widths());
   }
 
   /** Whether the table fits into a terminal in one piece, if necessary with wrapped cells. */
   public boolean fits(int columns) {
-    return total(widthsFor(columns)) <= columns;
+    return totalWidth(widthsFor(columns)) <= columns;
   }
 
   /**
@@ -36,19 +36,22 @@ public record TerminalTable(List<String> head, List<List<String>> rows) {
    * not enough, the last columns follow in a second table, which repeats the names of the rows.
    */
   List<String> lines(int columns) {
-    int shown = head.size();
-    while (shown > 2 && !part(IntStream.range(0, shown)).fits(columns)) {
-      shown--;
+    int fittingColumns = header.size();
+    while (fittingColumns > 2 && !selectColumns(IntStream.range(0, fittingColumns)).fits(columns)) {
+      fittingColumns--;
     }
-    if (shown < head.size() && shown > 2) {
-      List<String> lines = new ArrayList<>(part(IntStream.range(0, shown)).lines(columns));
+    if (fittingColumns < header.size() && fittingColumns > 2) {
+      List<String> lines =
+          new ArrayList<>(selectColumns(IntStream.range(0, fittingColumns)).lines(columns));
       lines.add("");
       lines.addAll(
-          part(IntStream.concat(keys(), IntStream.range(shown, head.size()))).lines(columns));
+          selectColumns(
+                  IntStream.concat(keyColumns(), IntStream.range(fittingColumns, header.size())))
+              .lines(columns));
       return lines;
     }
     int[] widths = widthsFor(columns);
-    return Stream.concat(Stream.of(head), rows.stream())
+    return Stream.concat(Stream.of(header), rows.stream())
         .flatMap(row -> lines(row, widths))
         .toList();
   }
@@ -57,32 +60,34 @@ public record TerminalTable(List<String> head, List<List<String>> rows) {
     List<List<String>> cells = new ArrayList<>();
     for (int column = 0; column < widths.length; column++) {
       String cell = TextSanitizer.printable(row.get(column));
-      cells.add(isLongName(column, cell) ? List.of(cell) : wrapped(cell, widths[column]));
+      cells.add(isLongName(column, cell) ? List.of(cell) : wrap(cell, widths[column]));
     }
     return IntStream.range(0, cells.stream().mapToInt(List::size).max().orElse(0))
-        .mapToObj(number -> line(cells, number, widths));
+        .mapToObj(lineIndex -> line(cells, lineIndex, widths));
   }
 
   /**
    * Returns the columns to repeat when a wide table is split in two: the first column, and one more
    * if that is needed to tell the rows apart.
    */
-  private IntStream keys() {
+  private IntStream keyColumns() {
     return IntStream.concat(
         IntStream.of(0),
-        IntStream.range(0, head.size())
-            .filter(column -> Set.copyOf(part(IntStream.of(0, column)).rows).size() == rows.size())
+        IntStream.range(0, header.size())
+            .filter(
+                column ->
+                    Set.copyOf(selectColumns(IntStream.of(0, column)).rows).size() == rows.size())
             .limit(1));
   }
 
-  private TerminalTable part(IntStream columns) {
-    List<Integer> chosen = columns.distinct().boxed().toList();
-    UnaryOperator<List<String>> cells = row -> chosen.stream().map(row::get).toList();
-    return new TerminalTable(cells.apply(head), rows.stream().map(cells).toList());
+  private TerminalTable selectColumns(IntStream columns) {
+    List<Integer> indexes = columns.distinct().boxed().toList();
+    UnaryOperator<List<String>> selectCells = row -> indexes.stream().map(row::get).toList();
+    return new TerminalTable(selectCells.apply(header), rows.stream().map(selectCells).toList());
   }
 
   private int[] widths() {
-    return IntStream.range(0, head.size()).map(column -> widest(cells(column))).toArray();
+    return IntStream.range(0, header.size()).map(column -> maxWidth(cells(column))).toArray();
   }
 
   /**
@@ -91,20 +96,20 @@ public record TerminalTable(List<String> head, List<List<String>> rows) {
    */
   private int[] widthsFor(int columns) {
     int[] widths = widths();
-    int excess = total(widths) - columns;
+    int excess = totalWidth(widths) - columns;
     if (excess > 0) {
       IntStream.range(0, widths.length)
           .boxed()
-          .max(Comparator.comparingInt(column -> widths[column] - narrowest(column)))
-          .filter(column -> widths[column] - excess >= narrowest(column))
+          .max(Comparator.comparingInt(column -> widths[column] - minWidth(column)))
+          .filter(column -> widths[column] - excess >= minWidth(column))
           .ifPresent(column -> widths[column] -= excess);
     }
     return widths;
   }
 
-  private int narrowest(int column) {
+  private int minWidth(int column) {
     return Math.max(
-        LEAST_WRAPPED, widest(cells(column).flatMap(cell -> Stream.of(cell.split(" ")))));
+        MIN_WRAPPED_WIDTH, maxWidth(cells(column).flatMap(cell -> Stream.of(cell.split(" ")))));
   }
 
   /**
@@ -112,25 +117,25 @@ public record TerminalTable(List<String> head, List<List<String>> rows) {
    * names, which overflow instead of widening the column.
    */
   private Stream<String> cells(int column) {
-    return Stream.concat(Stream.of(head), rows.stream())
+    return Stream.concat(Stream.of(header), rows.stream())
         .map(row -> TextSanitizer.printable(row.get(column)))
         .filter(cell -> !isLongName(column, cell));
   }
 
   private boolean isLongName(int column, String cell) {
-    return TerminalWidth.of(cell) > WIDEST_NAME
-        && List.of("NAME", "IMAGE").contains(head.get(column));
+    return TerminalWidth.of(cell) > MAX_NAME_WIDTH
+        && List.of("NAME", "IMAGE").contains(header.get(column));
   }
 
-  private static int widest(Stream<String> texts) {
+  private static int maxWidth(Stream<String> texts) {
     return texts.mapToInt(TerminalWidth::of).max().orElse(0);
   }
 
-  private static int total(int[] widths) {
-    return IntStream.of(widths).sum() + GAP * (widths.length - 1);
+  private static int totalWidth(int[] widths) {
+    return IntStream.of(widths).sum() + COLUMN_GAP * (widths.length - 1);
   }
 
-  private static List<String> wrapped(String cell, int width) {
+  private static List<String> wrap(String cell, int width) {
     List<String> lines = new ArrayList<>();
     for (String word : cell.split(" ", -1)) {
       int last = lines.size() - 1;
@@ -143,12 +148,12 @@ public record TerminalTable(List<String> head, List<List<String>> rows) {
     return lines;
   }
 
-  private static String line(List<List<String>> cells, int number, int[] widths) {
+  private static String line(List<List<String>> cells, int lineIndex, int[] widths) {
     StringBuilder line = new StringBuilder();
     for (int column = 0; column < widths.length; column++) {
-      String text = number < cells.get(column).size() ? cells.get(column).get(number) : "";
+      String text = lineIndex < cells.get(column).size() ? cells.get(column).get(lineIndex) : "";
       line.append(text)
-          .append(" ".repeat(Math.max(0, widths[column] - TerminalWidth.of(text)) + GAP));
+          .append(" ".repeat(Math.max(0, widths[column] - TerminalWidth.of(text)) + COLUMN_GAP));
     }
     return line.toString().stripTrailing();
   }

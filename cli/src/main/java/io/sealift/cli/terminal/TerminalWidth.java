@@ -16,11 +16,11 @@ import java.util.regex.Pattern;
  */
 public final class TerminalWidth implements IntSupplier {
   private static final int DEFAULT_COLUMNS = 80;
-  private static final long VALID_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long CACHE_TTL_NANOS = Duration.ofSeconds(1).toNanos();
   private static final Pattern ROWS_AND_COLUMNS = Pattern.compile("[0-9]+ ([1-9][0-9]{0,4})");
 
   /** The main ranges of East Asian scripts and emoji that are wide by Unicode's annex 11. */
-  private static final int[][] WIDE = {
+  private static final int[][] WIDE_RANGES = {
     {0x1100, 0x115F},
     {0x2E80, 0xA4CF},
     {0xAC00, 0xD7A3},
@@ -35,7 +35,7 @@ public final class TerminalWidth implements IntSupplier {
 
   @Override
   public int getAsInt() {
-    if (columns == 0 || System.nanoTime() - readAt > VALID_NANOS) {
+    if (columns == 0 || System.nanoTime() - readAt > CACHE_TTL_NANOS) {
       columns = read();
       readAt = System.nanoTime();
     }
@@ -47,28 +47,28 @@ public final class TerminalWidth implements IntSupplier {
     if (of(text) <= columns) {
       return text;
     }
-    String start = text;
-    while (!start.isEmpty() && of(start) >= columns) {
-      start = start.substring(0, start.offsetByCodePoints(start.length(), -1));
+    String prefix = text;
+    while (!prefix.isEmpty() && of(prefix) >= columns) {
+      prefix = prefix.substring(0, prefix.offsetByCodePoints(prefix.length(), -1));
     }
-    return start + "…";
+    return prefix + "…";
   }
 
   /** Returns the columns that a text takes on a terminal. */
   public static int of(String text) {
     int width = 0;
-    for (int at = 0; at < text.length(); at = text.offsetByCodePoints(at, 1)) {
-      width += of(text.codePointAt(at));
+    for (int index = 0; index < text.length(); index = text.offsetByCodePoints(index, 1)) {
+      width += of(text.codePointAt(index));
     }
     return width;
   }
 
-  private static int of(int character) {
-    if (Character.getType(character) == Character.NON_SPACING_MARK) {
+  private static int of(int codePoint) {
+    if (Character.getType(codePoint) == Character.NON_SPACING_MARK) {
       return 0;
     }
-    for (int[] range : WIDE) {
-      if (character >= range[0] && character <= range[1]) {
+    for (int[] range : WIDE_RANGES) {
+      if (codePoint >= range[0] && codePoint <= range[1]) {
         return 2;
       }
     }

@@ -10,22 +10,22 @@ import java.util.concurrent.TimeUnit;
  * called first.
  */
 public final class TimeLimit implements AutoCloseable {
-  private final Thread command = Thread.currentThread();
+  private final Thread commandThread = Thread.currentThread();
   private boolean closed;
-  private boolean over;
+  private boolean expired;
 
   /** Starts the timer. If {@code limit} is empty, the timer never expires. */
   public TimeLimit(Optional<Duration> limit) {
     limit.ifPresent(
-        time ->
-            CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS)
+        timeout ->
+            CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(this::expire));
   }
 
   private synchronized void expire() {
     if (!closed) {
-      over = true;
-      command.interrupt();
+      expired = true;
+      commandThread.interrupt();
     }
   }
 
@@ -33,14 +33,14 @@ public final class TimeLimit implements AutoCloseable {
    * Whether the timeout has expired. If so, later exceptions may just result from the thread
    * interrupt.
    */
-  public synchronized boolean isOver() {
-    return over;
+  public synchronized boolean isExpired() {
+    return expired;
   }
 
   @Override
   public synchronized void close() {
     closed = true;
-    if (over) {
+    if (expired) {
       Thread.interrupted();
     }
   }

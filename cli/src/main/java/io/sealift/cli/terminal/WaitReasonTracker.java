@@ -12,36 +12,37 @@ import java.util.function.Consumer;
  * Records what a command is waiting for, so that its timeout message can say so. Not thread-safe.
  */
 public final class WaitReasonTracker {
-  private final Consumer<String> notes;
-  private final Set<String> causes = new HashSet<>();
-  private String current = "";
-  private String printed = "";
+  private final Consumer<String> messages;
+  private final Set<String> printedCauses = new HashSet<>();
+  private String currentReason = "";
+  private String printedReason = "";
 
-  public WaitReasonTracker(Consumer<String> notes) {
-    this.notes = notes;
+  public WaitReasonTracker(Consumer<String> messages) {
+    this.messages = messages;
   }
 
   /** Records why the command waits. An empty line means that it does not wait. */
   public void set(String line) {
-    current = line;
+    currentReason = line;
   }
 
   /** Records why the command waits, and prints the reason if it has changed. */
   public void print(String line) {
-    current = line;
-    if (!line.equals(printed)) {
-      printed = line;
-      notes.accept(line);
+    currentReason = line;
+    if (!line.equals(printedReason)) {
+      printedReason = line;
+      messages.accept(line);
     }
   }
 
   /**
    * Prints the line once for each of the first five causes, because an outage can give each site
-   * its own. Then names the command {@code details}, and prints no more.
+   * its own. Then names the command {@code detailsCommand}, and prints no more.
    */
-  public void printFirst(String cause, String line, String details) {
-    if (!ShortList.isLong(causes) && causes.add(cause)) {
-      notes.accept(ShortList.isLong(causes) ? "for further reasons, see: " + details : line);
+  public void printFirst(String cause, String line, String detailsCommand) {
+    if (!ShortList.isLong(printedCauses) && printedCauses.add(cause)) {
+      messages.accept(
+          ShortList.isLong(printedCauses) ? "for further reasons, see: " + detailsCommand : line);
     }
   }
 
@@ -53,6 +54,6 @@ public final class WaitReasonTracker {
     return CommandFailure.failed(
         "timed out after "
             + QuantityFormat.duration(limit.toSeconds())
-            + (current.isEmpty() ? "" : "; " + current));
+            + (currentReason.isEmpty() ? "" : "; " + currentReason));
   }
 }

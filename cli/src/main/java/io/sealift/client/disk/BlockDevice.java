@@ -17,11 +17,11 @@ import java.util.Optional;
  * devices and the read-only flag. Thread-safe.
  */
 public final class BlockDevice {
-  private static final Path STATISTICS = Path.of("/sys/dev/block");
+  private static final Path DEVICES_BY_NUMBER = Path.of("/sys/dev/block");
   static final Path MOUNTS = Path.of("/proc/self/mountinfo");
-  private static final Path DEVICES = Path.of("/sys/block");
-  private static final int WRITTEN = 6;
-  private static final int DISCARDED = 13;
+  private static final Path DEVICES_BY_NAME = Path.of("/sys/block");
+  private static final int SECTORS_WRITTEN_FIELD = 6;
+  private static final int SECTORS_DISCARDED_FIELD = 13;
 
   private BlockDevice() {}
 
@@ -30,17 +30,18 @@ public final class BlockDevice {
    * modification time, the counters also reveal writes through a mounted file system or another
    * device file.
    */
-  static String written(Path device) throws IOException {
+  static String writeCounters(Path device) throws IOException {
     try (FileChannel channel = FileChannel.open(device, StandardOpenOption.READ)) {
       // Flush first: the device's counters miss writes that are still in the page cache.
       channel.force(false);
     }
     long number = (long) Files.getAttribute(device, "unix:rdev");
-    Path statistics = STATISTICS.resolve(majorAndMinor(number) + "/stat");
+    Path statistics = DEVICES_BY_NUMBER.resolve(majorAndMinor(number) + "/stat");
     try {
       String[] counts = Files.readString(statistics).strip().split("\\s+", -1);
-      String discarded = counts.length > DISCARDED ? counts[DISCARDED] : "0";
-      return "%s sectors written, %s discarded".formatted(counts[WRITTEN], discarded);
+      String discarded =
+          counts.length > SECTORS_DISCARDED_FIELD ? counts[SECTORS_DISCARDED_FIELD] : "0";
+      return "%s sectors written, %s discarded".formatted(counts[SECTORS_WRITTEN_FIELD], discarded);
     } catch (NoSuchFileException e) {
       return "unknown";
     }
@@ -59,11 +60,12 @@ public final class BlockDevice {
    * Returns a loop device, such as {@code /dev/loop0}, that is backed by this file. A VM that runs
    * on such a device locks only the device, so the file's own locks do not reveal that VM.
    */
-  static Optional<Path> loopOf(Path file) throws IOException {
+  static Optional<Path> findLoopDevice(Path file) throws IOException {
     String name = file.toRealPath() + "\n";
-    for (String device : Objects.requireNonNullElse(DEVICES.toFile().list(), new String[0])) {
+    for (String device :
+        Objects.requireNonNullElse(DEVICES_BY_NAME.toFile().list(), new String[0])) {
       try {
-        if (Files.readString(DEVICES.resolve(device + "/loop/backing_file")).equals(name)) {
+        if (Files.readString(DEVICES_BY_NAME.resolve(device + "/loop/backing_file")).equals(name)) {
           return Optional.of(Path.of("/dev", device));
         }
       } catch (IOException e) {
@@ -78,21 +80,22 @@ public final class BlockDevice {
    * lets read-only devices be opened for writing.
    */
   static boolean isReadOnly(Path device) throws IOException {
-    Path flag = STATISTICS.resolve(number(device) + "/ro");
+    Path flag = DEVICES_BY_NUMBER.resolve(deviceNumber(device) + "/ro");
     return Files.exists(flag) && Files.readString(flag).startsWith("1");
   }
 
   /** Whether two device files name the same device, or a disk and one of its partitions. */
   static boolean overlap(Path device, Path other) throws IOException {
-    return overlap(number(device), number(other));
+    return overlap(deviceNumber(device), deviceNumber(other));
   }
 
-  private static boolean overlap(String one, String other) throws IOException {
-    if (!Files.exists(STATISTICS.resolve(one)) || !Files.exists(STATISTICS.resolve(other))) {
-      return one.equals(other);
+  private static boolean overlap(String number, String otherNumber) throws IOException {
+    if (!Files.exists(DEVICES_BY_NUMBER.resolve(number))
+        || !Files.exists(DEVICES_BY_NUMBER.resolve(otherNumber))) {
+      return number.equals(otherNumber);
     }
-    Path first = STATISTICS.resolve(one).toRealPath();
-    Path second = STATISTICS.resolve(other).toRealPath();
+    Path first = DEVICES_BY_NUMBER.resolve(number).toRealPath();
+    Path second = DEVICES_BY_NUMBER.resolve(otherNumber).toRealPath();
     return first.startsWith(second) || second.startsWith(first);
   }
 
@@ -103,14 +106,14 @@ public final class BlockDevice {
     for (String mount :
         Files.exists(MOUNTS) ? Files.readAllLines(MOUNTS, ISO_8859_1) : List.<String>of()) {
       String[] fields = mount.split(" ", -1);
-      if (fields[5].startsWith("rw") && overlap(number(device), fields[2])) {
+      if (fields[5].startsWith("rw") && overlap(deviceNumber(device), fields[2])) {
         return true;
       }
     }
     return false;
   }
 
-  private static String number(Path device) throws IOException {
+  private static String deviceNumber(Path device) throws IOException {
     return majorAndMinor((long) Files.getAttribute(device, "unix:rdev"));
   }
 }

@@ -17,12 +17,12 @@ public final class BlockDeviceWriter implements AutoCloseable {
   private static final int EBUSY = 16;
   private static final int PUNCH_HOLE_KEEP_SIZE = 3;
 
-  private static final int ZERO_BYTES = 1 << 20;
+  private static final int ZERO_BUFFER_BYTES = 1 << 20;
 
   private final Path path;
   private final int descriptor;
   private final FileChannel channel;
-  private final ByteBuffer zeros = ByteBuffer.allocateDirect(ZERO_BYTES);
+  private final ByteBuffer zeros = ByteBuffer.allocateDirect(ZERO_BUFFER_BYTES);
 
   private BlockDeviceWriter(Path path, int descriptor, FileChannel channel) {
     this.path = path;
@@ -42,7 +42,7 @@ public final class BlockDeviceWriter implements AutoCloseable {
     }
     FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
-      return new BlockDeviceWriter(path, claim(path), channel);
+      return new BlockDeviceWriter(path, openExclusively(path), channel);
     } catch (LastErrorException | LinkageError e) {
       channel.close();
       throw e instanceof LastErrorException error && error.getErrorCode() == EBUSY
@@ -53,10 +53,10 @@ public final class BlockDeviceWriter implements AutoCloseable {
     }
   }
 
-  private static int claim(Path path) {
+  private static int openExclusively(Path path) {
     int descriptor = Libc.open(path.toString(), READ_WRITE_EXCLUSIVE | Libc.CLOSE_ON_EXEC);
     try {
-      QemuImageLock.hold(descriptor);
+      QemuImageLock.acquire(descriptor);
       return descriptor;
     } catch (LastErrorException e) {
       Libc.close(descriptor);
@@ -96,8 +96,8 @@ public final class BlockDeviceWriter implements AutoCloseable {
       // zeros.
       Libc.fallocate(descriptor, PUNCH_HOLE_KEEP_SIZE, start, end - start);
     } catch (LastErrorException e) {
-      for (long at = start; at < end; at += ZERO_BYTES) {
-        write(zeros.slice(0, (int) Math.min(ZERO_BYTES, end - at)), at);
+      for (long position = start; position < end; position += ZERO_BUFFER_BYTES) {
+        write(zeros.slice(0, (int) Math.min(ZERO_BUFFER_BYTES, end - position)), position);
       }
     }
   }
@@ -109,7 +109,7 @@ public final class BlockDeviceWriter implements AutoCloseable {
         channel.write(bytes, end - bytes.remaining());
       }
     } catch (IOException e) {
-      throw cannotWrite(e);
+      throw writeFailure(e);
     }
   }
 
@@ -122,13 +122,12 @@ public final class BlockDeviceWriter implements AutoCloseable {
     try {
       channel.force(true);
     } catch (IOException e) {
-      throw cannotWrite(e);
+      throw writeFailure(e);
     }
   }
 
-  private LocalFileException cannotWrite(IOException problem) {
-    return new LocalFileException(
-        "cannot write %s: %s".formatted(path, problem.getMessage()), problem);
+  private LocalFileException writeFailure(IOException cause) {
+    return new LocalFileException("cannot write %s: %s".formatted(path, cause.getMessage()), cause);
   }
 
   @Override

@@ -46,10 +46,10 @@ public final class DiskFile implements LocalDisk {
    * Whether the file has the buffer's remaining bytes at this offset, so that they need no write.
    */
   public static boolean contains(FileChannel file, ByteBuffer block, long position) {
-    ByteBuffer present = ByteBuffer.allocate(block.remaining());
+    ByteBuffer existing = ByteBuffer.allocate(block.remaining());
     try {
-      file.read(present, position);
-      return present.flip().equals(block);
+      file.read(existing, position);
+      return existing.flip().equals(block);
     } catch (IOException e) {
       // The block is written anyway, because writing often repairs a sector that cannot be read.
       return false;
@@ -63,7 +63,7 @@ public final class DiskFile implements LocalDisk {
       return new Identity(
           attributes.size(),
           attributes.lastModifiedTime()
-              + (DiskFileRange.isBlockDevice(path) ? ", " + BlockDevice.written(path) : ""),
+              + (DiskFileRange.isBlockDevice(path) ? ", " + BlockDevice.writeCounters(path) : ""),
           String.valueOf(attributes.fileKey()));
     }
   }
@@ -99,9 +99,9 @@ public final class DiskFile implements LocalDisk {
   public void read(long position, byte[] bytes, int offset, int length) throws FailureException {
     ByteBuffer target = ByteBuffer.wrap(bytes, offset, length);
     try {
-      FileChannel from = openChannel();
+      FileChannel source = openChannel();
       while (target.hasRemaining()) {
-        if (from.read(target, position + length - target.remaining()) < 0) {
+        if (source.read(target, position + length - target.remaining()) < 0) {
           throw new EOFException("it became shorter during the import");
         }
       }

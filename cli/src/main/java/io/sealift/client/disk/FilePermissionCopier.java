@@ -16,10 +16,10 @@ import java.util.Optional;
 
 /** Passes the owner, group, mode and access list of a file on to its replacement. Thread-safe. */
 public final class FilePermissionCopier {
-  private static final String ACCESS_LIST = "system.posix_acl_access";
-  private static final int MAX_LIST_BYTES = 64 << 10;
+  private static final String ACL_ATTRIBUTE = "system.posix_acl_access";
+  private static final int MAX_ACL_BYTES = 64 << 10;
   private static final int GROUP_BITS = 0070;
-  private static final int STICKY_AND_OPEN = 01002;
+  private static final int STICKY_WORLD_WRITABLE = 01002;
 
   // Linux errno values, from asm-generic/errno.h.
   private static final int ENODATA = 61;
@@ -35,16 +35,17 @@ public final class FilePermissionCopier {
    */
   public static void check(Path file) throws IOException, CommandFailure {
     QemuImageLock.requireUnused(file);
-    Optional<Path> loop = BlockDevice.loopOf(file);
-    if (loop.isPresent()) {
+    Optional<Path> loopDevice = BlockDevice.findLoopDevice(file);
+    if (loopDevice.isPresent()) {
       throw new LocalFileException.InUse(
-          "%s is in use as %s; detach the device, or export to it".formatted(file, loop.get()));
+          "%s is in use as %s; detach the device, or export to it"
+              .formatted(file, loopDevice.get()));
     }
-    Path trial = Files.createTempFile(Directories.of(file), ".sealift", "");
+    Path probeFile = Files.createTempFile(Directories.parentOf(file), ".sealift", "");
     try {
-      copyPermissions(file, trial);
+      copyPermissions(file, probeFile);
     } finally {
-      Files.delete(trial);
+      Files.delete(probeFile);
     }
   }
 
@@ -55,56 +56,57 @@ public final class FilePermissionCopier {
    * @throws CommandFailure with {@code REFUSED} if they cannot be copied, or another user owns the
    *     older file in a world-writable sticky directory
    */
-  public static void copyPermissions(Path older, Path newer) throws IOException, CommandFailure {
-    PosixFileAttributes wanted = view(older).readAttributes();
-    PosixFileAttributeView view = view(newer);
-    PosixFileAttributes found = view.readAttributes();
-    boolean isForeign = !found.owner().equals(wanted.owner());
+  public static void copyPermissions(Path source, Path target) throws IOException, CommandFailure {
+    PosixFileAttributes sourceAttributes = view(source).readAttributes();
+    PosixFileAttributeView view = view(target);
+    PosixFileAttributes targetAttributes = view.readAttributes();
+    boolean ownerDiffers = !targetAttributes.owner().equals(sourceAttributes.owner());
     // Refuse another user's file in a directory such as /tmp: an attacker could create it there,
     // and would then own the exported disk.
-    if (isForeign && (mode(Directories.of(older)) & STICKY_AND_OPEN) == STICKY_AND_OPEN) {
+    if (ownerDiffers
+        && (mode(Directories.parentOf(source)) & STICKY_WORLD_WRITABLE) == STICKY_WORLD_WRITABLE) {
       throw CommandFailure.refused(
           "--output: %s belongs to %s, and all users can create files there; choose another output"
-              .formatted(older, wanted.owner()));
+              .formatted(source, sourceAttributes.owner()));
     }
     try {
-      if (!found.group().equals(wanted.group())) {
-        view.setGroup(wanted.group());
+      if (!targetAttributes.group().equals(sourceAttributes.group())) {
+        view.setGroup(sourceAttributes.group());
       }
       // Skip the ACL if the mode's group bits are all zero: they act as the ACL's mask, so the ACL
       // would have no effect.
-      if ((mode(older) & GROUP_BITS) != 0 && Platform.isLinux()) {
-        passAccessList(older, newer);
+      if ((mode(source) & GROUP_BITS) != 0 && Platform.isLinux()) {
+        copyAcl(source, target);
       }
-      if (!found.permissions().equals(wanted.permissions())) {
-        view.setPermissions(wanted.permissions());
+      if (!targetAttributes.permissions().equals(sourceAttributes.permissions())) {
+        view.setPermissions(sourceAttributes.permissions());
       }
-      if (isForeign) {
-        view.setOwner(wanted.owner());
+      if (ownerDiffers) {
+        view.setOwner(sourceAttributes.owner());
       }
     } catch (FileSystemException | LastErrorException | LinkageError e) {
       throw CommandFailure.refused(
           "--output: cannot keep the owner (%s:%s) and rights of %s; run as root, or delete the file"
-              .formatted(wanted.owner(), wanted.group(), older),
+              .formatted(sourceAttributes.owner(), sourceAttributes.group(), source),
           e);
     }
   }
 
-  private static void passAccessList(Path older, Path newer) {
-    byte[] list = accessList(older);
-    if (list.length > 0) {
-      Libc.lsetxattr(newer.toString(), ACCESS_LIST, list, list.length, 0);
-    } else if (accessList(newer).length > 0) {
+  private static void copyAcl(Path source, Path target) {
+    byte[] acl = readAcl(source);
+    if (acl.length > 0) {
+      Libc.lsetxattr(target.toString(), ACL_ATTRIBUTE, acl, acl.length, 0);
+    } else if (readAcl(target).length > 0) {
       // Removes the access list that the new file has inherited from its directory.
-      Libc.lremovexattr(newer.toString(), ACCESS_LIST);
+      Libc.lremovexattr(target.toString(), ACL_ATTRIBUTE);
     }
   }
 
-  private static byte[] accessList(Path file) {
-    byte[] list = new byte[MAX_LIST_BYTES];
+  private static byte[] readAcl(Path file) {
+    byte[] acl = new byte[MAX_ACL_BYTES];
     try {
       return Arrays.copyOf(
-          list, (int) Libc.lgetxattr(file.toString(), ACCESS_LIST, list, list.length));
+          acl, (int) Libc.lgetxattr(file.toString(), ACL_ATTRIBUTE, acl, acl.length));
     } catch (LastErrorException e) {
       if (e.getErrorCode() == ENODATA || e.getErrorCode() == EOPNOTSUPP) {
         return new byte[0];

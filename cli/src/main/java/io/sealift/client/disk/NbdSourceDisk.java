@@ -42,13 +42,13 @@ public final class NbdSourceDisk implements LocalDisk {
    */
   private static final Duration ABORT_DELAY = Duration.ofSeconds(1);
 
-  private static final int READ_BYTES = 1 << 20;
+  private static final int MAX_READ_BYTES = 1 << 20;
 
   /** The alignment of reads, because some servers accept only whole sectors. */
   private static final int SECTOR_BYTES = 4 << 10;
 
-  private static final int MIN_UNIT_BYTES = 64 << 10;
-  private static final int MAX_UNITS = 1 << 22;
+  private static final int MIN_GRANULE_BYTES = 64 << 10;
+  private static final int MAX_GRANULES = 1 << 22;
 
   private final NbdAddress address;
   private final SocketChannel channel;
@@ -56,13 +56,13 @@ public final class NbdSourceDisk implements LocalDisk {
   /**
    * Runs all socket I/O, because interrupting a caller's thread during I/O would close the channel.
    */
-  private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(work -> new Thread(work, "nbd-client"));
+  private final ExecutorService ioExecutor =
+      Executors.newSingleThreadExecutor(task -> new Thread(task, "nbd-client"));
 
   private final NbdClient client;
-  private final long unitBytes;
-  private final BitSet dataUnits = new BitSet();
-  private final byte[] buffer = new byte[READ_BYTES];
+  private final long granuleBytes;
+  private final BitSet dataGranules = new BitSet();
+  private final byte[] buffer = new byte[MAX_READ_BYTES];
   private final Lock bufferLock = new ReentrantLock();
 
   /** The first I/O failure, if any. All later calls fail with the same error. */
@@ -78,19 +78,19 @@ public final class NbdSourceDisk implements LocalDisk {
     this.address = address;
     this.channel = SocketChannel.open(StandardProtocolFamily.UNIX);
     try {
-      client = call(this::connect, HANDSHAKE_TIMEOUT);
+      client = runOnIoThread(this::connect, HANDSHAKE_TIMEOUT);
       if (!client.isReadOnly()) {
         throw new ImageRefusedException(
             "the export is writable, so it may change; use a backup job or a read-only snapshot");
       }
       ImageInspector.requireSize(sizeBytes());
-      unitBytes = Math.max(MIN_UNIT_BYTES, Long.highestOneBit(sizeBytes() / MAX_UNITS));
-      for (long mapped = 0; mapped < sizeBytes(); ) {
-        long position = mapped;
-        mapped = call(() -> client.findData(position, this::addData), TIMEOUT);
+      granuleBytes = Math.max(MIN_GRANULE_BYTES, Long.highestOneBit(sizeBytes() / MAX_GRANULES));
+      for (long mappedBytes = 0; mappedBytes < sizeBytes(); ) {
+        long position = mappedBytes;
+        mappedBytes = runOnIoThread(() -> client.findData(position, this::markData), TIMEOUT);
       }
     } catch (IOException | InterruptedException | ImageRefusedException e) {
-      thread.shutdownNow();
+      ioExecutor.shutdownNow();
       channel.close();
       throw e;
     }
@@ -106,17 +106,17 @@ public final class NbdSourceDisk implements LocalDisk {
     return NbdClient.open(channel, address.export());
   }
 
-  private void addData(long start, long end) {
-    dataUnits.set((int) (start / unitBytes), (int) ((end - 1) / unitBytes) + 1);
+  private void markData(long start, long end) {
+    dataGranules.set((int) (start / granuleBytes), (int) ((end - 1) / granuleBytes) + 1);
   }
 
-  private <T> T call(Callable<T> work, Duration timeout)
+  private <T> T runOnIoThread(Callable<T> task, Duration timeout)
       throws LocalFileException, InterruptedException {
     Future<T> result =
-        thread.submit(
+        ioExecutor.submit(
             () -> {
               try {
-                return work.call();
+                return task.call();
               } catch (IOException e) {
                 throw fail(e);
               }
@@ -130,18 +130,18 @@ public final class NbdSourceDisk implements LocalDisk {
     }
   }
 
-  private LocalFileException fail(IOException problem) {
-    IOException first =
-        Objects.requireNonNullElse(failure.compareAndExchange(null, problem), problem);
+  private LocalFileException fail(IOException cause) {
+    IOException firstFailure =
+        Objects.requireNonNullElse(failure.compareAndExchange(null, cause), cause);
     try {
       channel.close();
     } catch (IOException e) {
-      first.addSuppressed(e);
+      firstFailure.addSuppressed(e);
     }
     String reason =
-        String.valueOf(first.getMessage())
+        String.valueOf(firstFailure.getMessage())
             .replaceFirst("^(Broken pipe|Connection reset.*)", "the connection was closed");
-    return new LocalFileException("cannot read %s: %s".formatted(address, reason), first);
+    return new LocalFileException("cannot read %s: %s".formatted(address, reason), firstFailure);
   }
 
   @Override
@@ -156,19 +156,19 @@ public final class NbdSourceDisk implements LocalDisk {
 
   @Override
   public long nextData(long position) {
-    int unit = dataUnits.nextSetBit((int) (position / unitBytes));
-    return unit < 0 ? Long.MAX_VALUE : Math.max(position, unit * unitBytes);
+    int granule = dataGranules.nextSetBit((int) (position / granuleBytes));
+    return granule < 0 ? Long.MAX_VALUE : Math.max(position, granule * granuleBytes);
   }
 
   @Override
   public long endOfData(long position) {
-    return dataUnits.nextClearBit((int) (position / unitBytes)) * unitBytes;
+    return dataGranules.nextClearBit((int) (position / granuleBytes)) * granuleBytes;
   }
 
   @Override
-  public void read(long position, byte[] into, int offset, int length) throws FailureException {
+  public void read(long position, byte[] target, int offset, int length) throws FailureException {
     try {
-      read(ByteBuffer.wrap(into, offset, length), position);
+      read(ByteBuffer.wrap(target, offset, length), position);
     } catch (LocalFileException e) {
       throw e.asFailure();
     } catch (InterruptedException e) {
@@ -177,25 +177,25 @@ public final class NbdSourceDisk implements LocalDisk {
     }
   }
 
-  private void read(ByteBuffer into, long position)
+  private void read(ByteBuffer target, long position)
       throws LocalFileException, InterruptedException {
-    Objects.checkFromIndexSize(position, into.remaining(), sizeBytes());
-    long end = position + into.remaining();
+    Objects.checkFromIndexSize(position, target.remaining(), sizeBytes());
+    long end = position + target.remaining();
     long sectorsEnd = Math.min(sizeBytes(), end + Math.floorMod(-end, SECTOR_BYTES));
     bufferLock.lockInterruptibly();
     try {
-      while (into.hasRemaining()) {
-        int skipped = Math.floorMod(end - into.remaining(), SECTOR_BYTES);
-        long start = end - into.remaining() - skipped;
-        int length = (int) Math.min(READ_BYTES, sectorsEnd - start);
+      while (target.hasRemaining()) {
+        int leadingBytes = Math.floorMod(end - target.remaining(), SECTOR_BYTES);
+        long start = end - target.remaining() - leadingBytes;
+        int length = (int) Math.min(MAX_READ_BYTES, sectorsEnd - start);
         byte[] sectors =
-            call(
+            runOnIoThread(
                 () -> {
                   client.read(start, buffer, length);
                   return buffer;
                 },
                 TIMEOUT);
-        into.put(sectors, skipped, Math.min(into.remaining(), length - skipped));
+        target.put(sectors, leadingBytes, Math.min(target.remaining(), length - leadingBytes));
       }
     } finally {
       bufferLock.unlock();
@@ -221,13 +221,13 @@ public final class NbdSourceDisk implements LocalDisk {
   public void close() throws IOException {
     try (channel) {
       Future<?> unused =
-          thread.submit(
+          ioExecutor.submit(
               () -> {
                 client.disconnect();
                 return client;
               });
-      thread.shutdown();
-      thread.awaitTermination(1, TimeUnit.SECONDS);
+      ioExecutor.shutdown();
+      ioExecutor.awaitTermination(1, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

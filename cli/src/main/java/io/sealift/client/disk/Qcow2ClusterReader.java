@@ -26,11 +26,11 @@ public final class Qcow2ClusterReader implements FileDisk.SparseFile {
 
   // These limits cap memory use at about 50 MiB. Clusters beyond them are ignored.
   private static final int MAX_TABLES = 1 << 20;
-  private static final int MAX_RUNS = 1 << 20;
+  private static final int MAX_EXTENTS = 1 << 20;
 
   private final FileDisk.SparseFile file;
   private final long sizeBytes;
-  private final List<Extent> runs = new ArrayList<>();
+  private final List<Extent> extents = new ArrayList<>();
 
   /**
    * A range of the virtual disk that is contiguous in the file. Its file offset is {@code start +
@@ -50,7 +50,7 @@ public final class Qcow2ClusterReader implements FileDisk.SparseFile {
    * @throws FailureException with {@code FILE_REFUSED} if the file cannot be read
    */
   public static FileDisk.SparseFile of(FileDisk.SparseFile file) throws FailureException {
-    ByteBuffer header = range(file, 0, HEADER_BYTES);
+    ByteBuffer header = readRange(file, 0, HEADER_BYTES);
     if (!header.hasRemaining() || header.getInt(0) != Qcow2Layout.MAGIC) {
       return file;
     }
@@ -59,14 +59,15 @@ public final class Qcow2ClusterReader implements FileDisk.SparseFile {
     if (clusterBits < MIN_CLUSTER_BITS || clusterBits > MAX_CLUSTER_BITS || sizeBytes < 1) {
       return file;
     }
-    int tables = (int) Math.min(MAX_TABLES, Integer.toUnsignedLong(header.getInt(36)));
-    Qcow2ClusterReader clusters = new Qcow2ClusterReader(file, sizeBytes);
-    clusters.addTables(range(file, header.getLong(40), tables * Long.BYTES), 1 << clusterBits);
-    return clusters;
+    int tableCount = (int) Math.min(MAX_TABLES, Integer.toUnsignedLong(header.getInt(36)));
+    Qcow2ClusterReader reader = new Qcow2ClusterReader(file, sizeBytes);
+    reader.addTables(
+        readRange(file, header.getLong(40), tableCount * Long.BYTES), 1 << clusterBits);
+    return reader;
   }
 
   /** Reads a byte range, or returns an empty buffer if the range is not within the file. */
-  private static ByteBuffer range(FileDisk.SparseFile file, long position, int length)
+  private static ByteBuffer readRange(FileDisk.SparseFile file, long position, int length)
       throws FailureException {
     if (position < 0 || position > file.sizeBytes() - length) {
       return ByteBuffer.allocate(0);
@@ -81,9 +82,10 @@ public final class Qcow2ClusterReader implements FileDisk.SparseFile {
     long clustersLeft = file.sizeBytes() / clusterBytes;
     long tableBytes = (long) clusterBytes / Long.BYTES * clusterBytes;
     for (long start = 0; l1.hasRemaining() && clustersLeft > 0; start += tableBytes) {
-      long table = l1.getLong() & OFFSET_MASK;
-      if (table != 0) {
-        clustersLeft -= 1 + addClusters(range(file, table, clusterBytes), start, clusterBytes);
+      long tableOffset = l1.getLong() & OFFSET_MASK;
+      if (tableOffset != 0) {
+        clustersLeft -=
+            1 + addClusters(readRange(file, tableOffset, clusterBytes), start, clusterBytes);
       }
     }
   }
@@ -96,40 +98,51 @@ public final class Qcow2ClusterReader implements FileDisk.SparseFile {
    */
   private long addClusters(ByteBuffer l2, long start, int clusterBytes) {
     long added = 0;
-    for (long at = start; l2.hasRemaining() && runs.size() < MAX_RUNS; at += clusterBytes) {
+    for (long diskOffset = start;
+        l2.hasRemaining() && extents.size() < MAX_EXTENTS;
+        diskOffset += clusterBytes) {
       long entry = l2.getLong();
       long offset = entry & OFFSET_MASK;
       if ((entry & COMPRESSED_OR_ZERO) == 0 && offset != 0 && offset < file.sizeBytes()) {
-        add(new Extent(at, at + Math.min(clusterBytes, file.sizeBytes() - offset), offset - at));
+        add(
+            new Extent(
+                diskOffset,
+                diskOffset + Math.min(clusterBytes, file.sizeBytes() - offset),
+                offset - diskOffset));
         added++;
       }
     }
     return added;
   }
 
-  private void add(Extent run) {
-    int last = runs.size() - 1;
-    if (last >= 0 && runs.get(last).end() == run.start() && runs.get(last).shift() == run.shift()) {
-      runs.set(last, new Extent(runs.get(last).start(), run.end(), run.shift()));
+  private void add(Extent extent) {
+    int lastIndex = extents.size() - 1;
+    if (lastIndex >= 0
+        && extents.get(lastIndex).end() == extent.start()
+        && extents.get(lastIndex).shift() == extent.shift()) {
+      extents.set(
+          lastIndex, new Extent(extents.get(lastIndex).start(), extent.end(), extent.shift()));
     } else {
-      runs.add(run);
+      extents.add(extent);
     }
   }
 
   /** Returns the first extent that ends after this disk offset, or an empty sentinel extent. */
-  private Extent runFrom(long position) {
-    int found =
+  private Extent extentFrom(long position) {
+    int searchResult =
         Collections.binarySearch(
-            runs, new Extent(0, position + 1, 0), Comparator.comparingLong(Extent::end));
-    int index = found >= 0 ? found : -found - 1;
-    return index < runs.size() ? runs.get(index) : new Extent(Long.MAX_VALUE, Long.MAX_VALUE, 0);
+            extents, new Extent(0, position + 1, 0), Comparator.comparingLong(Extent::end));
+    int index = searchResult >= 0 ? searchResult : -searchResult - 1;
+    return index < extents.size()
+        ? extents.get(index)
+        : new Extent(Long.MAX_VALUE, Long.MAX_VALUE, 0);
   }
 
   /** Returns the file offset of a range of the disk. Empty unless the file has it in one piece. */
   OptionalLong filePosition(long position, int length) {
-    Extent run = runFrom(position);
-    return run.start() <= position && position + length <= run.end()
-        ? OptionalLong.of(position + run.shift())
+    Extent extent = extentFrom(position);
+    return extent.start() <= position && position + length <= extent.end()
+        ? OptionalLong.of(position + extent.shift())
         : OptionalLong.empty();
   }
 
@@ -140,25 +153,27 @@ public final class Qcow2ClusterReader implements FileDisk.SparseFile {
 
   @Override
   public long nextData(long position) {
-    return Math.max(position, runFrom(position).start());
+    return Math.max(position, extentFrom(position).start());
   }
 
   @Override
   public long endOfData(long position) {
-    return runFrom(position).end();
+    return extentFrom(position).end();
   }
 
   @Override
-  public void read(long position, byte[] into, int offset, int length) throws FailureException {
-    Arrays.fill(into, offset, offset + length, (byte) 0);
+  public void read(long position, byte[] target, int offset, int length) throws FailureException {
+    Arrays.fill(target, offset, offset + length, (byte) 0);
     long end = position + length;
-    for (Extent run = runFrom(position); run.start() < end; run = runFrom(run.end())) {
-      long from = Math.max(position, run.start());
+    for (Extent extent = extentFrom(position);
+        extent.start() < end;
+        extent = extentFrom(extent.end())) {
+      long from = Math.max(position, extent.start());
       file.read(
-          from + run.shift(),
-          into,
+          from + extent.shift(),
+          target,
           offset + (int) (from - position),
-          (int) (Math.min(end, run.end()) - from));
+          (int) (Math.min(end, extent.end()) - from));
     }
   }
 }

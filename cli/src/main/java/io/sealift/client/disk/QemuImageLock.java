@@ -35,14 +35,15 @@ public final class QemuImageLock {
   private static final int FLOCK_START = 8;
   private static final int FLOCK_LENGTH = 16;
 
-  private static final Path LOCKS = Path.of("/proc/locks");
-  private static final File PROCESSES = new File("/proc");
+  private static final Path PROC_LOCKS = Path.of("/proc/locks");
+  private static final File PROC_DIRECTORY = new File("/proc");
 
   /**
    * Local file systems, for which {@code /proc/locks} is complete. For NFS, it lacks other clients'
    * locks.
    */
-  private static final Set<String> LOCAL = Set.of("ext4", "xfs", "btrfs", "zfs", "tmpfs");
+  private static final Set<String> LOCAL_FILE_SYSTEMS =
+      Set.of("ext4", "xfs", "btrfs", "zfs", "tmpfs");
 
   private record Range(long first, long last) {}
 
@@ -66,14 +67,15 @@ public final class QemuImageLock {
    * Checks that no VM has this file or device open for writing. Read-only use, such as for a
    * backing file, is allowed. Does nothing if the file is missing.
    *
-   * @param shown the path to name in the error message
+   * @param displayPath the path to name in the error message
    * @throws LocalFileException.InUse if a VM can write it
    * @throws AccessDeniedException if the user cannot read it
    */
-  public static void requireUnwritten(Path disk, Path shown) throws IOException {
+  public static void requireNoWriter(Path disk, Path displayPath) throws IOException {
     if (isLocked(disk, WRITING)) {
       throw new LocalFileException.InUse(
-          "%s is in use by a VM; stop the VM, or import a snapshot of the disk".formatted(shown));
+          "%s is in use by a VM; stop the VM, or import a snapshot of the disk"
+              .formatted(displayPath));
     }
   }
 
@@ -91,13 +93,13 @@ public final class QemuImageLock {
     }
     // For a small local file, check /proc/locks first, because that is faster than loading the
     // native library.
-    if (SparseFileExtents.isSmall(disk) && isLocal(disk) && !isListed(disk, range)) {
+    if (SparseFileExtents.isSmall(disk) && isLocal(disk) && !isInProcLocks(disk, range)) {
       return false;
     }
     try {
-      return ask(disk, range);
+      return queryKernel(disk, range);
     } catch (LastErrorException | LinkageError e) {
-      return Files.isReadable(LOCKS) && isListed(disk, range);
+      return Files.isReadable(PROC_LOCKS) && isInProcLocks(disk, range);
     }
   }
 
@@ -107,13 +109,13 @@ public final class QemuImageLock {
    * of other users.
    */
   private static boolean isLockedUnderAnotherName(Path device, Range range) {
-    for (File process : entries(PROCESSES)) {
-      for (File facts : entries(new File(process, "fdinfo"))) {
-        Path open = process.toPath().resolve("fd/" + facts.getName());
+    for (File process : entries(PROC_DIRECTORY)) {
+      for (File fdInfo : entries(new File(process, "fdinfo"))) {
+        Path openFile = process.toPath().resolve("fd/" + fdInfo.getName());
         try {
-          if (hasLock(facts.toPath(), "\\d+", range)
-              && DiskFileRange.isBlockDevice(open)
-              && BlockDevice.overlap(device, open)) {
+          if (hasLock(fdInfo.toPath(), "\\d+", range)
+              && DiskFileRange.isBlockDevice(openFile)
+              && BlockDevice.overlap(device, openFile)) {
             return true;
           }
         } catch (IOException e) {
@@ -135,7 +137,9 @@ public final class QemuImageLock {
       Matcher mount =
           Pattern.compile("(?m)^\\d+ \\d+ " + device + " .* - (\\S+)")
               .matcher(Files.readString(BlockDevice.MOUNTS));
-      return Files.isReadable(LOCKS) && mount.find() && LOCAL.contains(mount.group(1));
+      return Files.isReadable(PROC_LOCKS)
+          && mount.find()
+          && LOCAL_FILE_SYSTEMS.contains(mount.group(1));
     } catch (IOException e) {
       return false;
     }
@@ -146,14 +150,15 @@ public final class QemuImageLock {
    * its inode alone, because on btrfs the device number in that list differs from the one that
    * {@code stat} returns.
    */
-  private static boolean isListed(Path disk, Range range) throws IOException {
-    return hasLock(LOCKS, String.valueOf(Files.getAttribute(disk, "unix:ino")), range);
+  private static boolean isInProcLocks(Path disk, Range range) throws IOException {
+    return hasLock(PROC_LOCKS, String.valueOf(Files.getAttribute(disk, "unix:ino")), range);
   }
 
-  private static boolean hasLock(Path list, String inodePattern, Range range) throws IOException {
+  private static boolean hasLock(Path lockList, String inodePattern, Range range)
+      throws IOException {
     Matcher lock =
         Pattern.compile("ADVISORY .*:" + inodePattern + " (\\d+) (\\d+)")
-            .matcher(Files.readString(list));
+            .matcher(Files.readString(lockList));
     while (lock.find()) {
       if (Long.parseLong(lock.group(1)) <= range.last()
           && Long.parseLong(lock.group(2)) >= range.first()) {
@@ -167,12 +172,12 @@ public final class QemuImageLock {
    * Asks the kernel ({@code F_OFD_GETLK}) whether any process has locked this byte range. Java's
    * API has no such query: it could only try to take the lock, which needs write access.
    */
-  private static boolean ask(Path disk, Range range) {
-    byte[] bytes = writeLock(range);
+  private static boolean queryKernel(Path disk, Range range) {
+    byte[] flock = encodeWriteLock(range);
     int descriptor = Libc.open(disk.toString(), Libc.CLOSE_ON_EXEC);
     try {
-      Libc.fcntl(descriptor, F_OFD_GETLK, bytes);
-      return ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getShort(0) != F_UNLCK;
+      Libc.fcntl(descriptor, F_OFD_GETLK, flock);
+      return ByteBuffer.wrap(flock).order(ByteOrder.nativeOrder()).getShort(0) != F_UNLCK;
     } finally {
       Libc.close(descriptor);
     }
@@ -184,11 +189,11 @@ public final class QemuImageLock {
    *
    * @throws LastErrorException if a VM uses it
    */
-  static void hold(int descriptor) {
-    Libc.fcntl(descriptor, F_OFD_SETLK, writeLock(ANY_USE));
+  static void acquire(int descriptor) {
+    Libc.fcntl(descriptor, F_OFD_SETLK, encodeWriteLock(ANY_USE));
   }
 
-  private static byte[] writeLock(Range range) {
+  private static byte[] encodeWriteLock(Range range) {
     return ByteBuffer.allocate(FLOCK_BYTES)
         .order(ByteOrder.nativeOrder())
         .putShort(0, F_WRLCK)

@@ -35,13 +35,14 @@ public final class Reflinks {
    * @return false if the older file or the file system does not allow it; some blocks may be filled
    */
   public static boolean cloneBlocks(
-      Path older, Path target, ExportFileLayout layout, List<BlockSet> blocks) {
-    if (!Platform.isLinux() || !Files.isRegularFile(older) || SparseFileExtents.isSmall(older)) {
+      Path base, Path target, ExportFileLayout layout, List<BlockSet> blocks) {
+    if (!Platform.isLinux() || !Files.isRegularFile(base) || SparseFileExtents.isSmall(base)) {
       return false;
     }
-    try (DiskFile file = DiskFile.open(older, Files.size(older));
-        Descriptor from = new Descriptor(Libc.open(older.toString(), Libc.CLOSE_ON_EXEC));
-        Descriptor to =
+    try (DiskFile file = DiskFile.open(base, Files.size(base));
+        Descriptor sourceDescriptor =
+            new Descriptor(Libc.open(base.toString(), Libc.CLOSE_ON_EXEC));
+        Descriptor targetDescriptor =
             new Descriptor(Libc.open(target.toString(), WRITE_ONLY | Libc.CLOSE_ON_EXEC))) {
       if (!(Qcow2ClusterReader.of(file) instanceof Qcow2ClusterReader clusters)) {
         return false;
@@ -51,13 +52,16 @@ public final class Reflinks {
         for (int block : segment.numbers()) {
           long position = segment.geometry().blockOffset(segment.segment(), block);
           int length = segment.length(block);
-          OptionalLong source = clusters.filePosition(position, length);
+          OptionalLong sourceOffset = clusters.filePosition(position, length);
           // The kernel refuses an unaligned range, which the last block of a disk can be.
-          if (source.isPresent() && length % Qcow2Layout.CLUSTER_BYTES == 0) {
+          if (sourceOffset.isPresent() && length % Qcow2Layout.CLUSTER_BYTES == 0) {
             long[] range = {
-              from.number(), source.getAsLong(), length, layout.filePosition(position)
+              sourceDescriptor.number(),
+              sourceOffset.getAsLong(),
+              length,
+              layout.filePosition(position)
             };
-            Libc.ioctl(to.number(), CLONE_RANGE, range);
+            Libc.ioctl(targetDescriptor.number(), CLONE_RANGE, range);
             hasCloned = true;
           }
         }

@@ -18,13 +18,13 @@ final class SparseFileExtents implements AutoCloseable {
   private static final int SEEK_DATA = 3;
   private static final int SEEK_HOLE = 4;
   private static final int ENXIO = 6;
-  private static final int UNKNOWN = -1;
+  private static final int NO_DESCRIPTOR = -1;
 
   /**
    * Files up to this size are read whole, which is faster than loading the native library to find
    * their holes.
    */
-  private static final long SMALL_BYTES = 16 << 20;
+  private static final long SMALL_FILE_BYTES = 16 << 20;
 
   private final int descriptor;
 
@@ -32,7 +32,7 @@ final class SparseFileExtents implements AutoCloseable {
    * Caches the last data extent found, because {@code SEEK_HOLE} may scan every page and is too
    * slow to repeat for each segment.
    */
-  private volatile Extent last = new Extent(0, 0);
+  private volatile Extent lastExtent = new Extent(0, 0);
 
   private record Extent(long start, long end) {
     boolean contains(long position) {
@@ -47,14 +47,14 @@ final class SparseFileExtents implements AutoCloseable {
   /** Opens the file a second time, to get a native descriptor for finding its holes. */
   static SparseFileExtents of(Path file) {
     if (isSmall(file) || !Platform.isLinux()) {
-      return new SparseFileExtents(UNKNOWN);
+      return new SparseFileExtents(NO_DESCRIPTOR);
     }
     try {
       return new SparseFileExtents(Libc.open(file.toString(), Libc.CLOSE_ON_EXEC));
     } catch (LastErrorException | LinkageError e) {
       // If holes cannot be detected, the whole file is read. This is slower, but correct.
       LOGGER.atDebug().addKeyValue("reason", e.toString()).log("holes are not known");
-      return new SparseFileExtents(UNKNOWN);
+      return new SparseFileExtents(NO_DESCRIPTOR);
     }
   }
 
@@ -63,7 +63,7 @@ final class SparseFileExtents implements AutoCloseable {
    * find its holes.
    */
   static boolean isSmall(Path file) {
-    return Files.isRegularFile(file) && file.toFile().length() <= SMALL_BYTES;
+    return Files.isRegularFile(file) && file.toFile().length() <= SMALL_FILE_BYTES;
   }
 
   /**
@@ -71,7 +71,7 @@ final class SparseFileExtents implements AutoCloseable {
    * Long#MAX_VALUE} if only a hole follows.
    */
   long nextData(long position) {
-    if (descriptor == UNKNOWN || last.contains(position)) {
+    if (descriptor == NO_DESCRIPTOR || lastExtent.contains(position)) {
       return position;
     }
     try {
@@ -86,17 +86,17 @@ final class SparseFileExtents implements AutoCloseable {
    * Long#MAX_VALUE} if that is not known.
    */
   long endOfData(long position) {
-    if (descriptor == UNKNOWN) {
+    if (descriptor == NO_DESCRIPTOR) {
       return Long.MAX_VALUE;
     }
-    Extent known = last;
-    if (known.contains(position)) {
-      return known.end();
+    Extent cached = lastExtent;
+    if (cached.contains(position)) {
+      return cached.end();
     }
     try {
       // Advance by at least one byte, in case another program has just punched a hole here.
       long end = Math.max(position + 1, Libc.lseek(descriptor, position, SEEK_HOLE));
-      last = new Extent(position, end);
+      lastExtent = new Extent(position, end);
       return end;
     } catch (LastErrorException e) {
       return Long.MAX_VALUE;
@@ -105,7 +105,7 @@ final class SparseFileExtents implements AutoCloseable {
 
   @Override
   public void close() {
-    if (descriptor != UNKNOWN) {
+    if (descriptor != NO_DESCRIPTOR) {
       Libc.close(descriptor);
     }
   }

@@ -61,14 +61,14 @@ public record Checksum(String hex) {
   public Checksum compute(Path file, ProgressDisplay display)
       throws IOException, InterruptedException {
     MessageDigest digest = newDigest();
-    try (SymlinkSafeFile opened = SymlinkSafeFile.of(file);
-        FileChannel channel = FileChannel.open(opened.path())) {
+    try (SymlinkSafeFile safeFile = SymlinkSafeFile.of(file);
+        FileChannel channel = FileChannel.open(safeFile.path())) {
       long size = channel.size();
-      ByteBuffer piece = ByteBuffer.allocate(1 << 20);
-      for (long done = 0; channel.read(piece.clear()) >= 0; ) {
-        done += piece.position();
-        digest.update(piece.flip());
-        display.report("checksum", "reading", done, size);
+      ByteBuffer buffer = ByteBuffer.allocate(1 << 20);
+      for (long bytesRead = 0; channel.read(buffer.clear()) >= 0; ) {
+        bytesRead += buffer.position();
+        digest.update(buffer.flip());
+        display.report("checksum", "reading", bytesRead, size);
       }
     } catch (ClosedByInterruptException e) {
       throw new InterruptedException();
@@ -79,14 +79,14 @@ public record Checksum(String hex) {
   /**
    * Refuses a file with another checksum.
    *
-   * @param shown the file's name for the message
+   * @param displayName the file's name for the message
    * @throws CommandFailure with {@code REFUSED} if the checksums differ
    */
-  public void require(Checksum actual, String shown) throws CommandFailure {
+  public void require(Checksum actual, String displayName) throws CommandFailure {
     if (!equals(actual)) {
       throw CommandFailure.refused(
           "%s has the wrong checksum: expected %s, found %s; nothing was imported"
-              .formatted(shown, this, actual));
+              .formatted(displayName, this, actual));
     }
   }
 

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 public record ChecksumLine(String algorithm, String name, String hex) {
   static final String SHA_1 = "SHA-1";
 
-  private static final Map<Integer, String> BY_DIGITS =
+  private static final Map<Integer, String> ALGORITHM_BY_DIGITS =
       Map.of(40, SHA_1, 64, "SHA-256", 128, "SHA-512");
   private static final String HEX = "(?<hex>[0-9a-fA-F]{40,128})";
   private static final String NAME = "(?:\\./)?(?<name>.{1,4096})";
@@ -34,14 +34,14 @@ public record ChecksumLine(String algorithm, String name, String hex) {
   /**
    * Decodes a checksum file as UTF-8, and removes the byte order mark that Windows programs write.
    */
-  public static String textOf(byte[] list) {
-    return new String(list, StandardCharsets.UTF_8).replace("\uFEFF", "");
+  public static String textOf(byte[] content) {
+    return new String(content, StandardCharsets.UTF_8).replace("\uFEFF", "");
   }
 
   /**
    * Parses a GNU-style checksum line, {@code HEX name}. Returns empty if the line has another form.
    */
-  static Optional<ChecksumLine> gnu(String line) {
+  static Optional<ChecksumLine> parseGnu(String line) {
     return of(GNU.matcher(line));
   }
 
@@ -49,18 +49,18 @@ public record ChecksumLine(String algorithm, String name, String hex) {
    * Parses a BSD-style checksum line, {@code SHA256 (name) = HEX}. Returns empty if the line has
    * another form.
    */
-  public static Optional<ChecksumLine> bsd(String line) {
-    Matcher parts = BSD.matcher(line);
-    return of(parts).filter(entry -> entry.algorithm.equals("SHA-" + parts.group("kind")));
+  public static Optional<ChecksumLine> parseBsd(String line) {
+    Matcher matcher = BSD.matcher(line);
+    return of(matcher).filter(entry -> entry.algorithm.equals("SHA-" + matcher.group("kind")));
   }
 
-  private static Optional<ChecksumLine> of(Matcher parts) {
-    if (!parts.matches()) {
+  private static Optional<ChecksumLine> of(Matcher matcher) {
+    if (!matcher.matches()) {
       return Optional.empty();
     }
-    String hex = parts.group("hex");
-    return Optional.ofNullable(BY_DIGITS.get(hex.length()))
-        .map(algorithm -> new ChecksumLine(algorithm, parts.group("name"), hex));
+    String hex = matcher.group("hex");
+    return Optional.ofNullable(ALGORITHM_BY_DIGITS.get(hex.length()))
+        .map(algorithm -> new ChecksumLine(algorithm, matcher.group("name"), hex));
   }
 
   /** Reads the stream to its end, and returns whether it has this checksum. */

@@ -33,54 +33,55 @@ public final class ChecksumList {
     if (text.strip().matches("[0-9a-fA-F]{128}|[0-9a-fA-F]{64}")) {
       return new Checksum(text.strip());
     }
-    Set<Checksum> exact = new HashSet<>();
-    Set<Checksum> inDirectories = new HashSet<>();
+    Set<Checksum> exactMatches = new HashSet<>();
+    Set<Checksum> suffixMatches = new HashSet<>();
     boolean hasEntries = false;
     for (Iterator<String> lines = signedLines(text).iterator(); lines.hasNext(); ) {
-      Optional<ChecksumLine> entry = entry(lines.next());
+      Optional<ChecksumLine> entry = parseEntry(lines.next());
       if (entry.isPresent()) {
         hasEntries = true;
-        String listed = entry.get().name();
-        if (listed.equals(name)) {
-          exact.add(new Checksum(entry.get().hex()));
-        } else if (name.isEmpty() || listed.endsWith("/" + name)) {
-          inDirectories.add(new Checksum(entry.get().hex()));
+        String entryName = entry.get().name();
+        if (entryName.equals(name)) {
+          exactMatches.add(new Checksum(entry.get().hex()));
+        } else if (name.isEmpty() || entryName.endsWith("/" + name)) {
+          suffixMatches.add(new Checksum(entry.get().hex()));
         }
       }
     }
     if (!hasEntries) {
       throw CommandFailure.refused("is not a list of SHA-256 or SHA-512 checksums with file names");
     }
-    Set<Checksum> found = exact.isEmpty() ? inDirectories : exact;
+    Set<Checksum> matches = exactMatches.isEmpty() ? suffixMatches : exactMatches;
     // An exactly matching name may have one checksum per algorithm. A match that ignores
     // directories must be unique, because it could refer to different files.
-    long allowed = exact.isEmpty() ? 1 : found.stream().map(Checksum::bits).distinct().count();
-    if (found.size() > allowed) {
+    long maxMatches =
+        exactMatches.isEmpty() ? 1 : matches.stream().map(Checksum::bits).distinct().count();
+    if (matches.size() > maxMatches) {
       throw CommandFailure.refused(
           "has several checksums%s; give the right one as sha256:HEX or sha512:HEX"
               .formatted(
                   name.isEmpty() ? ", and the input has no file name" : " for \"" + name + "\""));
     }
-    return found.stream()
+    return matches.stream()
         .max(Comparator.comparingInt(Checksum::bits))
         .orElseThrow(() -> CommandFailure.refused("has no checksum for \"%s\"".formatted(name)));
   }
 
   private static Stream<String> signedLines(String text) {
-    String start = "-----BEGIN PGP SIGNED MESSAGE-----";
+    String signedHeader = "-----BEGIN PGP SIGNED MESSAGE-----";
     Stream<String> lines = text.lines().map(String::strip);
-    return text.lines().anyMatch(line -> line.strip().equals(start))
+    return text.lines().anyMatch(line -> line.strip().equals(signedHeader))
         ? lines
-            .dropWhile(line -> !line.equals(start))
+            .dropWhile(line -> !line.equals(signedHeader))
             .dropWhile(line -> !line.isEmpty())
             .takeWhile(line -> !line.equals("-----BEGIN PGP SIGNATURE-----"))
             .map(line -> line.startsWith("- ") ? line.substring(2) : line)
         : lines;
   }
 
-  private static Optional<ChecksumLine> entry(String line) {
-    return ChecksumLine.gnu(line)
-        .or(() -> ChecksumLine.bsd(line))
+  private static Optional<ChecksumLine> parseEntry(String line) {
+    return ChecksumLine.parseGnu(line)
+        .or(() -> ChecksumLine.parseBsd(line))
         .filter(entry -> !entry.algorithm().equals(ChecksumLine.SHA_1));
   }
 }

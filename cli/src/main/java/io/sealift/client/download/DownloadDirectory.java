@@ -32,13 +32,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DownloadDirectory {
   /** A download that no run has used for this long is deleted. */
-  private static final Duration KEPT = Duration.ofDays(7);
+  private static final Duration RETENTION = Duration.ofDays(7);
 
   /**
    * The number of hex digits in a download's subdirectory name. Their value is the offset of the
    * byte that the download locks in the shared lock file.
    */
-  private static final int DIGITS = 15;
+  private static final int ENTRY_NAME_DIGITS = 15;
 
   private final Path root;
 
@@ -103,11 +103,11 @@ public final class DownloadDirectory {
       // The directory exists from an earlier run, or another user has created it. The owner is
       // checked below.
     }
-    PosixFileAttributes found =
+    PosixFileAttributes attributes =
         Files.readAttributes(root, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-    if (!found.isDirectory()
-        || !found.permissions().equals(Directories.OWNER_ONLY)
-        || !Directories.isOwn(root, root)) {
+    if (!attributes.isDirectory()
+        || !attributes.permissions().equals(Directories.OWNER_ONLY)
+        || !Directories.isOwnedByCurrentUser(root, root)) {
       throw new AccessDeniedException(root.toString());
     }
     return new DownloadDirectory(root);
@@ -119,7 +119,7 @@ public final class DownloadDirectory {
    */
   Path entry(String key) {
     return root.resolve(
-        Hashes.sha256Hex(key.getBytes(StandardCharsets.UTF_8)).substring(0, DIGITS));
+        Hashes.sha256Hex(key.getBytes(StandardCharsets.UTF_8)).substring(0, ENTRY_NAME_DIGITS));
   }
 
   /**
@@ -128,29 +128,29 @@ public final class DownloadDirectory {
    * @return a channel that holds the lock until it is closed; empty if another run holds it
    */
   Optional<FileChannel> lock(Path entry) throws IOException {
-    FileChannel locks =
+    FileChannel lockChannel =
         FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
-      if (tryLock(locks, entry) == null) {
-        locks.close();
+      if (tryLock(lockChannel, entry) == null) {
+        lockChannel.close();
         return Optional.empty();
       }
       Instant now = Instant.now();
       Files.setLastModifiedTime(Files.createDirectories(entry), FileTime.from(now));
-      deleteOlderThan(now.minus(KEPT), locks);
-      return Optional.of(locks);
+      deleteOlderThan(now.minus(RETENTION), lockChannel);
+      return Optional.of(lockChannel);
     } catch (IOException e) {
-      locks.close();
+      lockChannel.close();
       throw e;
     }
   }
 
-  private void deleteOlderThan(Instant limit, FileChannel locks) throws IOException {
+  private void deleteOlderThan(Instant cutoff, FileChannel lockChannel) throws IOException {
     try (DirectoryStream<Path> entries =
-        Files.newDirectoryStream(root, "[0-9a-f]".repeat(DIGITS))) {
+        Files.newDirectoryStream(root, "[0-9a-f]".repeat(ENTRY_NAME_DIGITS))) {
       for (Path entry : entries) {
-        if (entry.toFile().lastModified() < limit.toEpochMilli()) {
-          try (@Nullable FileLock lock = tryLock(locks, entry)) {
+        if (entry.toFile().lastModified() < cutoff.toEpochMilli()) {
+          try (@Nullable FileLock lock = tryLock(lockChannel, entry)) {
             if (lock != null) {
               Directories.delete(entry);
             }
@@ -160,9 +160,10 @@ public final class DownloadDirectory {
     }
   }
 
-  private static @Nullable FileLock tryLock(FileChannel locks, Path entry) throws IOException {
+  private static @Nullable FileLock tryLock(FileChannel lockChannel, Path entry)
+      throws IOException {
     try {
-      return locks.tryLock(Long.parseLong(entry.getFileName().toString(), 16), 1, false);
+      return lockChannel.tryLock(Long.parseLong(entry.getFileName().toString(), 16), 1, false);
     } catch (OverlappingFileLockException e) {
       return null;
     }

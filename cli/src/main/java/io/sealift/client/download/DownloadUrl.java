@@ -24,17 +24,17 @@ public final class DownloadUrl {
    * Matches ambiguous URLs such as {@code https://a:12/b@c}. That could mean the user {@code a}
    * with the password {@code 12/b}, or the host {@code a} with port 12 and the path {@code /b@c}.
    */
-  private static final String UNCLEAR = "://[^/?#@:]*:[^/?#@]*/[^?#]*@";
+  private static final String AMBIGUOUS_CREDENTIALS = "://[^/?#@:]*:[^/?#@]*/[^?#]*@";
 
   private static final int MAX_PORT = 65_535;
 
   private final URI target;
-  private final String shown;
+  private final String displayText;
   private final Optional<String> credentials;
 
-  private DownloadUrl(URI target, String shown, Optional<String> credentials) {
+  private DownloadUrl(URI target, String displayText, Optional<String> credentials) {
     this.target = target;
-    this.shown = shown;
+    this.displayText = displayText;
     this.credentials = credentials;
   }
 
@@ -50,26 +50,28 @@ public final class DownloadUrl {
    *     omits the URL, which can contain secrets
    */
   public static DownloadUrl parse(String text) {
-    if (text.matches("(?s)\\w+" + UNCLEAR + ".*")) {
+    if (text.matches("(?s)\\w+" + AMBIGUOUS_CREDENTIALS + ".*")) {
       throw new IllegalArgumentException(
           "the URL is ambiguous; write / in a password as %2F, and @ in a path as %40");
     }
-    return read(text);
+    return parseUnambiguous(text);
   }
 
-  private static DownloadUrl read(String text) {
-    Matcher parts = URL.matcher(text);
-    if (!parts.matches()) {
+  private static DownloadUrl parseUnambiguous(String text) {
+    Matcher matcher = URL.matcher(text);
+    if (!matcher.matches()) {
       throw new IllegalArgumentException("only https:// and http:// URLs are supported");
     }
-    String shown = parts.group(1).toLowerCase(Locale.ROOT) + escaped(parts.group(3));
+    String displayText =
+        matcher.group(1).toLowerCase(Locale.ROOT) + percentEncode(matcher.group(3));
     try {
-      URI target = new URI(shown + escaped(Objects.requireNonNullElse(parts.group(4), "")));
+      URI target =
+          new URI(displayText + percentEncode(Objects.requireNonNullElse(matcher.group(4), "")));
       if (target.getHost() == null || target.getPort() > MAX_PORT) {
         throw new URISyntaxException("", "no host");
       }
       return new DownloadUrl(
-          target, shown, Optional.ofNullable(parts.group(2)).map(Urls::credentials));
+          target, displayText, Optional.ofNullable(matcher.group(2)).map(Urls::credentials));
     } catch (URISyntaxException | IllegalArgumentException e) {
       // The cause is left out, because its message contains the URL.
       throw new IllegalArgumentException(
@@ -86,7 +88,7 @@ public final class DownloadUrl {
       return argument;
     }
     return argument
-        .replaceFirst(UNCLEAR + "|://[^/?#]*@", "://USER:PASSWORD@")
+        .replaceFirst(AMBIGUOUS_CREDENTIALS + "|://[^/?#]*@", "://USER:PASSWORD@")
         .replaceFirst("(?s)(://[^?#]*)[?#].*", "$1?QUERY");
   }
 
@@ -95,22 +97,22 @@ public final class DownloadUrl {
    * quotes that URL.
    */
   public static String withoutSecrets(String message, String[] arguments) {
-    String safe = message;
+    String redacted = message;
     for (String argument : arguments) {
       if (argument.contains("://")) {
         String url = argument.substring(argument.indexOf("://"));
-        safe = safe.replace(url, withoutSecrets(url));
+        redacted = redacted.replace(url, withoutSecrets(url));
       }
     }
-    return safe;
+    return redacted;
   }
 
   /** Percent-encodes the characters that browsers and servers tolerate but {@link URI} rejects. */
-  private static String escaped(String text) {
+  private static String percentEncode(String text) {
     StringBuilder escaped = new StringBuilder();
-    for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
-      boolean isPlain = each > ' ' && "\"<>\\^`{|}".indexOf(each) < 0;
-      escaped.append(isPlain ? Character.toString(each) : "%%%02X".formatted(each));
+    for (byte octet : text.getBytes(StandardCharsets.UTF_8)) {
+      boolean isAllowed = octet > ' ' && "\"<>\\^`{|}".indexOf(octet) < 0;
+      escaped.append(isAllowed ? Character.toString(octet) : "%%%02X".formatted(octet));
     }
     return escaped.toString();
   }
@@ -120,7 +122,7 @@ public final class DownloadUrl {
    *
    * @throws IllegalArgumentException if the target is malformed, or leads from HTTPS to HTTP
    */
-  DownloadUrl redirected(String location) {
+  DownloadUrl resolveRedirect(String location) {
     String origin = target.getScheme() + "://" + target.getRawAuthority();
     String path = target.getRawPath().isEmpty() ? "/" : target.getRawPath();
     String absolute;
@@ -134,7 +136,7 @@ public final class DownloadUrl {
               + (location.startsWith("?") ? path : path.substring(0, path.lastIndexOf('/') + 1))
               + location;
     }
-    DownloadUrl next = read(absolute);
+    DownloadUrl next = parseUnambiguous(absolute);
     if (isSecure() && !next.isSecure()) {
       throw new IllegalArgumentException("it leads from https to http");
     }
@@ -142,10 +144,11 @@ public final class DownloadUrl {
         isSecure() == next.isSecure()
             && target.getHost().equalsIgnoreCase(next.target.getHost())
             && Urls.port(target) == Urls.port(next.target);
-    URI normal = next.target.getRawPath().contains("./") ? next.target.normalize() : next.target;
+    URI normalized =
+        next.target.getRawPath().contains("./") ? next.target.normalize() : next.target;
     return new DownloadUrl(
-        normal,
-        next.shown,
+        normalized,
+        next.displayText,
         isSameServer ? next.credentials.or(() -> credentials) : next.credentials);
   }
 
@@ -155,7 +158,7 @@ public final class DownloadUrl {
 
   /** The last part of the path, decoded; empty if the path ends with a slash. */
   public String fileName() {
-    return Urls.decoded(target.getRawPath().substring(target.getRawPath().lastIndexOf('/') + 1));
+    return Urls.decode(target.getRawPath().substring(target.getRawPath().lastIndexOf('/') + 1));
   }
 
   /** The URL to request: with the query, without the credentials. */
@@ -165,12 +168,12 @@ public final class DownloadUrl {
 
   /** The value of the header {@code Authorization}, if the URL has credentials. */
   Optional<String> authorization() {
-    return credentials.map(Urls::basic);
+    return credentials.map(Urls::basicAuthorization);
   }
 
   /** The URL without its secrets and its fragment. */
   @Override
   public String toString() {
-    return shown;
+    return displayText;
   }
 }

@@ -38,44 +38,47 @@ import javax.net.ssl.SSLSocketFactory;
  * thread-safe.
  */
 public final class HttpDownloadClient {
-  static final int PIECE_BYTES = 256 << 10;
+  static final int BUFFER_BYTES = 256 << 10;
 
   private static final int MAX_REDIRECTS = 10;
-  private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
-  private static final Set<Integer> PASSING = Set.of(408, 429, 500, 502, 503, 504);
+  private static final Set<Integer> REDIRECT_STATUSES = Set.of(301, 302, 303, 307, 308);
+  private static final Set<Integer> RETRYABLE_STATUSES = Set.of(408, 429, 500, 502, 503, 504);
 
   private final ProxySettings proxies;
-  private final SystemTrustStore authorities;
-  private final Duration stall;
-  private final Duration timeout;
-  private final Consumer<String> notes;
-  private Optional<SSLSocketFactory> trust = Optional.empty();
-  private boolean wasAnswered;
+  private final SystemTrustStore trustStore;
+  private final Duration stallTimeout;
+  private final Duration retryTimeout;
+  private final Consumer<String> messages;
+  private Optional<SSLSocketFactory> socketFactory = Optional.empty();
+  private boolean hasReachedServer;
 
   /**
    * Creates a client with the default timeouts: 30 seconds for a stalled connection, and 2 minutes
    * of retries without progress. If the server is unreachable from the start, the client fails at
    * once, because a user is waiting.
    *
-   * @param notes receives a line for each retry
+   * @param messages receives a line for each retry
    */
-  public HttpDownloadClient(Map<String, String> environment, Consumer<String> notes) {
-    this(environment, notes, Duration.ofSeconds(30), Duration.ofMinutes(2));
+  public HttpDownloadClient(Map<String, String> environment, Consumer<String> messages) {
+    this(environment, messages, Duration.ofSeconds(30), Duration.ofMinutes(2));
   }
 
   /**
    * Creates a client with custom timeouts.
    *
-   * @param stall how long a connection may stall before it is closed
-   * @param timeout how long to keep retrying while no new bytes arrive
+   * @param stallTimeout how long a connection may stall before it is closed
+   * @param retryTimeout how long to keep retrying while no new bytes arrive
    */
   HttpDownloadClient(
-      Map<String, String> environment, Consumer<String> notes, Duration stall, Duration timeout) {
+      Map<String, String> environment,
+      Consumer<String> messages,
+      Duration stallTimeout,
+      Duration retryTimeout) {
     this.proxies = new ProxySettings(environment);
-    this.authorities = SystemTrustStore.of(environment);
-    this.notes = notes;
-    this.stall = stall;
-    this.timeout = timeout;
+    this.trustStore = SystemTrustStore.of(environment);
+    this.messages = messages;
+    this.stallTimeout = stallTimeout;
+    this.retryTimeout = retryTimeout;
   }
 
   interface Attempt<T> {
@@ -88,28 +91,25 @@ public final class HttpDownloadClient {
    * @throws CommandFailure with {@code NOT_FOUND} for HTTP 404 or 410, {@code REFUSED} for denied
    *     access or an oversized file, or {@code FAILED} if the server stays unreachable
    */
-  public byte[] read(DownloadUrl address, int maxBytes)
-      throws InterruptedException, CommandFailure {
-    return repeat(
-        address,
+  public byte[] read(DownloadUrl url, int maxBytes) throws InterruptedException, CommandFailure {
+    return withRetries(
+        url,
         () -> 0,
         () -> {
-          try (HttpCall response = get(address, Map.of())) {
-            requireStatus(address, response, HttpURLConnection.HTTP_OK);
+          try (HttpCall call = get(url, Map.of())) {
+            requireStatus(url, call, HttpURLConnection.HTTP_OK);
             ByteArrayOutputStream content = new ByteArrayOutputStream();
-            byte[] buffer = new byte[PIECE_BYTES];
-            for (ByteBuffer piece = response.read(buffer);
-                piece.hasRemaining();
-                piece = response.read(buffer)) {
-              content.write(piece.array(), piece.arrayOffset(), piece.limit());
+            byte[] buffer = new byte[BUFFER_BYTES];
+            for (ByteBuffer chunk = call.read(buffer);
+                chunk.hasRemaining();
+                chunk = call.read(buffer)) {
+              content.write(chunk.array(), chunk.arrayOffset(), chunk.limit());
               if (content.size() > maxBytes) {
                 throw failure(
-                    ExitCode.REFUSED,
-                    address,
-                    "it is larger than " + QuantityFormat.bytes(maxBytes));
+                    ExitCode.REFUSED, url, "it is larger than " + QuantityFormat.bytes(maxBytes));
               }
             }
-            if (content.size() < response.length()) {
+            if (content.size() < call.length()) {
               throw new EOFException("the connection ended early");
             }
             return content.toByteArray();
@@ -123,140 +123,140 @@ public final class HttpDownloadClient {
    * @param progress returns the number of bytes received; only exceeding its earlier maximum counts
    *     as progress
    */
-  <T> T repeat(DownloadUrl address, LongSupplier progress, Attempt<T> attempt)
+  <T> T withRetries(DownloadUrl url, LongSupplier progress, Attempt<T> attempt)
       throws InterruptedException, CommandFailure {
-    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION, timeout);
-    long most = progress.getAsLong();
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION, retryTimeout);
+    long maxProgress = progress.getAsLong();
     while (true) {
       try {
         return attempt.run();
       } catch (IOException e) {
-        if (progress.getAsLong() > most) {
-          most = progress.getAsLong();
-          retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION, timeout);
+        if (progress.getAsLong() > maxProgress) {
+          maxProgress = progress.getAsLong();
+          retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION, retryTimeout);
         }
-        if (retries.isOver()) {
-          throw failure(ExitCode.FAILED, address, reason(e));
+        if (retries.isTimedOut()) {
+          throw failure(ExitCode.FAILED, url, reason(e));
         }
-        notes.accept("download: %s; trying again".formatted(reason(e)));
+        messages.accept("download: %s; trying again".formatted(reason(e)));
         retries.pause();
       }
     }
   }
 
   /** Sends a GET request, follows redirects, and returns the final response. */
-  HttpCall get(DownloadUrl address, Map<String, String> headers)
+  HttpCall get(DownloadUrl url, Map<String, String> headers)
       throws IOException, InterruptedException, CommandFailure {
-    DownloadUrl current = address;
+    DownloadUrl current = url;
     for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
-      HttpCall response = request(address, current, headers);
-      if (!REDIRECTS.contains(response.status()) || response.header("Location").isEmpty()) {
-        return response;
+      HttpCall call = request(url, current, headers);
+      if (!REDIRECT_STATUSES.contains(call.status()) || call.header("Location").isEmpty()) {
+        return call;
       }
-      try (response) {
-        current = current.redirected(response.header("Location"));
+      try (call) {
+        current = current.resolveRedirect(call.header("Location"));
       } catch (IllegalArgumentException e) {
-        throw failure(ExitCode.REFUSED, address, "a redirect is refused: " + e.getMessage());
+        throw failure(ExitCode.REFUSED, url, "a redirect is refused: " + e.getMessage());
       }
     }
-    throw failure(ExitCode.FAILED, address, "more than %d redirects".formatted(MAX_REDIRECTS));
+    throw failure(ExitCode.FAILED, url, "more than %d redirects".formatted(MAX_REDIRECTS));
   }
 
-  private HttpCall request(DownloadUrl address, DownloadUrl current, Map<String, String> headers)
+  private HttpCall request(DownloadUrl url, DownloadUrl current, Map<String, String> headers)
       throws IOException, InterruptedException, CommandFailure {
-    Map<String, String> all = new TreeMap<>(headers);
-    current.authorization().ifPresent(value -> all.put("Authorization", value));
-    HttpCall response;
+    Map<String, String> requestHeaders = new TreeMap<>(headers);
+    current.authorization().ifPresent(value -> requestHeaders.put("Authorization", value));
+    HttpCall call;
     String server;
     try {
-      server = current.target().getHost() + proxies.route(current.target());
-      response =
+      server = current.target().getHost() + proxies.describeRoute(current.target());
+      call =
           new HttpCall(
               "GET",
               current.target(),
-              all,
-              HttpTarget.of(current.target(), trust(current), proxies),
-              stall);
+              requestHeaders,
+              HttpTarget.of(current.target(), socketFactoryFor(current), proxies),
+              stallTimeout);
     } catch (IOException e) {
       throw CommandFailure.usage(reason(e), e);
     }
     try {
-      response.open();
-      wasAnswered = true;
-      return response;
+      call.open();
+      hasReachedServer = true;
+      return call;
     } catch (InterruptedException e) {
-      response.close();
+      call.close();
       throw e;
     } catch (IOException e) {
-      response.close();
+      call.close();
       String reason =
           e instanceof ProxyException
               ? reason(e)
               : "cannot reach %s: %s".formatted(server, reason(e));
-      if (isUntrusted(e) || (!wasAnswered && isUnreachable(e))) {
-        throw failure(ExitCode.FAILED, address, reason);
+      if (isUntrusted(e) || (!hasReachedServer && isUnreachable(e))) {
+        throw failure(ExitCode.FAILED, url, reason);
       }
       throw new IOException(reason, e);
     }
   }
 
-  private Optional<SSLSocketFactory> trust(DownloadUrl address) {
-    if (trust.isEmpty() && address.isSecure()) {
-      trust = Optional.of(authorities.context().getSocketFactory());
+  private Optional<SSLSocketFactory> socketFactoryFor(DownloadUrl url) {
+    if (socketFactory.isEmpty() && url.isSecure()) {
+      socketFactory = Optional.of(trustStore.context().getSocketFactory());
     }
-    return trust;
+    return socketFactory;
   }
 
-  private static boolean isUntrusted(IOException problem) {
-    return problem instanceof SSLHandshakeException
-        && problem.getCause() instanceof CertificateException;
+  private static boolean isUntrusted(IOException exception) {
+    return exception instanceof SSLHandshakeException
+        && exception.getCause() instanceof CertificateException;
   }
 
-  private static boolean isUnreachable(IOException problem) {
-    return problem instanceof UnknownHostException
-        || problem instanceof SSLException
-        || problem instanceof ConnectException
-        || problem instanceof ProxyException;
+  private static boolean isUnreachable(IOException exception) {
+    return exception instanceof UnknownHostException
+        || exception instanceof SSLException
+        || exception instanceof ConnectException
+        || exception instanceof ProxyException;
   }
 
-  private static String reason(IOException problem) {
-    String text = Objects.requireNonNullElse(problem.getMessage(), "the connection failed");
-    Optional<String> refused = TlsErrorClassifier.of(problem);
-    if (refused.isPresent()) {
-      return "its certificate " + refused.get();
+  private static String reason(IOException exception) {
+    String text = Objects.requireNonNullElse(exception.getMessage(), "the connection failed");
+    Optional<String> certificateProblem = TlsErrorClassifier.of(exception);
+    if (certificateProblem.isPresent()) {
+      return "its certificate " + certificateProblem.get();
     }
-    if (isUntrusted(problem) && text.contains("PKIX path building")) {
+    if (isUntrusted(exception) && text.contains("PKIX path building")) {
       return "its certificate is not trusted; add its authority to this machine's trust store, or"
           + " name a PEM file in SSL_CERT_FILE";
     }
 
-    return problem instanceof UnknownHostException ? "unknown host " + text : text;
+    return exception instanceof UnknownHostException ? "unknown host " + text : text;
   }
 
   /**
    * Throws unless the response has the expected status. The error never quotes the server's
    * untrusted text.
    */
-  static void requireStatus(DownloadUrl address, HttpCall response, int expected)
+  static void requireStatus(DownloadUrl url, HttpCall call, int expected)
       throws IOException, CommandFailure {
-    int status = response.status();
+    int status = call.status();
     if (status == expected) {
       return;
     }
     String reason =
         status < 0 ? "the answer is not HTTP" : "the server answered with status " + status;
-    if (PASSING.contains(status)) {
+    if (RETRYABLE_STATUSES.contains(status)) {
       throw new IOException(reason);
     }
     throw switch (status) {
-      case 404, 410 -> failure(ExitCode.NOT_FOUND, address, reason + " (not found)");
-      case 401, 403 -> failure(ExitCode.REFUSED, address, reason + " (access denied)");
-      case 407 -> failure(ExitCode.FAILED, address, ProxySettings.REFUSED);
-      default -> failure(ExitCode.FAILED, address, reason);
+      case 404, 410 -> failure(ExitCode.NOT_FOUND, url, reason + " (not found)");
+      case 401, 403 -> failure(ExitCode.REFUSED, url, reason + " (access denied)");
+      case 407 -> failure(ExitCode.FAILED, url, ProxySettings.AUTH_REFUSED_MESSAGE);
+      default -> failure(ExitCode.FAILED, url, reason);
     };
   }
 
-  static CommandFailure failure(ExitCode code, DownloadUrl address, String reason) {
-    return new CommandFailure(code, "cannot download %s: %s".formatted(address, reason));
+  static CommandFailure failure(ExitCode code, DownloadUrl url, String reason) {
+    return new CommandFailure(code, "cannot download %s: %s".formatted(url, reason));
   }
 }

@@ -30,7 +30,7 @@ final class PartialDownload implements AutoCloseable {
   private String validator = "";
   private long total = -1;
   private long size;
-  private long saved;
+  private long savedBytes;
 
   /**
    * Opens the partial file of an earlier run, or creates it. The caller must hold the download's
@@ -42,7 +42,7 @@ final class PartialDownload implements AutoCloseable {
   PartialDownload(Path file, String checksum) throws IOException {
     this.stateFile = ClientStateFileCodec.file(file.resolveSibling(".state.json"), State.class);
     this.checksum = checksum;
-    Optional<State> earlier =
+    Optional<State> savedState =
         stateFile
             .readOrEmpty()
             .filter(
@@ -50,11 +50,11 @@ final class PartialDownload implements AutoCloseable {
                     state.checksum().equals(checksum)
                         && state.bytes() > 0
                         && state.bytes() <= file.toFile().length());
-    if (earlier.isPresent()) {
-      validator = earlier.get().validator();
-      total = earlier.get().total();
-      size = earlier.get().bytes();
-      saved = size;
+    if (savedState.isPresent()) {
+      validator = savedState.get().validator();
+      total = savedState.get().total();
+      size = savedState.get().bytes();
+      savedBytes = size;
     } else {
       Files.deleteIfExists(stateFile.path());
     }
@@ -106,7 +106,7 @@ final class PartialDownload implements AutoCloseable {
     try {
       content.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
       size += bytes.remaining();
-      if (size - saved >= SAVE_EVERY_BYTES) {
+      if (size - savedBytes >= SAVE_EVERY_BYTES) {
         save();
       }
     } catch (IOException e) {
@@ -121,7 +121,7 @@ final class PartialDownload implements AutoCloseable {
   private void save() throws IOException {
     content.getFD().sync();
     stateFile.write(new State(checksum, validator, total, size));
-    saved = size;
+    savedBytes = size;
   }
 
   @Override

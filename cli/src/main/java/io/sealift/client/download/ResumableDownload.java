@@ -30,23 +30,23 @@ import java.util.regex.Pattern;
  * Confined to one thread.
  */
 public final class ResumableDownload implements AutoCloseable {
-  private static final String ANSWER = "answer";
+  private static final String VALUE_FILE = "answer";
   private static final Pattern RANGE =
       Pattern.compile("bytes ([0-9]{1,18})-[0-9]{1,18}/([0-9]{1,18})");
   private static final int RANGE_NOT_SATISFIABLE = 416;
-  private static final int MAX_NAME = 150;
+  private static final int MAX_NAME_LENGTH = 150;
 
-  private final DownloadUrl address;
-  private final Optional<Checksum> expected;
+  private final DownloadUrl url;
+  private final Optional<Checksum> expectedChecksum;
   private final DownloadDirectory directory;
-  private final HttpDownloadClient web;
+  private final HttpDownloadClient client;
   private final long maxBytes;
-  private final Consumer<String> notes;
-  private final Path entry;
+  private final Consumer<String> messages;
+  private final Path entryDirectory;
   private Optional<FileChannel> lock = Optional.empty();
 
   /** Whether the file was resumed, and so combines bytes of several responses. */
-  private boolean isJoined;
+  private boolean isResumed;
 
   private long receivedBytes;
 
@@ -54,32 +54,35 @@ public final class ResumableDownload implements AutoCloseable {
    * Prepares a download, and sends nothing yet.
    *
    * @param maxBytes the maximum file size
-   * @param notes receives messages for the user
+   * @param messages receives messages for the user
    */
   public ResumableDownload(
-      DownloadUrl address,
-      Optional<Checksum> expected,
+      DownloadUrl downloadUrl,
+      Optional<Checksum> expectedChecksum,
       DownloadDirectory directory,
-      HttpDownloadClient web,
+      HttpDownloadClient client,
       long maxBytes,
-      Consumer<String> notes) {
-    this.address = address;
-    this.expected = expected;
+      Consumer<String> messages) {
+    this.url = downloadUrl;
+    this.expectedChecksum = expectedChecksum;
     this.directory = directory;
-    this.web = web;
+    this.client = client;
     this.maxBytes = maxBytes;
-    this.notes = notes;
+    this.messages = messages;
     // A presigned URL's query changes each time, so omit it from the cache key if a checksum
     // identifies the file.
-    String url = address.target().toString();
-    this.entry =
-        directory.entry(expected.isPresent() ? url.split("\\?", 2)[0] : "unchecked " + url);
+    String url = downloadUrl.target().toString();
+    this.entryDirectory =
+        directory.entry(expectedChecksum.isPresent() ? url.split("\\?", 2)[0] : "unchecked " + url);
   }
 
   public Path file() {
-    String name = address.fileName().replaceAll("[^A-Za-z0-9._+-]", "_");
-    String end = name.substring(Math.max(0, name.length() - MAX_NAME));
-    return entry.resolve(end.isEmpty() || end.startsWith(".") ? "download" + end : end);
+    String name = url.fileName().replaceAll("[^A-Za-z0-9._+-]", "_");
+    String truncatedName = name.substring(Math.max(0, name.length() - MAX_NAME_LENGTH));
+    return entryDirectory.resolve(
+        truncatedName.isEmpty() || truncatedName.startsWith(".")
+            ? "download" + truncatedName
+            : truncatedName);
   }
 
   /**
@@ -91,45 +94,45 @@ public final class ResumableDownload implements AutoCloseable {
    */
   public void fetch(ProgressDisplay display)
       throws IOException, InterruptedException, CommandFailure {
-    lock = directory.lock(entry);
+    lock = directory.lock(entryDirectory);
     if (lock.isEmpty()) {
       throw HttpDownloadClient.failure(
-          ExitCode.REFUSED, address, "another import uses this download; wait until it ends");
+          ExitCode.REFUSED, url, "another import uses this download; wait until it ends");
     }
     receive(display);
-    if (expected.isEmpty()) {
+    if (expectedChecksum.isEmpty()) {
       return;
     }
-    Checksum actual = expected.get().compute(file(), display);
-    if (!actual.equals(expected.get()) && isJoined) {
-      notes.accept("download: the continued file has the wrong checksum; starting again");
+    Checksum actual = expectedChecksum.get().compute(file(), display);
+    if (!actual.equals(expectedChecksum.get()) && isResumed) {
+      messages.accept("download: the continued file has the wrong checksum; starting again");
       Files.delete(file());
       receive(display);
-      actual = expected.get().compute(file(), display);
+      actual = expectedChecksum.get().compute(file(), display);
     }
-    if (!actual.equals(expected.get())) {
+    if (!actual.equals(expectedChecksum.get())) {
       delete();
     }
-    expected.get().require(actual, address.toString());
+    expectedChecksum.get().require(actual, url.toString());
   }
 
   private void receive(ProgressDisplay display)
       throws IOException, InterruptedException, CommandFailure {
-    long started = System.nanoTime();
+    long startNanos = System.nanoTime();
     receivedBytes = 0;
-    try (PartialDownload part =
-        new PartialDownload(file(), expected.map(Checksum::toString).orElse(""))) {
-      isJoined = part.size() > 0;
-      if (expected.isEmpty() || part.size() != part.total()) {
-        long unused = web.repeat(address, part::size, () -> attempt(part, display));
+    try (PartialDownload partial =
+        new PartialDownload(file(), expectedChecksum.map(Checksum::toString).orElse(""))) {
+      isResumed = partial.size() > 0;
+      if (expectedChecksum.isEmpty() || partial.size() != partial.total()) {
+        long unused = client.withRetries(url, partial::size, () -> attempt(partial, display));
       }
     } catch (UncheckedIOException e) {
       delete();
       throw HttpDownloadClient.failure(
           ExitCode.FAILED,
-          address,
+          url,
           "cannot write in %s: %s; --temp-dir names another directory"
-              .formatted(entry, Objects.requireNonNull(e.getCause()).getMessage()));
+              .formatted(entryDirectory, Objects.requireNonNull(e.getCause()).getMessage()));
     } catch (CommandFailure e) {
       if (Files.size(file()) == 0) {
         delete();
@@ -137,12 +140,12 @@ public final class ResumableDownload implements AutoCloseable {
       throw e;
     }
     if (receivedBytes > 0) {
-      notes.accept(
+      messages.accept(
           "Downloaded %s: %s"
               .formatted(
-                  address,
-                  QuantityFormat.moved(
-                      receivedBytes, Duration.ofNanos(System.nanoTime() - started))));
+                  url,
+                  QuantityFormat.bytesAtRate(
+                      receivedBytes, Duration.ofNanos(System.nanoTime() - startNanos))));
     }
   }
 
@@ -150,34 +153,34 @@ public final class ResumableDownload implements AutoCloseable {
    * Makes one download attempt, resuming with a range request if possible. Returns the file's total
    * size.
    */
-  private long attempt(PartialDownload part, ProgressDisplay display)
+  private long attempt(PartialDownload partial, ProgressDisplay display)
       throws IOException, InterruptedException, CommandFailure {
-    if (part.size() > 0 && (expected.isPresent() || !part.validator().isEmpty())) {
+    if (partial.size() > 0 && (expectedChecksum.isPresent() || !partial.validator().isEmpty())) {
       // Asks again for the last known byte, so that the range is valid even if the file is already
       // complete.
       Map<String, String> headers =
-          new HashMap<>(Map.of("Range", "bytes=%d-".formatted(part.size() - 1)));
+          new HashMap<>(Map.of("Range", "bytes=%d-".formatted(partial.size() - 1)));
       // Send If-Range only if no checksum is expected: mirrors have different ETags for the same
       // file, and the checksum detects a changed file anyway.
-      if (expected.isEmpty()) {
-        headers.put("If-Range", part.validator());
+      if (expectedChecksum.isEmpty()) {
+        headers.put("If-Range", partial.validator());
       }
-      try (HttpCall response = web.get(address, headers)) {
-        if (response.status() != HttpURLConnection.HTTP_PARTIAL
-            && response.status() != RANGE_NOT_SATISFIABLE
-            && response.header("Content-Range").isEmpty()) {
-          return fromStart(response, part, display);
+      try (HttpCall call = client.get(url, headers)) {
+        if (call.status() != HttpURLConnection.HTTP_PARTIAL
+            && call.status() != RANGE_NOT_SATISFIABLE
+            && call.header("Content-Range").isEmpty()) {
+          return downloadFromStart(call, partial, display);
         }
-        long total = continuedTotal(response, part);
+        long total = totalIfResumable(call, partial);
         if (total >= 0) {
-          isJoined = true;
-          notes.accept("download: continuing after " + QuantityFormat.bytes(part.size()));
-          return copy(response, 1, total, part, display);
+          isResumed = true;
+          messages.accept("download: continuing after " + QuantityFormat.bytes(partial.size()));
+          return appendBody(call, 1, total, partial, display);
         }
       }
     }
-    try (HttpCall response = web.get(address, Map.of())) {
-      return fromStart(response, part, display);
+    try (HttpCall call = client.get(url, Map.of())) {
+      return downloadFromStart(call, partial, display);
     }
   }
 
@@ -185,106 +188,106 @@ public final class ResumableDownload implements AutoCloseable {
    * Returns the file's total size if the response correctly resumes the partial download, or else
    * -1. Checks the headers itself, because some servers ignore {@code If-Range}.
    */
-  private long continuedTotal(HttpCall response, PartialDownload part) {
-    Matcher range = RANGE.matcher(response.header("Content-Range"));
-    if (response.status() != HttpURLConnection.HTTP_PARTIAL || !range.matches()) {
+  private long totalIfResumable(HttpCall call, PartialDownload partial) {
+    Matcher range = RANGE.matcher(call.header("Content-Range"));
+    if (call.status() != HttpURLConnection.HTTP_PARTIAL || !range.matches()) {
       return -1;
     }
     long total = Long.parseLong(range.group(2));
 
-    boolean fits =
-        Long.parseLong(range.group(1)) == part.size() - 1
-            && (part.total() < 0 ? total >= part.size() : total == part.total())
-            && (expected.isPresent() || validator(response).equals(part.validator()));
-    return fits ? total : -1;
+    boolean isResumable =
+        Long.parseLong(range.group(1)) == partial.size() - 1
+            && (partial.total() < 0 ? total >= partial.size() : total == partial.total())
+            && (expectedChecksum.isPresent() || validator(call).equals(partial.validator()));
+    return isResumable ? total : -1;
   }
 
   /**
    * Returns the validator for {@code If-Range}: a strong ETag, or else {@code Last-Modified}. A
    * weak ETag does not guarantee equal bytes.
    */
-  private static String validator(HttpCall response) {
-    String tag = response.header("ETag");
-    String found = tag.isEmpty() || tag.startsWith("W/") ? response.header("Last-Modified") : tag;
-    return found.matches("[ -~]{1,500}") ? found : "";
+  private static String validator(HttpCall call) {
+    String etag = call.header("ETag");
+    String validator =
+        etag.isEmpty() || etag.startsWith("W/") ? call.header("Last-Modified") : etag;
+    return validator.matches("[ -~]{1,500}") ? validator : "";
   }
 
-  private long fromStart(HttpCall response, PartialDownload part, ProgressDisplay display)
+  private long downloadFromStart(HttpCall call, PartialDownload partial, ProgressDisplay display)
       throws IOException, InterruptedException, CommandFailure {
-    HttpDownloadClient.requireStatus(address, response, HttpURLConnection.HTTP_OK);
-    if (expected.isEmpty() && response.length() < 0 && !response.isChunked()) {
+    HttpDownloadClient.requireStatus(url, call, HttpURLConnection.HTTP_OK);
+    if (expectedChecksum.isEmpty() && call.length() < 0 && !call.isChunked()) {
       throw refused(
           "the server does not tell the size, so a cut file would look whole; use --checksum");
     }
-    if (expected.isEmpty()
-        && response
-            .header("Content-Type")
+    if (expectedChecksum.isEmpty()
+        && call.header("Content-Type")
             .matches("(?is)(text|application)/(.*\\+)?(html|json|xml)\\b.*")) {
       throw refused(
           "the server sent a web page or a message, not a disk; check the URL, or use --checksum");
     }
     // Refuse an encoded body, except for .gz and .zst files: some servers declare the file's own
     // compression as Content-Encoding.
-    if (!response.header("Content-Encoding").matches("(?i)|identity|aws-chunked|utf-?8")
-        && !address.fileName().matches("(?is).*\\.(gz|zst)")) {
+    if (!call.header("Content-Encoding").matches("(?i)|identity|aws-chunked|utf-?8")
+        && !url.fileName().matches("(?is).*\\.(gz|zst)")) {
       throw refused(
           "the server sends it with a Content-Encoding; download it with curl --compressed");
     }
-    if (part.size() > 0) {
-      notes.accept("download: the file has changed, or the server cannot continue; starting again");
+    if (partial.size() > 0) {
+      messages.accept(
+          "download: the file has changed, or the server cannot continue; starting again");
     }
-    isJoined = false;
-    part.restart(validator(response), response.length());
-    return copy(response, 0, response.length(), part, display);
+    isResumed = false;
+    partial.restart(validator(call), call.length());
+    return appendBody(call, 0, call.length(), partial, display);
   }
 
   /**
    * Appends the response body to the partial file, and returns the file's size.
    *
-   * @param known how many leading bytes of the body to skip, because the file already has them
+   * @param overlapBytes how many leading bytes of the body to skip, because the file already has
+   *     them
    * @param total the size of the whole file, or -1
    */
-  private long copy(
-      HttpCall response, int known, long total, PartialDownload part, ProgressDisplay display)
+  private long appendBody(
+      HttpCall call, int overlapBytes, long total, PartialDownload partial, ProgressDisplay display)
       throws IOException, InterruptedException, CommandFailure {
-    requireWithinLimit(total, part);
-    long free = entry.toFile().getUsableSpace();
-    if (total - part.size() > free) {
+    requireWithinLimit(total, partial);
+    long freeBytes = entryDirectory.toFile().getUsableSpace();
+    if (total - partial.size() > freeBytes) {
       throw refused(
           "it needs %s, but %s has %s free; --temp-dir names another directory"
               .formatted(
-                  QuantityFormat.bytes(total - part.size()),
-                  entry.getParent(),
-                  QuantityFormat.bytes(free)));
+                  QuantityFormat.bytes(total - partial.size()),
+                  entryDirectory.getParent(),
+                  QuantityFormat.bytes(freeBytes)));
     }
-    int skip = known;
-    byte[] buffer = new byte[HttpDownloadClient.PIECE_BYTES];
-    for (ByteBuffer piece = response.read(buffer);
-        piece.hasRemaining();
-        piece = response.read(buffer)) {
-      long size = part.size() + piece.position(skip).remaining();
+    int skip = overlapBytes;
+    byte[] buffer = new byte[HttpDownloadClient.BUFFER_BYTES];
+    for (ByteBuffer chunk = call.read(buffer); chunk.hasRemaining(); chunk = call.read(buffer)) {
+      long size = partial.size() + chunk.position(skip).remaining();
       skip = 0;
-      requireWithinLimit(size, part);
+      requireWithinLimit(size, partial);
       if (total >= 0 && size > total) {
-        part.restart("", -1);
+        partial.restart("", -1);
         throw refused("the server sent more bytes than it announced");
       }
-      receivedBytes += piece.remaining();
-      part.append(piece);
+      receivedBytes += chunk.remaining();
+      partial.append(chunk);
       display.report("download", "receiving", size, Math.max(0, total));
     }
-    if (part.size() < total) {
+    if (partial.size() < total) {
       throw new EOFException(
           "the connection ended after %s of %s"
-              .formatted(QuantityFormat.bytes(part.size()), QuantityFormat.bytes(total)));
+              .formatted(QuantityFormat.bytes(partial.size()), QuantityFormat.bytes(total)));
     }
-    part.complete();
-    return part.size();
+    partial.complete();
+    return partial.size();
   }
 
-  private void requireWithinLimit(long size, PartialDownload part) throws CommandFailure {
+  private void requireWithinLimit(long size, PartialDownload partial) throws CommandFailure {
     if (size > maxBytes) {
-      part.restart("", -1);
+      partial.restart("", -1);
       throw refused(
           "it is larger than %s; --max-download raises the limit"
               .formatted(QuantityFormat.bytes(maxBytes)));
@@ -292,24 +295,24 @@ public final class ResumableDownload implements AutoCloseable {
   }
 
   private CommandFailure refused(String reason) {
-    return HttpDownloadClient.failure(ExitCode.REFUSED, address, reason);
+    return HttpDownloadClient.failure(ExitCode.REFUSED, url, reason);
   }
 
   /**
-   * Caches the text {@code answer} on disk under the key {@code question}, so that later runs can
-   * {@link #recall} it. The entry expires after a week without use.
+   * Caches the text {@code value} on disk under the key {@code key}, so that later runs can {@link
+   * #getCached} it. The entry expires after a week without use.
    */
-  public void remember(String question, String answer) throws IOException {
+  public void putCached(String key, String value) throws IOException {
     AtomicFile.writePrivate(
-        Files.createDirectories(directory.entry(question)).resolve(ANSWER), answer);
+        Files.createDirectories(directory.entry(key)).resolve(VALUE_FILE), value);
   }
 
-  /** Returns the value that {@link #remember} has cached, and postpones its expiry. */
-  public Optional<String> recall(String question) throws IOException {
-    Path remembered = directory.entry(question);
-    return remembered.toFile().setLastModified(System.currentTimeMillis())
-            && Files.exists(remembered.resolve(ANSWER))
-        ? Optional.of(Files.readString(remembered.resolve(ANSWER)))
+  /** Returns the value that {@link #putCached} has cached, and postpones its expiry. */
+  public Optional<String> getCached(String key) throws IOException {
+    Path cacheEntry = directory.entry(key);
+    return cacheEntry.toFile().setLastModified(System.currentTimeMillis())
+            && Files.exists(cacheEntry.resolve(VALUE_FILE))
+        ? Optional.of(Files.readString(cacheEntry.resolve(VALUE_FILE)))
         : Optional.empty();
   }
 
@@ -321,7 +324,7 @@ public final class ResumableDownload implements AutoCloseable {
   /** Deletes this download's directory, with the downloaded file and its state. */
   public void delete() throws IOException {
     if (lock.isPresent()) {
-      Directories.delete(entry);
+      Directories.delete(entryDirectory);
     }
   }
 

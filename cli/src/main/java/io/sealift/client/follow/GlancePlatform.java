@@ -15,9 +15,9 @@ import java.util.stream.Stream;
  * Manages OpenStack Glance images through the {@code openstack} program, which reads its
  * credentials from {@code OS_*}.
  */
-record GlancePlatform(ImageFollowConfig entry, HostCommandRunner programs)
+record GlancePlatform(ImageFollowConfig config, HostCommandRunner runner)
     implements VmTemplatePlatform {
-  private static final Set<String> UNFINISHED =
+  private static final Set<String> INCOMPLETE_STATUSES =
       Set.of("queued", "saving", "uploading", "importing", "killed");
 
   private record GlanceImage(
@@ -29,16 +29,17 @@ record GlancePlatform(ImageFollowConfig entry, HostCommandRunner programs)
       List<String> tags) {
     /** The tags that the user has added. */
     List<String> userTags() {
-      return tags.stream().filter(tag -> TemplateOwnershipTag.in(tag, id).isEmpty()).toList();
+      return tags.stream().filter(tag -> TemplateOwnershipTag.parse(tag, id).isEmpty()).toList();
     }
   }
 
-  private List<GlanceImage> images() throws IOException, InterruptedException {
-    return programs.rows(
+  private List<GlanceImage> listImages() throws IOException, InterruptedException {
+    return runner.runForJsonList(
         GlanceImage.class, "openstack", "image", "list", "--long", "--format=json");
   }
 
-  private static GlanceImage image(List<GlanceImage> images, Template template) throws IOException {
+  private static GlanceImage findImage(List<GlanceImage> images, Template template)
+      throws IOException {
     return images.stream()
         .filter(image -> image.id().equals(template.id()))
         .findAny()
@@ -48,34 +49,32 @@ record GlancePlatform(ImageFollowConfig entry, HostCommandRunner programs)
   @Override
   public List<Template> list() throws IOException, InterruptedException, CommandFailure {
     String project =
-        programs
-            .run("openstack", "token", "issue", "--format=value", "--column=project_id")
-            .strip();
-    List<Template> found = new ArrayList<>();
-    for (GlanceImage image : images()) {
+        runner.run("openstack", "token", "issue", "--format=value", "--column=project_id").strip();
+    List<Template> templates = new ArrayList<>();
+    for (GlanceImage image : listImages()) {
       // Check the owning project, because an OpenStack administrator also sees other projects'
       // images.
       boolean isOwn = image.project().equals(Optional.of(project));
       boolean hasName =
-          image.name().equals(Optional.of(entry.name()))
+          image.name().equals(Optional.of(config.name()))
               && (isOwn || image.visibility().equals("public"));
-      boolean isComplete = !UNFINISHED.contains(image.status());
-      entry
-          .own(
+      boolean isComplete = !INCOMPLETE_STATUSES.contains(image.status());
+      config
+          .ownedTag(
               isOwn
-                  ? TemplateOwnershipTag.in(String.join(" ", image.tags()), image.id())
+                  ? TemplateOwnershipTag.parse(String.join(" ", image.tags()), image.id())
                   : Optional.empty(),
               hasName,
-              "the image %s with the name %s".formatted(image.id(), entry.name()))
-          .ifPresent(mark -> found.add(new Template(image.id(), mark, isComplete, hasName)));
+              "the image %s with the name %s".formatted(image.id(), config.name()))
+          .ifPresent(tag -> templates.add(new Template(image.id(), tag, isComplete, hasName)));
     }
-    return found;
+    return templates;
   }
 
   @Override
   public void add(TemplateSpec template, DiskFiles disks)
       throws IOException, InterruptedException, CommandFailure {
-    TemplateOwnershipTag mark = template.mark();
+    TemplateOwnershipTag tag = template.tag();
     Map<String, String> properties = new TreeMap<>();
     if (template.isArm()) {
       properties.putAll(Map.of("hw_firmware_type", "uefi", "hw_architecture", "aarch64"));
@@ -86,49 +85,49 @@ record GlancePlatform(ImageFollowConfig entry, HostCommandRunner programs)
       properties.putAll(
           Map.of("os_type", "windows", "hw_tpm_version", "2.0", "hw_tpm_model", "tpm-crb"));
     }
-    entry.bus().ifPresent(bus -> properties.put("hw_disk_bus", bus.word()));
-    if (entry.bus().equals(Optional.of(DiskBus.SCSI))) {
+    config.bus().ifPresent(bus -> properties.put("hw_disk_bus", bus.word()));
+    if (config.bus().equals(Optional.of(DiskBus.SCSI))) {
       properties.put("hw_scsi_model", "virtio-scsi");
     }
-    properties.putAll(entry.settings());
+    properties.putAll(config.settings());
     String id = UUID.randomUUID().toString();
-    List<String> words = new ArrayList<>(List.of("openstack", "image", "create", "--id=" + id));
-    words.addAll(
-        List.of("--tag=" + mark.text(id), "--disk-format=qcow2", "--file=" + disks.write().get(0)));
-    properties.forEach((key, value) -> words.add("--property=%s=%s".formatted(key, value)));
-    words.add(mark.numberedName());
-    var unused = programs.run(words);
+    List<String> command = new ArrayList<>(List.of("openstack", "image", "create", "--id=" + id));
+    command.addAll(
+        List.of("--tag=" + tag.text(id), "--disk-format=qcow2", "--file=" + disks.write().get(0)));
+    properties.forEach((key, value) -> command.add("--property=%s=%s".formatted(key, value)));
+    command.add(tag.numberedName());
+    var unused = runner.run(command);
   }
 
   /**
-   * Moves the user's tags, the visibility and then the name from the old images to {@code wanted}.
+   * Moves the user's tags, the visibility and then the name from the old images to {@code target}.
    * The old images must be renamed explicitly, because Glance allows duplicate names.
    */
   @Override
-  public void makeCurrent(Template wanted, List<Template> others)
+  public void makeCurrent(Template target, List<Template> others)
       throws IOException, InterruptedException {
-    List<GlanceImage> images = images();
-    GlanceImage next = image(images, wanted);
+    List<GlanceImage> images = listImages();
+    GlanceImage targetImage = findImage(images, target);
     for (Template other : others) {
-      GlanceImage old = image(images, other);
-      List<String> tags = old.userTags().stream().map(tag -> "--tag=" + tag).toList();
-      List<String> arranged = new ArrayList<>(tags);
-      if (!old.visibility().equals(next.visibility())
-          && !entry.settings().containsKey("visibility")) {
-        arranged.add("--" + old.visibility());
+      GlanceImage oldImage = findImage(images, other);
+      List<String> tags = oldImage.userTags().stream().map(tag -> "--tag=" + tag).toList();
+      List<String> targetOptions = new ArrayList<>(tags);
+      if (!oldImage.visibility().equals(targetImage.visibility())
+          && !config.settings().containsKey("visibility")) {
+        targetOptions.add("--" + oldImage.visibility());
       }
-      change("set", arranged, wanted);
-      change("unset", tags, other);
-      change("set", List.of("--name=" + other.mark().numberedName()), other);
+      updateImage("set", targetOptions, target);
+      updateImage("unset", tags, other);
+      updateImage("set", List.of("--name=" + other.tag().numberedName()), other);
     }
-    change("set", List.of("--name=" + entry.name()), wanted);
+    updateImage("set", List.of("--name=" + config.name()), target);
   }
 
-  private void change(String verb, List<String> options, Template template)
+  private void updateImage(String verb, List<String> options, Template template)
       throws IOException, InterruptedException {
     if (!options.isEmpty()) {
       var unused =
-          programs.run(
+          runner.run(
               Stream.of(List.of("openstack", "image", verb), options, List.of(template.id()))
                   .flatMap(List::stream)
                   .toList());
@@ -137,13 +136,13 @@ record GlancePlatform(ImageFollowConfig entry, HostCommandRunner programs)
 
   @Override
   public Optional<String> reasonToKeep(Template template) throws IOException, InterruptedException {
-    return image(images(), template).userTags().stream()
+    return findImage(listImages(), template).userTags().stream()
         .findFirst()
         .map(tag -> "it has the tag " + tag);
   }
 
   @Override
   public void remove(Template template) throws IOException, InterruptedException {
-    programs.run("openstack", "image", "delete", template.id());
+    runner.run("openstack", "image", "delete", template.id());
   }
 }

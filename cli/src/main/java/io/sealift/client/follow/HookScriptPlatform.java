@@ -14,37 +14,39 @@ import java.util.stream.Collectors;
  * Hands each new version to the user's program ({@code --run}) instead of a virtualization
  * platform. A file records the last version for which the program succeeded.
  */
-record HookScriptPlatform(ImageFollowConfig entry, HostCommandRunner programs)
+record HookScriptPlatform(ImageFollowConfig config, HostCommandRunner runner)
     implements VmTemplatePlatform {
 
-  private Path succeeded() {
-    return programs.directory().resolve("succeeded");
+  private Path successFile() {
+    return runner.directory().resolve("succeeded");
   }
 
   @Override
   public List<Template> list() throws IOException, CommandFailure {
-    String text = Files.exists(succeeded()) ? Files.readString(succeeded()) : "";
-    return entry.own(TemplateOwnershipTag.in(text, entry.id()), false, entry.id()).stream()
-        .map(mark -> new Template(entry.id(), mark, true, true))
+    String text = Files.exists(successFile()) ? Files.readString(successFile()) : "";
+    return config
+        .ownedTag(TemplateOwnershipTag.parse(text, config.id()), false, config.id())
+        .stream()
+        .map(tag -> new Template(config.id(), tag, true, true))
         .toList();
   }
 
   @Override
   public void add(TemplateSpec template, DiskFiles files)
       throws IOException, InterruptedException, CommandFailure {
-    TemplateOwnershipTag mark = template.mark();
+    TemplateOwnershipTag tag = template.tag();
     Build build = template.build();
     List<Path> disks = files.write();
     // Delete the record of the last successful version first. If the hook fails halfway, a rollback
     // to that version must run the hook again.
-    Files.deleteIfExists(succeeded());
-    programs.runHook(
-        entry.place(),
+    Files.deleteIfExists(successFile());
+    runner.runHook(
+        config.place(),
         Map.of(
             "SEALIFT_NAME",
-            mark.name(),
+            tag.name(),
             "SEALIFT_VERSION",
-            Integer.toString(mark.version()),
+            Integer.toString(tag.version()),
             "SEALIFT_DIGEST",
             build.digest().value(),
             "SEALIFT_BOOT_MODE",
@@ -57,11 +59,11 @@ record HookScriptPlatform(ImageFollowConfig entry, HostCommandRunner programs)
             disks.get(0).toString(),
             "SEALIFT_DISKS",
             disks.stream().map(Path::toString).collect(Collectors.joining("\n"))));
-    AtomicFile.writePrivate(succeeded(), mark.text(entry.id()));
+    AtomicFile.writePrivate(successFile(), tag.text(config.id()));
   }
 
   @Override
-  public void makeCurrent(Template wanted, List<Template> others) {
+  public void makeCurrent(Template target, List<Template> others) {
     // Nothing to do: only one version is recorded, and it always counts as current.
   }
 
@@ -71,12 +73,12 @@ record HookScriptPlatform(ImageFollowConfig entry, HostCommandRunner programs)
   }
 
   @Override
-  public boolean takesAnyFile() {
+  public boolean acceptsNonDiskImages() {
     return true;
   }
 
   @Override
-  public boolean takesSeveralDisks() {
+  public boolean supportsMultipleDisks() {
     return true;
   }
 }

@@ -23,7 +23,7 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
    * Directories to append to {@code PATH}, because cron's {@code PATH} lacks the directory of
    * Proxmox's {@code qm}.
    */
-  private static final List<String> SYSTEM_FOLDERS =
+  private static final List<String> SYSTEM_DIRECTORIES =
       List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
   /**
@@ -54,7 +54,7 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
      * Returns the last lines of stderr, or of stdout if stderr is blank, without progress lines.
      */
     String reason() {
-      List<String> said =
+      List<String> lines =
           (errors.isBlank() ? out : errors)
               .lines()
               .map(String::strip)
@@ -65,7 +65,8 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
                           ? line.substring(0, QUOTED_LINE_CHARS) + "..."
                           : line)
               .toList();
-      return String.join(" | ", said.subList(Math.max(0, said.size() - QUOTED_LINES), said.size()));
+      return String.join(
+          " | ", lines.subList(Math.max(0, lines.size() - QUOTED_LINES), lines.size()));
     }
   }
 
@@ -75,23 +76,24 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
    * @throws IOException if the program is missing or exits with an error; the message quotes its
    *     last lines
    */
-  public String run(String... words) throws IOException, InterruptedException {
-    return run(List.of(words)).out();
+  public String run(String... command) throws IOException, InterruptedException {
+    return run(List.of(command)).out();
   }
 
-  Output run(List<String> words) throws IOException, InterruptedException {
-    String needed = NEEDED_SECRETS.getOrDefault(words.get(0), "");
+  Output run(List<String> command) throws IOException, InterruptedException {
+    String secretPattern = NEEDED_SECRETS.getOrDefault(command.get(0), "");
     Process process =
-        builder(words, name -> !Subprocesses.isSecret(name) || name.matches(needed)).start();
+        processBuilder(command, name -> !Subprocesses.isSecret(name) || name.matches(secretPattern))
+            .start();
     // Capture the output in memory, because a rollback must also work on a full disk.
     ProcessOutputCollector out = new ProcessOutputCollector(process.getInputStream());
     ProcessOutputCollector errors = new ProcessOutputCollector(process.getErrorStream());
-    int code = await(process);
-    Output output = new Output(out.afterExit(), errors.afterExit());
-    if (code != 0) {
+    int exitCode = await(process);
+    Output output = new Output(out.awaitOutput(), errors.awaitOutput());
+    if (exitCode != 0) {
       throw new IOException(
           "%s %s has failed with exit code %d: %s"
-              .formatted(words.get(0), words.get(1), code, output.reason()));
+              .formatted(command.get(0), command.get(1), exitCode, output.reason()));
     }
     return output;
   }
@@ -100,16 +102,18 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
    * Runs a program that prints a JSON array. Decodes each element as {@code type}, after converting
    * the JSON field names to lower case.
    */
-  <T> List<T> rows(Class<T> type, String... words) throws IOException, InterruptedException {
-    return ApiJson.decodeRows(run(words), type, words[0]);
+  <T> List<T> runForJsonList(Class<T> type, String... command)
+      throws IOException, InterruptedException {
+    return ApiJson.decodeRows(run(command), type, command[0]);
   }
 
   /**
-   * Runs the command line {@code words}, and decodes the JSON object that it prints as {@code
+   * Runs the command line {@code command}, and decodes the JSON object that it prints as {@code
    * type}.
    */
-  <T> T row(Class<T> type, String... words) throws IOException, InterruptedException {
-    return ApiJson.decodeRows("[" + run(words) + "]", type, words[0]).get(0);
+  <T> T runForJsonObject(Class<T> type, String... command)
+      throws IOException, InterruptedException {
+    return ApiJson.decodeRows("[" + run(command) + "]", type, command[0]).get(0);
   }
 
   /**
@@ -121,11 +125,12 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
     // The user's program inherits all environment variables, including secrets, because it may call
     // Sealift or any platform.
     ProcessBuilder hook =
-        builder(List.of("sh", "-c", "exec \"$0\" >&2", find(program).toString()), name -> true);
+        processBuilder(
+            List.of("sh", "-c", "exec \"$0\" >&2", findProgram(program).toString()), name -> true);
     hook.environment().putAll(variables);
-    int code = await(hook.redirectError(Redirect.INHERIT).start());
-    if (code != 0) {
-      throw new IOException("%s has failed with exit code %d".formatted(program, code));
+    int exitCode = await(hook.redirectError(Redirect.INHERIT).start());
+    if (exitCode != 0) {
+      throw new IOException("%s has failed with exit code %d".formatted(program, exitCode));
     }
   }
 
@@ -133,30 +138,30 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
    * Returns the absolute path of a program, as a shell would find it. For root, it never returns a
    * program that another user could replace.
    */
-  public Path find(String program) throws IOException {
+  public Path findProgram(String program) throws IOException {
     return Subprocesses.find(program, searchPath());
   }
 
   private String searchPath() {
-    return environment.getOrDefault("PATH", "") + ":" + String.join(":", SYSTEM_FOLDERS);
+    return environment.getOrDefault("PATH", "") + ":" + String.join(":", SYSTEM_DIRECTORIES);
   }
 
   /**
    * Returns the {@code PATH} for child processes and systemd timers, limited to trusted
    * directories.
    */
-  String path() throws IOException {
-    return Subprocesses.trusted(searchPath());
+  String trustedPath() throws IOException {
+    return Subprocesses.trustedSearchPath(searchPath());
   }
 
-  private ProcessBuilder builder(List<String> words, Predicate<String> isNeeded)
+  private ProcessBuilder processBuilder(List<String> command, Predicate<String> isNeeded)
       throws IOException {
-    List<String> line = new ArrayList<>(words);
-    line.set(0, find(words.get(0)).toString());
+    List<String> resolvedCommand = new ArrayList<>(command);
+    resolvedCommand.set(0, findProgram(command.get(0)).toString());
     Map<String, String> variables = new HashMap<>(System.getenv());
     variables.putAll(environment);
     variables.put("PATH", searchPath());
-    return Subprocesses.builder(line, variables, isNeeded)
+    return Subprocesses.builder(resolvedCommand, variables, isNeeded)
         .directory(directory.toFile())
         .redirectInput(new File("/dev/null"));
   }

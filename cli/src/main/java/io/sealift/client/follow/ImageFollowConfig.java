@@ -70,29 +70,30 @@ public record ImageFollowConfig(
    * @throws CommandFailure with {@code USAGE} if the destination is malformed, or does not support
    *     {@code --bus}
    */
-  public VmTemplatePlatform platform(HostCommandRunner programs, UserMessages notes)
+  public VmTemplatePlatform platform(HostCommandRunner runner, UserMessages messages)
       throws CommandFailure {
     if (bus.isPresent() && !List.of("proxmox", "glance").contains(kind)) {
       throw CommandFailure.usage(
           "--bus: only for proxmox and glance; elsewhere, each VM chooses its bus");
     }
     if (kind.equals(RUN)) {
-      return new HookScriptPlatform(this, programs);
+      return new HookScriptPlatform(this, runner);
     } else if (destination().matches("proxmox:[A-Za-z][\\w.-]*")) {
       return new ProxmoxPlatform(
-          this, programs, new ProxmoxConfigReader(ProxmoxConfigReader.USUAL), notes);
+          this, runner, new ProxmoxConfigReader(ProxmoxConfigReader.DEFAULT_ROOT), messages);
     } else if (destination().equals("incus")) {
-      return new IncusPlatform(this, programs);
+      return new IncusPlatform(this, runner);
     } else if (destination().equals("glance")) {
-      return new GlancePlatform(this, programs);
+      return new GlancePlatform(this, runner);
     } else if (destination().matches("registry:[\\w.-]+(:[0-9]+)?(/[a-z0-9._-]+)+")) {
-      return new OciRegistryPlatform(this, programs);
+      return new OciRegistryPlatform(this, runner);
     }
     throw CommandFailure.usage(
         "--into: must be proxmox:STORAGE, incus, glance, or registry:HOST/PATH without a tag");
   }
 
-  TemplateOwnershipTag mark(int version, Build build, DecisionSequenceNumber seen) {
+  TemplateOwnershipTag ownershipTag(
+      int version, Build build, DecisionSequenceNumber sequenceNumber) {
     String content =
         ApiJson.line(
             List.of(
@@ -101,33 +102,34 @@ public record ImageFollowConfig(
                 new TreeMap<>(settings),
                 bus.map(DiskBus::word).orElse("")));
     String hash = Hashes.sha256Hex(content.getBytes(StandardCharsets.UTF_8));
-    return new TemplateOwnershipTag(image, version, name, hash.substring(0, 16), seen);
+    return new TemplateOwnershipTag(image, version, name, hash.substring(0, 16), sequenceNumber);
   }
 
   /**
    * Returns a template's ownership tag if this subscription created the template, and otherwise
    * empty.
    *
-   * @param found the tag on the template, if any
-   * @param object describes the template in error messages
+   * @param tag the tag on the template, if any
+   * @param description describes the template in error messages
    * @param hasName whether that template uses this subscription's template name
    * @throws CommandFailure if the template uses the name but was not created by this subscription
    */
-  Optional<TemplateOwnershipTag> own(
-      Optional<TemplateOwnershipTag> found, boolean hasName, String object) throws CommandFailure {
-    Optional<TemplateOwnershipTag> own = found.filter(this::hasMade);
-    if (hasName && own.isEmpty()) {
+  Optional<TemplateOwnershipTag> ownedTag(
+      Optional<TemplateOwnershipTag> tag, boolean hasName, String description)
+      throws CommandFailure {
+    Optional<TemplateOwnershipTag> ownedTag = tag.filter(this::owns);
+    if (hasName && ownedTag.isEmpty()) {
       throw CommandFailure.refused(
           "%s exists, and Sealift has not created it from %s; rename it, or %s"
               .formatted(
-                  object,
+                  description,
                   image,
                   kind.equals("registry") ? "name another repository" : "choose a name with --as"));
     }
-    return own;
+    return ownedTag;
   }
 
-  boolean hasMade(TemplateOwnershipTag mark) {
-    return mark.image().equals(image) && mark.name().equals(name);
+  boolean owns(TemplateOwnershipTag tag) {
+    return tag.image().equals(image) && tag.name().equals(name);
   }
 }

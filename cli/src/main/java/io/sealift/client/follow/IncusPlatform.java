@@ -16,18 +16,18 @@ import java.util.TreeMap;
  * Manages VM images in the default Incus project through the {@code incus} tool. Template names are
  * image aliases.
  */
-record IncusPlatform(ImageFollowConfig entry, HostCommandRunner programs)
+record IncusPlatform(ImageFollowConfig config, HostCommandRunner runner)
     implements VmTemplatePlatform {
   private static final String IMAGES = "/1.0/images";
   private static final String ALIASES = IMAGES + "/aliases";
   private static final String PROFILES = "/1.0/profiles";
-  private static final String MARK = "sealift.mark";
-  private static final String PROFILE = "sealift.profile";
-  private static final String BIOS = "sealift-bios";
-  private static final String UEFI = "sealift-uefi";
+  private static final String OWNERSHIP_TAG_PROPERTY = "sealift.mark";
+  private static final String PROFILE_PROPERTY = "sealift.profile";
+  private static final String BIOS_PROFILE = "sealift-bios";
+  private static final String UEFI_PROFILE = "sealift-uefi";
 
   /** The name suffix of the Incus profiles for Windows, which add a TPM device. */
-  private static final String WINDOWS = "-windows";
+  private static final String WINDOWS_SUFFIX = "-windows";
 
   private record NamedResource(String name) {}
 
@@ -42,31 +42,31 @@ record IncusPlatform(ImageFollowConfig entry, HostCommandRunner programs)
       Optional<Map<String, String>> properties,
       Optional<List<NamedResource>> aliases,
       Optional<List<String>> profiles) {
-    boolean has(String alias) {
+    boolean hasAlias(String alias) {
       return aliases.orElse(List.of()).contains(new NamedResource(alias));
     }
 
-    Optional<TemplateOwnershipTag> mark() {
-      return TemplateOwnershipTag.in(
-          properties.orElse(Map.of()).getOrDefault(MARK, ""), fingerprint);
+    Optional<TemplateOwnershipTag> ownershipTag() {
+      return TemplateOwnershipTag.parse(
+          properties.orElse(Map.of()).getOrDefault(OWNERSHIP_TAG_PROPERTY, ""), fingerprint);
     }
   }
 
-  private List<IncusImage> images() throws IOException, InterruptedException {
-    return programs.rows(IncusImage.class, "incus", "query", IMAGES + "?recursion=1");
+  private List<IncusImage> listImages() throws IOException, InterruptedException {
+    return runner.runForJsonList(IncusImage.class, "incus", "query", IMAGES + "?recursion=1");
   }
 
   @Override
   public List<Template> list() throws IOException, InterruptedException, CommandFailure {
-    List<Template> found = new ArrayList<>();
-    for (IncusImage image : images()) {
-      boolean hasName = image.has(entry.name());
+    List<Template> templates = new ArrayList<>();
+    for (IncusImage image : listImages()) {
+      boolean hasName = image.hasAlias(config.name());
       // Every listed image is complete, because Incus hides unfinished imports.
-      entry
-          .own(image.mark(), hasName, "an image with the alias " + entry.name())
-          .ifPresent(mark -> found.add(new Template(image.fingerprint(), mark, true, hasName)));
+      config
+          .ownedTag(image.ownershipTag(), hasName, "an image with the alias " + config.name())
+          .ifPresent(tag -> templates.add(new Template(image.fingerprint(), tag, true, hasName)));
     }
-    return found;
+    return templates;
   }
 
   /** Checks the space in Incus's configured images volume, or else in its local data directory. */
@@ -74,16 +74,16 @@ record IncusPlatform(ImageFollowConfig entry, HostCommandRunner programs)
   public Optional<SpaceCheck> spaceCheck(TemplateSpec template)
       throws IOException, InterruptedException {
     String volume =
-        programs
-            .row(Server.class, "incus", "query", "/1.0")
+        runner
+            .runForJsonObject(Server.class, "incus", "query", "/1.0")
             .config()
             .orElse(Map.of())
             .getOrDefault("storage.images_volume", "");
     if (!volume.isEmpty()) {
       String pool = volume.split("/", -1)[0];
       Space space =
-          programs
-              .row(
+          runner
+              .runForJsonObject(
                   PoolResources.class,
                   "incus",
                   "query",
@@ -96,22 +96,26 @@ record IncusPlatform(ImageFollowConfig entry, HostCommandRunner programs)
               space.total() - space.used(),
               space.total()));
     }
-    Path own = Path.of(programs.environment().getOrDefault("INCUS_DIR", "/var/lib/incus"));
+    Path dataDirectory = Path.of(runner.environment().getOrDefault("INCUS_DIR", "/var/lib/incus"));
     boolean isLocal =
-        programs.run("incus", "remote", "get-default").strip().equals("local")
-            && Files.isDirectory(own);
-    Path images = Files.isDirectory(own.resolve("images")) ? own.resolve("images") : own;
+        runner.run("incus", "remote", "get-default").strip().equals("local")
+            && Files.isDirectory(dataDirectory);
+    Path imageDirectory =
+        Files.isDirectory(dataDirectory.resolve("images"))
+            ? dataDirectory.resolve("images")
+            : dataDirectory;
     return isLocal
-        ? Optional.of(SpaceCheck.in(images, images.toString(), template.fileBytes()))
+        ? Optional.of(
+            SpaceCheck.in(imageDirectory, imageDirectory.toString(), template.fileBytes()))
         : Optional.empty();
   }
 
   @Override
   public void add(TemplateSpec template, DiskFiles files)
       throws IOException, InterruptedException, CommandFailure {
-    TemplateOwnershipTag mark = template.mark();
+    TemplateOwnershipTag tag = template.tag();
     List<Path> disks = files.write();
-    Path scratch = TemplateDiskCache.scratch(programs.directory());
+    Path scratch = TemplateDiskCache.createScratchDirectory(runner.directory());
     Path yaml = scratch.resolve("metadata.yaml");
     Path archive = scratch.resolve("metadata.tar");
     // Include the template name in the description, so that the same disk imported under two names
@@ -120,37 +124,43 @@ record IncusPlatform(ImageFollowConfig entry, HostCommandRunner programs)
         Map.of(
             "architecture", template.isArm() ? "aarch64" : "x86_64",
             "creation_date", Instant.now().getEpochSecond(),
-            "properties", Map.of("description", mark.source() + " as " + mark.name()));
+            "properties", Map.of("description", tag.source() + " as " + tag.name()));
     Files.write(yaml, ApiJson.encode(metadata));
     TarFile.write(archive, "metadata.yaml", yaml, 0);
-    List<String> words = new ArrayList<>(List.of("incus", "image", "import", "--project=default"));
-    words.addAll(List.of(archive.toString(), disks.get(0).toString()));
+    List<String> command =
+        new ArrayList<>(List.of("incus", "image", "import", "--project=default"));
+    command.addAll(List.of(archive.toString(), disks.get(0).toString()));
     if (template.isWindows()) {
       // With this property, Incus gives the VM the clock and the devices that Windows expects.
-      words.add("os=Windows");
+      command.add("os=Windows");
     }
-    entry.settings().forEach((key, value) -> words.add(key + "=" + value));
-    words.add(MARK + "=" + mark.text(TarFile.sha256(archive, disks.get(0))));
-    words.add(
-        PROFILE + "=" + (template.isUefi() ? UEFI : BIOS) + (template.isWindows() ? WINDOWS : ""));
-    var unused = programs.run(words);
+    config.settings().forEach((key, value) -> command.add(key + "=" + value));
+    command.add(OWNERSHIP_TAG_PROPERTY + "=" + tag.text(TarFile.sha256(archive, disks.get(0))));
+    command.add(
+        PROFILE_PROPERTY
+            + "="
+            + (template.isUefi() ? UEFI_PROFILE : BIOS_PROFILE)
+            + (template.isWindows() ? WINDOWS_SUFFIX : ""));
+    var unused = runner.run(command);
   }
 
   @Override
-  public void makeCurrent(Template wanted, List<Template> others)
+  public void makeCurrent(Template target, List<Template> others)
       throws IOException, InterruptedException {
-    List<IncusImage> images = images();
-    arrange(image(images, wanted), image(images, others.isEmpty() ? wanted : others.get(0)));
-    for (String alias : List.of(wanted.mark().numberedName(), entry.name())) {
-      Optional<IncusImage> holder = images.stream().filter(image -> image.has(alias)).findAny();
-      Map<String, String> body = Map.of("name", alias, "target", wanted.id());
-      if (holder.isEmpty()) {
+    List<IncusImage> images = listImages();
+    applyProfiles(
+        findImage(images, target), findImage(images, others.isEmpty() ? target : others.get(0)));
+    for (String alias : List.of(target.tag().numberedName(), config.name())) {
+      Optional<IncusImage> aliasedImage =
+          images.stream().filter(image -> image.hasAlias(alias)).findAny();
+      Map<String, String> body = Map.of("name", alias, "target", target.id());
+      if (aliasedImage.isEmpty()) {
         query("POST", ALIASES, body);
-      } else if (holder
+      } else if (aliasedImage
           .get()
-          .mark()
+          .ownershipTag()
           .map(TemplateOwnershipTag::name)
-          .equals(Optional.of(entry.name()))) {
+          .equals(Optional.of(config.name()))) {
         query("PATCH", ALIASES + "/" + alias, body);
       }
     }
@@ -159,22 +169,24 @@ record IncusPlatform(ImageFollowConfig entry, HostCommandRunner programs)
   /**
    * Attaches Sealift's Incus profile to {@code image}, because only a profile can set a VM's
    * firmware and devices. Also copies the other profiles and the {@code public} flag from the
-   * previous image, {@code before}.
+   * previous image, {@code previous}.
    */
-  private void arrange(IncusImage image, IncusImage before)
+  private void applyProfiles(IncusImage image, IncusImage previous)
       throws IOException, InterruptedException {
     Map<String, String> properties = image.properties().orElse(Map.of());
-    String own = properties.getOrDefault(PROFILE, BIOS);
-    createProfile(own);
-    List<String> profiles = new ArrayList<>(before.profiles().orElse(List.of("default")));
+    String sealiftProfile = properties.getOrDefault(PROFILE_PROPERTY, BIOS_PROFILE);
+    createProfile(sealiftProfile);
+    List<String> profiles = new ArrayList<>(previous.profiles().orElse(List.of("default")));
     // Replace Sealift's old profile at the same list position, because later Incus profiles
     // override earlier ones.
-    profiles.replaceAll(name -> name.startsWith(BIOS) || name.startsWith(UEFI) ? own : name);
-    profiles.add(own);
+    profiles.replaceAll(
+        name ->
+            name.startsWith(BIOS_PROFILE) || name.startsWith(UEFI_PROFILE) ? sealiftProfile : name);
+    profiles.add(sealiftProfile);
     // Parse text, not JSON: the field "public" is a Java keyword, so no record can declare it.
     boolean isPublic =
-        programs
-            .run("incus", "image", "show", "--project=default", before.fingerprint())
+        runner
+            .run("incus", "image", "show", "--project=default", previous.fingerprint())
             .lines()
             .anyMatch("public: true"::equals);
     query(
@@ -190,15 +202,16 @@ record IncusPlatform(ImageFollowConfig entry, HostCommandRunner programs)
   }
 
   private void createProfile(String name) throws IOException, InterruptedException {
-    if (programs
-        .rows(NamedResource.class, "incus", "query", PROFILES + "?recursion=1")
+    if (runner
+        .runForJsonList(NamedResource.class, "incus", "query", PROFILES + "?recursion=1")
         .contains(new NamedResource(name))) {
       return;
     }
-    var config = Map.of("security.secureboot", "false", "security.csm", "" + name.startsWith(BIOS));
+    var config =
+        Map.of("security.secureboot", "false", "security.csm", "" + name.startsWith(BIOS_PROFILE));
     Map<String, Map<String, String>> devices = new TreeMap<>();
     devices.put("cloud-init", Map.of("type", "disk", "source", "cloud-init:config"));
-    if (name.endsWith(WINDOWS)) {
+    if (name.endsWith(WINDOWS_SUFFIX)) {
       devices.put("tpm", Map.of("type", "tpm", "path", "/dev/tpm0"));
     }
     query("POST", PROFILES, Map.of("name", name, "config", config, "devices", devices));
@@ -206,7 +219,7 @@ record IncusPlatform(ImageFollowConfig entry, HostCommandRunner programs)
 
   private void query(String method, String path, Object body)
       throws IOException, InterruptedException {
-    programs.run("incus", "query", "--request", method, "--data", ApiJson.line(body), path);
+    runner.run("incus", "query", "--request", method, "--data", ApiJson.line(body), path);
   }
 
   /**
@@ -215,19 +228,20 @@ record IncusPlatform(ImageFollowConfig entry, HostCommandRunner programs)
    */
   @Override
   public Optional<String> reasonToKeep(Template template) throws IOException, InterruptedException {
-    return image(images(), template).aliases().orElse(List.of()).stream()
+    return findImage(listImages(), template).aliases().orElse(List.of()).stream()
         .map(NamedResource::name)
-        .filter(alias -> !alias.equals(template.mark().numberedName()))
+        .filter(alias -> !alias.equals(template.tag().numberedName()))
         .findFirst()
         .map(alias -> "it also has the alias " + alias);
   }
 
   @Override
   public void remove(Template template) throws IOException, InterruptedException {
-    programs.run("incus", "image", "delete", "--project=default", template.id());
+    runner.run("incus", "image", "delete", "--project=default", template.id());
   }
 
-  private static IncusImage image(List<IncusImage> images, Template template) throws IOException {
+  private static IncusImage findImage(List<IncusImage> images, Template template)
+      throws IOException {
     return images.stream()
         .filter(image -> image.fingerprint().equals(template.id()))
         .findAny()

@@ -32,7 +32,7 @@ public record LastFollowResult(
   private static final String FILE = "last.json";
 
   /** How often an unchanged result is reported again; rarely, because the link may be metered. */
-  private static final Duration REPEAT = Duration.ofHours(1);
+  private static final Duration REPORT_INTERVAL = Duration.ofHours(1);
 
   /** Sends a host's result to the head office. */
   public interface Reporter {
@@ -56,19 +56,22 @@ public record LastFollowResult(
       Optional<String> wanted,
       boolean hasFailed,
       boolean byTimer) {
-    Optional<LastFollowResult> same = last.filter(pass -> pass.wanted.equals(wanted));
-    int before = byTimer ? same.map(LastFollowResult::failures).orElse(0) : 0;
+    Optional<LastFollowResult> sameVersionResult =
+        last.filter(result -> result.wanted.equals(wanted));
+    int previousFailures =
+        byTimer ? sameVersionResult.map(LastFollowResult::failures).orElse(0) : 0;
     Optional<Instant> reportedAt =
-        same.filter(pass -> gist(pass.report).equals(gist(report)))
+        sameVersionResult
+            .filter(result -> normalize(result.report).equals(normalize(report)))
             .flatMap(LastFollowResult::reportedAt);
     return new LastFollowResult(
-        report, now, wanted, hasFailed ? before + 1 : 0, byTimer, reportedAt);
+        report, now, wanted, hasFailed ? previousFailures + 1 : 0, byTimer, reportedAt);
   }
 
   /**
    * Strips ids and amounts from a report's error, so that repetitions of one error compare equal.
    */
-  private static HostReport gist(HostReport report) {
+  private static HostReport normalize(HostReport report) {
     return new HostReport(
         report.image(),
         report.region(),
@@ -84,16 +87,17 @@ public record LastFollowResult(
    * Returns the remaining backoff after a failed update. The backoff ends early if an image version
    * is released or rolled back, Sealift is upgraded, or the clock is set back.
    *
-   * @param nowWanted identifies the site's current latest version, in the form of {@link #wanted}
+   * @param currentVersionKey identifies the site's current latest version, in the form of {@link
+   *     #wanted}
    */
-  public Optional<Duration> remainingBackoff(Optional<String> nowWanted, Instant now) {
-    Duration left = Duration.between(now, at.plus(Backoff.FOLLOW.after(failures)));
+  public Optional<Duration> remainingBackoff(Optional<String> currentVersionKey, Instant now) {
+    Duration remaining = Duration.between(now, at.plus(Backoff.FOLLOW.delayAfter(failures)));
     return failures > 0
             && report.program().equals(Optional.of(ProgramRelease.CURRENT))
-            && wanted.equals(nowWanted)
+            && wanted.equals(currentVersionKey)
             && !now.isBefore(at)
-            && !left.isNegative()
-        ? Optional.of(left)
+            && !remaining.isNegative()
+        ? Optional.of(remaining)
         : Optional.empty();
   }
 
@@ -101,25 +105,25 @@ public record LastFollowResult(
    * Saves this result, and sends it to the head office if it has changed or was last sent an hour
    * ago. A failure is only a warning, because the next run retries.
    */
-  public void saveAndReport(Path directory, Reporter office, Instant now, UserMessages notes)
+  public void saveAndReport(Path directory, Reporter reporter, Instant now, UserMessages messages)
       throws InterruptedException {
 
-    Optional<Instant> reported = reportedAt;
+    Optional<Instant> lastReportedAt = reportedAt;
     try {
-      if (reported
-          .filter(time -> Duration.between(time, now).abs().compareTo(REPEAT) < 0)
+      if (lastReportedAt
+          .filter(time -> Duration.between(time, now).abs().compareTo(REPORT_INTERVAL) < 0)
           .isEmpty()) {
-        office.report(report);
-        reported = Optional.of(now);
+        reporter.report(report);
+        lastReportedAt = Optional.of(now);
       }
     } catch (IOException e) {
-      notes.warn("the head office gets this result later: " + e.getMessage());
+      messages.warn("the head office gets this result later: " + e.getMessage());
     }
     try {
       ClientStateFileCodec.file(directory.resolve(FILE), LastFollowResult.class)
-          .update(new LastFollowResult(report, at, wanted, failures, byTimer, reported));
+          .update(new LastFollowResult(report, at, wanted, failures, byTimer, lastReportedAt));
     } catch (IOException e) {
-      notes.warn("cannot save this result: " + e.getMessage());
+      messages.warn("cannot save this result: " + e.getMessage());
     }
   }
 }

@@ -16,18 +16,18 @@ import java.util.TreeMap;
  * Publishes images as KubeVirt container disks to an OCI repository, using {@code skopeo}. Each
  * version is tagged with its number, and the current one also with {@code latest}.
  */
-record OciRegistryPlatform(ImageFollowConfig entry, HostCommandRunner programs)
+record OciRegistryPlatform(ImageFollowConfig followConfig, HostCommandRunner runner)
     implements VmTemplatePlatform {
   private static final String LATEST = "latest";
-  private static final String MARK = "io.sealift.mark";
-  private static final String TYPE = "application/vnd.oci.image.";
-  private static final String SHA256 = "sha256:";
+  private static final String OWNERSHIP_TAG_ANNOTATION = "io.sealift.mark";
+  private static final String MEDIA_TYPE_PREFIX = "application/vnd.oci.image.";
+  private static final String SHA256_PREFIX = "sha256:";
 
   /**
    * The uid and gid under which KubeVirt runs QEMU. They are set as the owner of the disk file in
    * the container image.
    */
-  private static final int QEMU = 107;
+  private static final int QEMU_UID = 107;
 
   private record TagList(Optional<List<String>> tags) {}
 
@@ -39,20 +39,21 @@ record OciRegistryPlatform(ImageFollowConfig entry, HostCommandRunner programs)
      * names this image's config digest, because an image built on top of Sealift's can inherit the
      * annotation.
      */
-    Optional<TemplateOwnershipTag> mark() {
-      String text = annotations.orElse(Map.of()).getOrDefault(MARK, "");
-      return config.flatMap(blob -> TemplateOwnershipTag.in(text, blob.digest()));
+    Optional<TemplateOwnershipTag> ownershipTag() {
+      String text = annotations.orElse(Map.of()).getOrDefault(OWNERSHIP_TAG_ANNOTATION, "");
+      return config.flatMap(blob -> TemplateOwnershipTag.parse(text, blob.digest()));
     }
   }
 
-  private String address(Object tag) {
-    return "docker://%s:%s".formatted(entry.place(), tag);
+  private String imageReference(Object tag) {
+    return "docker://%s:%s".formatted(followConfig.place(), tag);
   }
 
   private List<String> tags() throws IOException, InterruptedException {
     try {
       TagList list =
-          programs.row(TagList.class, "skopeo", "list-tags", "docker://" + entry.place());
+          runner.runForJsonObject(
+              TagList.class, "skopeo", "list-tags", "docker://" + followConfig.place());
       return list.tags().orElse(List.of());
     } catch (IOException e) {
       // Treat a missing repository as empty: the first push will create it.
@@ -63,25 +64,33 @@ record OciRegistryPlatform(ImageFollowConfig entry, HostCommandRunner programs)
     }
   }
 
-  private Optional<TemplateOwnershipTag> mark(String tag) throws IOException, InterruptedException {
-    return programs.row(Manifest.class, "skopeo", "inspect", "--raw", address(tag)).mark();
+  private Optional<TemplateOwnershipTag> ownershipTag(String tag)
+      throws IOException, InterruptedException {
+    return runner
+        .runForJsonObject(Manifest.class, "skopeo", "inspect", "--raw", imageReference(tag))
+        .ownershipTag();
   }
 
   @Override
   public List<Template> list() throws IOException, InterruptedException, CommandFailure {
     List<String> tags = tags();
     Optional<TemplateOwnershipTag> latest =
-        tags.contains(LATEST) ? entry.own(mark(LATEST), true, address(LATEST)) : Optional.empty();
-    List<Template> found = new ArrayList<>();
-    for (String tag : tags.stream().filter(each -> each.matches("[0-9]+")).toList()) {
+        tags.contains(LATEST)
+            ? followConfig.ownedTag(ownershipTag(LATEST), true, imageReference(LATEST))
+            : Optional.empty();
+    List<Template> templates = new ArrayList<>();
+    for (String tag : tags.stream().filter(name -> name.matches("[0-9]+")).toList()) {
       // A tagged image is complete, because a push writes the tag last.
-      entry
-          .own(mark(tag), false, tag)
-          .filter(mark -> tag.equals(Integer.toString(mark.version())))
+      followConfig
+          .ownedTag(ownershipTag(tag), false, tag)
+          .filter(ownershipTag -> tag.equals(Integer.toString(ownershipTag.version())))
           .ifPresent(
-              mark -> found.add(new Template(tag, mark, true, latest.equals(Optional.of(mark)))));
+              ownershipTag ->
+                  templates.add(
+                      new Template(
+                          tag, ownershipTag, true, latest.equals(Optional.of(ownershipTag)))));
     }
-    return found;
+    return templates;
   }
 
   /**
@@ -96,18 +105,18 @@ record OciRegistryPlatform(ImageFollowConfig entry, HostCommandRunner programs)
   @Override
   public void add(TemplateSpec template, DiskFiles files)
       throws IOException, InterruptedException, CommandFailure {
-    TemplateOwnershipTag mark = template.mark();
-    String tag = Integer.toString(mark.version());
+    TemplateOwnershipTag ownershipTag = template.tag();
+    String tag = Integer.toString(ownershipTag.version());
     if (tags().contains(tag)) {
-      var unused = entry.own(mark(tag), true, address(tag));
+      var unused = followConfig.ownedTag(ownershipTag(tag), true, imageReference(tag));
     }
     List<Path> disks = files.write();
-    Path folder = TemplateDiskCache.scratch(programs.directory());
-    Path fresh = folder.resolve("new");
+    Path scratchDirectory = TemplateDiskCache.createScratchDirectory(runner.directory());
+    Path tempFile = scratchDirectory.resolve("new");
     try {
-      TarFile.write(fresh, "disk/disk.qcow2", disks.get(0), QEMU);
-      Blob layer = blob(fresh, "layer.v1.tar");
-      Map<String, Object> machine =
+      TarFile.write(tempFile, "disk/disk.qcow2", disks.get(0), QEMU_UID);
+      Blob layer = storeBlob(tempFile, "layer.v1.tar");
+      Map<String, Object> imageConfig =
           Map.of(
               "architecture",
               template.isArm() ? "arm64" : "amd64",
@@ -115,43 +124,45 @@ record OciRegistryPlatform(ImageFollowConfig entry, HostCommandRunner programs)
               "linux",
               "rootfs",
               Map.of("type", "layers", "diff_ids", List.of(layer.digest())));
-      Blob config = blob(Files.write(fresh, ApiJson.encode(machine)), "config.v1+json");
-      Map<String, String> annotations = new TreeMap<>(entry.settings());
-      annotations.put(MARK, mark.text(config.digest()));
+      Blob config = storeBlob(Files.write(tempFile, ApiJson.encode(imageConfig)), "config.v1+json");
+      Map<String, String> annotations = new TreeMap<>(followConfig.settings());
+      annotations.put(OWNERSHIP_TAG_ANNOTATION, ownershipTag.text(config.digest()));
       Map<String, Object> manifest =
           Map.of(
               "schemaVersion",
               2,
               "mediaType",
-              TYPE + "manifest.v1+json",
+              MEDIA_TYPE_PREFIX + "manifest.v1+json",
               "config",
               config,
               "layers",
               List.of(layer),
               "annotations",
               annotations);
-      Files.write(folder.resolve("manifest.json"), ApiJson.encode(manifest));
-      copy("dir:" + folder, tag);
+      Files.write(scratchDirectory.resolve("manifest.json"), ApiJson.encode(manifest));
+      copy("dir:" + scratchDirectory, tag);
     } finally {
-      Directories.delete(folder);
+      Directories.delete(scratchDirectory);
     }
   }
 
   /** Renames a file to its SHA-256, as skopeo expects, and returns its OCI blob descriptor. */
-  private static Blob blob(Path file, String type) throws IOException {
+  private static Blob storeBlob(Path file, String type) throws IOException {
     String hash = TarFile.sha256(file);
     return new Blob(
-        TYPE + type, SHA256 + hash, Files.size(Files.move(file, file.resolveSibling(hash))));
+        MEDIA_TYPE_PREFIX + type,
+        SHA256_PREFIX + hash,
+        Files.size(Files.move(file, file.resolveSibling(hash))));
   }
 
   private void copy(String source, String tag) throws IOException, InterruptedException {
-    programs.run("skopeo", "copy", "--quiet", "--preserve-digests", source, address(tag));
+    runner.run("skopeo", "copy", "--quiet", "--preserve-digests", source, imageReference(tag));
   }
 
   @Override
-  public void makeCurrent(Template wanted, List<Template> others)
+  public void makeCurrent(Template target, List<Template> others)
       throws IOException, InterruptedException {
-    copy(address(wanted.id()), LATEST);
+    copy(imageReference(target.id()), LATEST);
   }
 
   /**
@@ -161,7 +172,7 @@ record OciRegistryPlatform(ImageFollowConfig entry, HostCommandRunner programs)
   @Override
   public Optional<String> reasonToKeep(Template template) throws IOException, InterruptedException {
     for (String tag : tags()) {
-      if (!tag.equals(template.id()) && mark(tag).equals(Optional.of(template.mark()))) {
+      if (!tag.equals(template.id()) && ownershipTag(tag).equals(Optional.of(template.tag()))) {
         return Optional.of("it also has the tag " + tag);
       }
     }
@@ -170,6 +181,6 @@ record OciRegistryPlatform(ImageFollowConfig entry, HostCommandRunner programs)
 
   @Override
   public void remove(Template template) throws IOException, InterruptedException {
-    programs.run("skopeo", "delete", address(template.id()));
+    runner.run("skopeo", "delete", imageReference(template.id()));
   }
 }

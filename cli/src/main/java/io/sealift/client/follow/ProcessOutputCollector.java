@@ -19,7 +19,7 @@ final class ProcessOutputCollector {
    * How long to keep reading after the program exits. A surviving child process may never close the
    * pipe.
    */
-  private static final Duration AFTER_EXIT = Duration.ofSeconds(5);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
 
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   private final Thread reader;
@@ -31,10 +31,10 @@ final class ProcessOutputCollector {
   }
 
   private void read(InputStream pipe) {
-    byte[] piece = new byte[8192];
+    byte[] buffer = new byte[8192];
     try (pipe) {
-      for (int count = pipe.read(piece); count >= 0; count = pipe.read(piece)) {
-        bytes.write(piece, 0, Math.min(count, MAX_BYTES - bytes.size()));
+      for (int count = pipe.read(buffer); count >= 0; count = pipe.read(buffer)) {
+        bytes.write(buffer, 0, Math.min(count, MAX_BYTES - bytes.size()));
       }
     } catch (IOException e) {
       LOGGER.atDebug().setCause(e).log("the output of a program has ended early");
@@ -42,8 +42,8 @@ final class ProcessOutputCollector {
   }
 
   /** Returns the text, once the program has ended. */
-  String afterExit() throws InterruptedException {
-    reader.join(AFTER_EXIT.toMillis());
+  String awaitOutput() throws InterruptedException {
+    reader.join(DRAIN_TIMEOUT.toMillis());
     return bytes.toString(StandardCharsets.UTF_8);
   }
 }

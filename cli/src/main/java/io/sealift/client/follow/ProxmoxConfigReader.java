@@ -19,12 +19,12 @@ import java.util.regex.Pattern;
  * {@code pvesh}, which takes two seconds per call, and has stale data about other nodes.
  */
 record ProxmoxConfigReader(Path root) {
-  static final Path USUAL = Path.of("/etc/pve");
+  static final Path DEFAULT_ROOT = Path.of("/etc/pve");
 
   /** The map key under which {@link #storage} returns the storage's type. */
-  static final String TYPE = "type";
+  static final String TYPE_KEY = "type";
 
-  private static final String ENDING = ".conf";
+  private static final String CONFIG_SUFFIX = ".conf";
 
   /**
    * Returns this Proxmox node's name. Throws if the cluster file system is not mounted, so that
@@ -52,7 +52,7 @@ record ProxmoxConfigReader(Path root) {
                   text ->
                       ProxmoxVm.parse(
                           String.valueOf(node.getFileName()),
-                          name.substring(0, name.length() - ENDING.length()),
+                          name.substring(0, name.length() - CONFIG_SUFFIX.length()),
                           text,
                           Instant.ofEpochMilli(file.toFile().lastModified())))
               .ifPresent(vms::add);
@@ -92,15 +92,15 @@ record ProxmoxConfigReader(Path root) {
    */
   Map<String, String> storage(String name) throws IOException {
     Map<String, String> options = new TreeMap<>();
-    boolean isInside = false;
+    boolean isInSection = false;
     for (String line : read(root.resolve("storage.cfg")).orElse("").lines().toList()) {
       String[] words = line.strip().split("\\s+", 2);
       if (words[0].endsWith(":")) {
-        isInside = words.length == 2 && words[1].equals(name);
-        if (isInside) {
-          options.put(TYPE, words[0].replace(":", ""));
+        isInSection = words.length == 2 && words[1].equals(name);
+        if (isInSection) {
+          options.put(TYPE_KEY, words[0].replace(":", ""));
         }
-      } else if (isInside) {
+      } else if (isInSection) {
         options.put(words[0], words.length == 2 ? words[1] : "1");
       }
     }

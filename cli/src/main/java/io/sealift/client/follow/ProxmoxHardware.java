@@ -16,12 +16,12 @@ import java.util.stream.IntStream;
  * Builds the options of Proxmox's {@code qm} tool that define a new template's virtual hardware,
  * such as CPU, firmware and disks. Values from {@code --set} override the defaults.
  */
-record ProxmoxHardware(ImageFollowConfig entry, TemplateSpec template) {
+record ProxmoxHardware(ImageFollowConfig config, TemplateSpec template) {
   /**
    * Options that {@code --set} must not change: they identify Sealift's templates, or would prevent
    * creating an empty, stopped VM.
    */
-  private static final Set<String> OWN =
+  private static final Set<String> RESERVED_OPTIONS =
       Set.of(
           "name",
           "description",
@@ -36,7 +36,7 @@ record ProxmoxHardware(ImageFollowConfig entry, TemplateSpec template) {
           "protection");
 
   /** How many disks Proxmox allows on each bus. */
-  private static final Map<DiskBus, Integer> SLOTS =
+  private static final Map<DiskBus, Integer> SLOTS_BY_BUS =
       Map.of(DiskBus.SCSI, 31, DiskBus.VIRTIO, 16, DiskBus.SATA, 6, DiskBus.IDE, 4);
 
   /**
@@ -57,15 +57,16 @@ record ProxmoxHardware(ImageFollowConfig entry, TemplateSpec template) {
   void check() throws CommandFailure {
     if (template.isArm()) {
       throw CommandFailure.refused(
-          template.mark().source() + " is for arm64, which Proxmox does not run");
+          template.tag().source() + " is for arm64, which Proxmox does not run");
     }
-    if (template.disks().size() > slots(bus()) || (needsCloudInit() && cloudInitSlot().isEmpty())) {
+    if (template.disks().size() > slotCount(bus())
+        || (needsCloudInit() && cloudInitSlot().isEmpty())) {
       throw CommandFailure.refused(
           "the bus %s has too few places for the %d disks of %s and a cloud-init drive; choose another --bus"
-              .formatted(bus().word(), template.disks().size(), template.mark().source()));
+              .formatted(bus().word(), template.disks().size(), template.tag().source()));
     }
-    for (String option : entry.settings().keySet()) {
-      if (OWN.contains(option) || diskSlots().contains(option)) {
+    for (String option : config.settings().keySet()) {
+      if (RESERVED_OPTIONS.contains(option) || diskSlots().contains(option)) {
         throw CommandFailure.usage("--set: Sealift sets %s itself".formatted(option));
       }
     }
@@ -74,10 +75,10 @@ record ProxmoxHardware(ImageFollowConfig entry, TemplateSpec template) {
 
   /** Validates {@code --set boot} early. Proxmox would reject it only after the download. */
   private void checkBootOrder() throws CommandFailure {
-    Set<String> devices = new TreeSet<>(machine().keySet());
+    Set<String> devices = new TreeSet<>(createOptions().keySet());
     devices.addAll(diskSlots());
     devices.addAll(smallVolumes().keySet());
-    Matcher order = BOOT_ORDER.matcher(entry.settings().getOrDefault("boot", ""));
+    Matcher order = BOOT_ORDER.matcher(config.settings().getOrDefault("boot", ""));
     for (String device :
         order.find() ? List.of(order.group(1).split(";", -1)) : List.<String>of()) {
       if (!device.isEmpty() && !devices.contains(device)) {
@@ -93,36 +94,36 @@ record ProxmoxHardware(ImageFollowConfig entry, TemplateSpec template) {
    * template's storage.
    */
   long addedDiskBytes() {
-    Pattern gibs =
+    Pattern sizePattern =
         Pattern.compile(
-            "^(?:file=)?" + Pattern.quote(entry.place()) + ":(\\d+(?:\\.\\d+)?)(?:,|$)");
-    return entry.settings().entrySet().stream()
+            "^(?:file=)?" + Pattern.quote(config.place()) + ":(\\d+(?:\\.\\d+)?)(?:,|$)");
+    return config.settings().entrySet().stream()
         .filter(setting -> setting.getKey().matches("(scsi|virtio|sata|ide)\\d+"))
-        .flatMap(setting -> gibs.matcher(setting.getValue()).results())
+        .flatMap(setting -> sizePattern.matcher(setting.getValue()).results())
         .mapToLong(size -> (long) (Double.parseDouble(size.group(1)) * (1L << 30)))
         .sum();
   }
 
-  private static int slots(DiskBus bus) {
-    return SLOTS.getOrDefault(bus, 0);
+  private static int slotCount(DiskBus bus) {
+    return SLOTS_BY_BUS.getOrDefault(bus, 0);
   }
 
   /**
    * Returns the disks' bus. Windows defaults to SATA, because it has no built-in virtio drivers.
    */
   private DiskBus bus() {
-    return entry.bus().orElse(template.isWindows() ? DiskBus.SATA : DiskBus.SCSI);
+    return config.bus().orElse(template.isWindows() ? DiskBus.SATA : DiskBus.SCSI);
   }
 
   /** Returns the Proxmox device name of each of the image's disks, such as {@code scsi0}. */
   List<String> diskSlots() {
     return IntStream.range(0, template.disks().size())
-        .mapToObj(number -> bus().word() + number)
+        .mapToObj(index -> bus().word() + index)
         .toList();
   }
 
   private boolean needsCloudInit() {
-    return entry.settings().values().stream().noneMatch(value -> value.contains(":cloudinit"));
+    return config.settings().values().stream().noneMatch(value -> value.contains(":cloudinit"));
   }
 
   /**
@@ -130,16 +131,16 @@ record ProxmoxHardware(ImageFollowConfig entry, TemplateSpec template) {
    * usual {@code ide2} is invisible to Debian's cloud kernel under UEFI.
    */
   private Optional<String> cloudInitSlot() {
-    DiskBus forVirtio = template.isWindows() ? DiskBus.SATA : DiskBus.SCSI;
-    DiskBus bus = bus() == DiskBus.VIRTIO ? forVirtio : bus();
-    return IntStream.range(0, slots(bus))
-        .mapToObj(number -> bus.word() + number)
-        .filter(slot -> !diskSlots().contains(slot) && !entry.settings().containsKey(slot))
+    DiskBus fallbackBus = template.isWindows() ? DiskBus.SATA : DiskBus.SCSI;
+    DiskBus bus = bus() == DiskBus.VIRTIO ? fallbackBus : bus();
+    return IntStream.range(0, slotCount(bus))
+        .mapToObj(index -> bus.word() + index)
+        .filter(slot -> !diskSlots().contains(slot) && !config.settings().containsKey(slot))
         .findFirst();
   }
 
   /** Returns the options for {@code qm create}, without the volumes that Sealift adds later. */
-  Map<String, String> machine() {
+  Map<String, String> createOptions() {
     Map<String, String> options = new TreeMap<>();
     // Set the CPU type: newer guests, such as RHEL 9, do not boot on the default processor of qm.
     options.putAll(
@@ -167,7 +168,7 @@ record ProxmoxHardware(ImageFollowConfig entry, TemplateSpec template) {
       // Use the machine type "pc" for IDE: on q35, Proxmox attaches IDE disks to a SATA controller.
       options.put("machine", bus() == DiskBus.IDE ? "pc" : "q35");
     }
-    options.putAll(entry.settings());
+    options.putAll(config.settings());
     // The boot order refers to disks, so it is set later, together with them.
     options.remove("boot");
     return options;
@@ -177,17 +178,17 @@ record ProxmoxHardware(ImageFollowConfig entry, TemplateSpec template) {
   Map<String, String> smallVolumes() {
     Map<String, String> volumes = new TreeMap<>();
     if (needsCloudInit()) {
-      cloudInitSlot().ifPresent(slot -> volumes.put(slot, entry.place() + ":cloudinit"));
+      cloudInitSlot().ifPresent(slot -> volumes.put(slot, config.place() + ":cloudinit"));
     }
     if (template.isUefi()) {
       volumes.put(
           "efidisk0",
-          entry.place() + ":1,efitype=4m" + (template.isWindows() ? ",pre-enrolled-keys=1" : ""));
+          config.place() + ":1,efitype=4m" + (template.isWindows() ? ",pre-enrolled-keys=1" : ""));
     }
     if (template.isWindows()) {
-      volumes.put("tpmstate0", entry.place() + ":1,version=v2.0");
+      volumes.put("tpmstate0", config.place() + ":1,version=v2.0");
     }
-    volumes.keySet().removeAll(entry.settings().keySet());
+    volumes.keySet().removeAll(config.settings().keySet());
     return volumes;
   }
 
@@ -195,14 +196,14 @@ record ProxmoxHardware(ImageFollowConfig entry, TemplateSpec template) {
    * Returns the {@code qm} options that import the disk files and add the cloud-init, EFI and TPM
    * volumes and the boot order.
    */
-  Map<String, String> drives(List<Path> files) {
+  Map<String, String> driveOptions(List<Path> files) {
     Map<String, String> options = smallVolumes();
-    for (int number = 0; number < files.size(); number++) {
+    for (int index = 0; index < files.size(); index++) {
       options.put(
-          diskSlots().get(number),
-          "%s:0,discard=on,import-from=%s".formatted(entry.place(), files.get(number)));
+          diskSlots().get(index),
+          "%s:0,discard=on,import-from=%s".formatted(config.place(), files.get(index)));
     }
-    options.put("boot", entry.settings().getOrDefault("boot", "order=" + diskSlots().get(0)));
+    options.put("boot", config.settings().getOrDefault("boot", "order=" + diskSlots().get(0)));
     return options;
   }
 }

@@ -23,118 +23,119 @@ import java.util.concurrent.ThreadLocalRandom;
  * qm} and {@code pvesh}. Nodes that share a storage share its templates. Needs root.
  */
 record ProxmoxPlatform(
-    ImageFollowConfig entry,
-    HostCommandRunner programs,
-    ProxmoxConfigReader files,
-    UserMessages notes)
+    ImageFollowConfig config,
+    HostCommandRunner runner,
+    ProxmoxConfigReader configReader,
+    UserMessages messages)
     implements VmTemplatePlatform {
   /**
    * The lowest VM id for templates. High, random ids avoid reusing the id of a deleted VM, whose
    * leftover disks would be destroyed by the cleanup after a failed import.
    */
-  private static final int FIRST_ID = 900_000_000;
+  private static final int MIN_VM_ID = 900_000_000;
 
-  private static final int END_OF_IDS = 1_000_000_000;
+  private static final int VM_ID_LIMIT = 1_000_000_000;
 
   /** The systemd timeout of one update. An unfinished template older than this is abandoned. */
-  private static final Duration LONGEST_PASS = Duration.ofHours(6);
+  private static final Duration UPDATE_TIMEOUT = Duration.ofHours(6);
 
   /** Limits the retries when two nodes race to create the same template. */
-  private static final int MAX_TRIES = 5;
+  private static final int MAX_ATTEMPTS = 5;
 
   @Override
   public void check() throws IOException, InterruptedException {
-    var unusedNode = files.node();
-    var unusedProgram = programs.find("qm");
-    var unusedStorage = ProxmoxStorage.of(entry.place(), programs);
+    var unusedNode = configReader.node();
+    var unusedProgram = runner.findProgram("qm");
+    var unusedStorage = ProxmoxStorage.of(config.place(), runner);
   }
 
   @Override
   public List<Template> list() throws IOException, InterruptedException, CommandFailure {
-    List<Template> found = new ArrayList<>();
-    for (ProxmoxVm vm : visible()) {
+    List<Template> templates = new ArrayList<>();
+    for (ProxmoxVm vm : visibleVms()) {
       // Only a template can conflict by name; an ordinary VM may share the template's name.
-      boolean hasName = vm.isTemplate() && vm.option("name").equals(entry.name());
+      boolean hasName = vm.isTemplate() && vm.option("name").equals(config.name());
       // Skip other nodes' unfinished VMs: their import may still be running.
       if (!vm.isUnfinished() || isLocal(vm)) {
-        entry
-            .own(
-                vm.mark(),
+        config
+            .ownedTag(
+                vm.ownershipTag(),
                 hasName,
-                "the template %s with the name %s".formatted(vm.id(), entry.name()))
-            .ifPresent(own -> found.add(new Template(vm.id(), own, !vm.isUnfinished(), hasName)));
+                "the template %s with the name %s".formatted(vm.id(), config.name()))
+            .ifPresent(
+                tag -> templates.add(new Template(vm.id(), tag, !vm.isUnfinished(), hasName)));
       }
     }
-    return found;
+    return templates;
   }
 
   /**
    * Returns all VMs of this node. If the storage is shared, also returns other nodes' templates
    * that belong to this {@link ImageFollowConfig} or have its template name.
    */
-  private List<ProxmoxVm> visible() throws IOException, InterruptedException {
-    String node = files.node();
-    List<ProxmoxVm> all = files.vms();
+  private List<ProxmoxVm> visibleVms() throws IOException, InterruptedException {
+    String node = configReader.node();
+    List<ProxmoxVm> vms = configReader.vms();
     List<ProxmoxVm> visible =
-        new ArrayList<>(all.stream().filter(vm -> vm.node().equals(node)).toList());
-    List<ProxmoxVm> others =
-        all.stream()
+        new ArrayList<>(vms.stream().filter(vm -> vm.node().equals(node)).toList());
+    List<ProxmoxVm> otherNodeVms =
+        vms.stream()
             .filter(
                 vm ->
                     !vm.node().equals(node)
                         && (isOwn(vm)
-                            || (vm.isTemplate() && vm.option("name").equals(entry.name()))))
+                            || (vm.isTemplate() && vm.option("name").equals(config.name()))))
             .filter(
                 vm ->
                     vm.volumes().isEmpty()
                         || vm.volumes().values().stream().anyMatch(this::isOnStorage))
             .toList();
-    if (!others.isEmpty() && isShared()) {
-      visible.addAll(others);
+    if (!otherNodeVms.isEmpty() && isShared()) {
+      visible.addAll(otherNodeVms);
     }
     return visible;
   }
 
   /** Whether Proxmox nodes share the storage. Asks the slow pvesh only if its type is unknown. */
   private boolean isShared() throws IOException, InterruptedException {
-    Map<String, String> options = files.storage(entry.place());
-    return switch (options.getOrDefault(ProxmoxConfigReader.TYPE, "")) {
+    Map<String, String> options = configReader.storage(config.place());
+    return switch (options.getOrDefault(ProxmoxConfigReader.TYPE_KEY, "")) {
       case "nfs", "cifs", "rbd", "glusterfs", "zfs" -> true;
       case "dir", "lvm", "lvmthin", "zfspool", "btrfs" ->
           options.getOrDefault("shared", "0").equals("1");
-      default -> ProxmoxStorage.of(entry.place(), programs).isShared();
+      default -> ProxmoxStorage.of(config.place(), runner).isShared();
     };
   }
 
   private boolean isOwn(ProxmoxVm vm) {
-    return vm.mark().filter(entry::hasMade).isPresent();
+    return vm.ownershipTag().filter(config::owns).isPresent();
   }
 
   private boolean isLocal(ProxmoxVm vm) throws IOException {
-    return vm.node().equals(files.node());
+    return vm.node().equals(configReader.node());
   }
 
   private boolean isOnStorage(String volume) {
-    return volume.startsWith(entry.place() + ":");
+    return volume.startsWith(config.place() + ":");
   }
 
   @Override
   public Optional<SpaceCheck> spaceCheck(TemplateSpec template)
       throws IOException, InterruptedException, CommandFailure {
-    ProxmoxHardware hardware = new ProxmoxHardware(entry, template);
+    ProxmoxHardware hardware = new ProxmoxHardware(config, template);
     hardware.check();
     // Skip the space check if another node is adding the same template to the shared storage.
-    boolean isMaking = isMaking(template.mark());
-    if (!isMaking && awaitOtherNodes(template.mark())) {
+    boolean hasLocalVm = hasLocalVm(template.tag());
+    if (!hasLocalVm && awaitOtherNodes(template.tag())) {
       return Optional.empty();
     }
     // Once the VM exists, its extra disks from --set are allocated, so do not count them twice.
-    long addedBytes = isMaking ? 0 : hardware.addedDiskBytes();
+    long addedBytes = hasLocalVm ? 0 : hardware.addedDiskBytes();
     return Optional.of(
-        ProxmoxStorage.of(entry.place(), programs)
-            .room(
-                entry.place(),
-                files.storage(entry.place()),
+        ProxmoxStorage.of(config.place(), runner)
+            .spaceCheck(
+                config.place(),
+                configReader.storage(config.place()),
                 template,
                 hardware.smallVolumes().size(),
                 addedBytes));
@@ -143,112 +144,117 @@ record ProxmoxPlatform(
   @Override
   public void add(TemplateSpec template, DiskFiles disks)
       throws IOException, InterruptedException, CommandFailure {
-    ProxmoxHardware hardware = new ProxmoxHardware(entry, template);
-    for (int tries = 1; !awaitOtherNodes(template.mark()); tries++) {
-      String id = Integer.toString(ThreadLocalRandom.current().nextInt(FIRST_ID, END_OF_IDS));
+    ProxmoxHardware hardware = new ProxmoxHardware(config, template);
+    for (int attempt = 1; !awaitOtherNodes(template.tag()); attempt++) {
+      String id = Integer.toString(ThreadLocalRandom.current().nextInt(MIN_VM_ID, VM_ID_LIMIT));
       String uuid = UUID.randomUUID().toString();
-      String mark = template.mark().text(ProxmoxVm.object(id, uuid));
+      String tagText = template.tag().text(ProxmoxVm.objectId(id, uuid));
       // Create the VM before downloading its disks: the ownership tag lets a later run clean up a
       // killed import, and invalid user settings fail before the download.
-      Map<String, String> options = hardware.machine();
+      Map<String, String> options = hardware.createOptions();
       options.putAll(
           Map.of(
               "name",
-              template.mark().numberedName(),
+              template.tag().numberedName(),
               "smbios1",
               "uuid=" + uuid,
               "description",
-              mark + "\n" + ProxmoxVm.UNFINISHED));
+              tagText + "\n" + ProxmoxVm.UNFINISHED_MARKER));
       var unused = qm("create", id, options);
       // Look for rivals after creating the VM, so that one of two racing nodes sees the other.
-      if (rivals(template.mark()).isEmpty()) {
-        fill(id, hardware, disks);
-        unused = qm("set", id, Map.of("description", mark));
+      if (otherNodeTemplates(template.tag()).isEmpty()) {
+        importDisks(id, hardware, disks);
+        unused = qm("set", id, Map.of("description", tagText));
         return;
       }
-      remove(new Template(id, template.mark(), false, false));
-      if (tries == MAX_TRIES) {
+      remove(new Template(id, template.tag(), false, false));
+      if (attempt == MAX_ATTEMPTS) {
         throw new IOException("another node keeps starting the same template");
       }
-      Thread.sleep(ThreadLocalRandom.current().nextLong(Backoff.REFUSAL.longest().toMillis()));
+      Thread.sleep(ThreadLocalRandom.current().nextLong(Backoff.REFUSAL.maxDelay().toMillis()));
     }
   }
 
   /** Whether this Proxmox node already has a VM with this ownership tag. */
-  private boolean isMaking(TemplateOwnershipTag mark) throws IOException {
-    String node = files.node();
-    return files.vms().stream()
-        .anyMatch(vm -> vm.node().equals(node) && vm.mark().filter(mark::isSameAs).isPresent());
+  private boolean hasLocalVm(TemplateOwnershipTag tag) throws IOException {
+    String node = configReader.node();
+    return configReader.vms().stream()
+        .anyMatch(
+            vm -> vm.node().equals(node) && vm.ownershipTag().filter(tag::isSameAs).isPresent());
   }
 
   /** Returns the finished and in-progress templates of this version on other Proxmox nodes. */
-  private List<ProxmoxVm> rivals(TemplateOwnershipTag mark)
+  private List<ProxmoxVm> otherNodeTemplates(TemplateOwnershipTag tag)
       throws IOException, InterruptedException {
-    List<ProxmoxVm> rivals = new ArrayList<>();
-    for (ProxmoxVm vm : visible()) {
+    List<ProxmoxVm> otherNodeVms = new ArrayList<>();
+    for (ProxmoxVm vm : visibleVms()) {
       if (!isLocal(vm)
           && isOwn(vm)
-          && vm.mark().orElseThrow().version() == mark.version()
+          && vm.ownershipTag().orElseThrow().version() == tag.version()
           && !isAbandoned(vm)) {
-        rivals.add(vm);
+        otherNodeVms.add(vm);
       }
     }
-    return rivals;
+    return otherNodeVms;
   }
 
   private boolean isAbandoned(ProxmoxVm vm) throws IOException {
     return vm.isUnfinished()
-        && (files.isOffline(vm.node())
-            || vm.changedAt().plus(LONGEST_PASS).isBefore(Instant.now()));
+        && (configReader.isOffline(vm.node())
+            || vm.changedAt().plus(UPDATE_TIMEOUT).isBefore(Instant.now()));
   }
 
   /**
    * Waits while another node adds this version to the shared storage. Returns whether one has added
    * it.
    */
-  private boolean awaitOtherNodes(TemplateOwnershipTag mark)
+  private boolean awaitOtherNodes(TemplateOwnershipTag tag)
       throws IOException, InterruptedException, CommandFailure {
-    for (List<ProxmoxVm> rivals = rivals(mark); !rivals.isEmpty(); rivals = rivals(mark)) {
-      ProxmoxVm rival = rivals.get(0);
-      if (rival.mark().filter(mark::isSameAs).isEmpty()) {
+    for (List<ProxmoxVm> otherNodeVms = otherNodeTemplates(tag);
+        !otherNodeVms.isEmpty();
+        otherNodeVms = otherNodeTemplates(tag)) {
+      ProxmoxVm otherNodeVm = otherNodeVms.get(0);
+      if (otherNodeVm.ownershipTag().filter(tag::isSameAs).isEmpty()) {
         // The other node used other options. Refuse, or each would keep replacing the other's.
         throw CommandFailure.refused(
             "node %s has %s on the shared storage with other options; use the same ones, and change them there first"
-                .formatted(rival.node(), mark.source()));
+                .formatted(otherNodeVm.node(), tag.source()));
       }
-      if (!rival.isUnfinished()) {
+      if (!otherNodeVm.isUnfinished()) {
         return true;
       }
-      notes.accept(
+      messages.accept(
           "waiting until node %s has added %s to the shared storage"
-              .formatted(rival.node(), mark.source()));
-      RetryLoop pauses = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
-      while (isBeingMade(rival.id())) {
-        pauses.pause();
+              .formatted(otherNodeVm.node(), tag.source()));
+      RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
+      while (isImporting(otherNodeVm.id())) {
+        retries.pause();
       }
     }
     return false;
   }
 
-  private boolean isBeingMade(String id) throws IOException {
+  private boolean isImporting(String id) throws IOException {
     Optional<ProxmoxVm> vm =
-        files.vms().stream().filter(each -> each.id().equals(id) && each.isUnfinished()).findAny();
+        configReader.vms().stream()
+            .filter(candidate -> candidate.id().equals(id) && candidate.isUnfinished())
+            .findAny();
     return vm.isPresent() && !isAbandoned(vm.get());
   }
 
-  private void fill(String id, ProxmoxHardware hardware, DiskFiles disks)
+  private void importDisks(String id, ProxmoxHardware hardware, DiskFiles disks)
       throws IOException, InterruptedException, CommandFailure {
-    var unused = qm("set", id, hardware.drives(disks.write()));
+    var unused = qm("set", id, hardware.driveOptions(disks.write()));
     // Verify the result: 'qm template' exits with 0 even if a disk's conversion fails.
     String reason = qm("template", id, Map.of()).reason();
-    ProxmoxVm vm = files.vm(id);
-    boolean hasBases = ProxmoxStorage.of(entry.place(), programs).hasBases();
+    ProxmoxVm vm = configReader.vm(id);
+    boolean usesBaseVolumes = ProxmoxStorage.of(config.place(), runner).usesBaseVolumes();
     boolean isConverted =
         vm.isTemplate()
             && vm.volumes().keySet().containsAll(hardware.diskSlots())
             && vm.volumes().values().stream()
                 .filter(this::isOnStorage)
-                .allMatch(volume -> !hasBases || volume.contains("base-" + id));
+                .allMatch(volume -> !usesBaseVolumes || volume.contains("base-" + id));
     if (!isConverted) {
       throw new IOException(
           "qm template has not converted all disks: "
@@ -257,74 +263,77 @@ record ProxmoxPlatform(
   }
 
   /**
-   * Moves the resource pool, tags and name from the old templates to {@code wanted}. Renaming comes
+   * Moves the resource pool, tags and name from the old templates to {@code target}. Renaming comes
    * last, because a retry after a crash looks up the old templates by name.
    */
   @Override
-  public void makeCurrent(Template wanted, List<Template> others)
+  public void makeCurrent(Template target, List<Template> others)
       throws IOException, InterruptedException {
-    ProxmoxVm next = files.vm(wanted.id());
+    ProxmoxVm targetVm = configReader.vm(target.id());
     // A template that is already current got its resource pool and tags in an earlier run.
-    if (!wanted.isCurrent()) {
-      arrange(next, others);
+    if (!target.isCurrent()) {
+      inheritPoolAndTags(targetVm, others);
     }
     for (Template other : others) {
-      ProxmoxVm old = files.vm(other.id());
-      String name = other.mark().numberedName();
-      if (files.isOffline(old.node())) {
+      ProxmoxVm oldVm = configReader.vm(other.id());
+      String name = other.tag().numberedName();
+      if (configReader.isOffline(oldVm.node())) {
         // An offline node's template cannot be renamed. Only warn about the duplicate name, because
         // nobody can clone that template while its node is offline.
-        notes.warn(
+        messages.warn(
             "the template %s keeps the name %s too, until its node %s is back"
-                .formatted(old.id(), entry.name(), old.node()));
+                .formatted(oldVm.id(), config.name(), oldVm.node()));
       } else {
-        set(
-            old,
-            old.tags().isEmpty() ? Map.of("name", name) : Map.of("name", name, "delete", "tags"));
+        setOptions(
+            oldVm,
+            oldVm.tags().isEmpty() ? Map.of("name", name) : Map.of("name", name, "delete", "tags"));
       }
     }
-    if (!wanted.isCurrent()) {
-      set(next, Map.of("name", entry.name()));
+    if (!target.isCurrent()) {
+      setOptions(targetVm, Map.of("name", config.name()));
     }
   }
 
-  private void arrange(ProxmoxVm next, List<Template> others)
+  private void inheritPoolAndTags(ProxmoxVm targetVm, List<Template> others)
       throws IOException, InterruptedException {
 
-    Set<String> tags = new TreeSet<>(next.tags());
-    tags.addAll(ProxmoxVm.tagsIn(entry.settings().getOrDefault("tags", "")));
-    Optional<String> pool = Optional.ofNullable(entry.settings().get("pool"));
+    Set<String> tags = new TreeSet<>(targetVm.tags());
+    tags.addAll(ProxmoxVm.parseTags(config.settings().getOrDefault("tags", "")));
+    Optional<String> pool = Optional.ofNullable(config.settings().get("pool"));
     for (Template other : others) {
-      tags.addAll(files.vm(other.id()).tags());
-      pool = pool.isPresent() ? pool : files.pool(other.id());
+      tags.addAll(configReader.vm(other.id()).tags());
+      pool = pool.isPresent() ? pool : configReader.pool(other.id());
     }
-    if (pool.isPresent() && !pool.equals(files.pool(next.id()))) {
-      programs.run(
+    if (pool.isPresent() && !pool.equals(configReader.pool(targetVm.id()))) {
+      runner.run(
           "pvesh",
           "set",
           "/pools",
           "--poolid",
           pool.get(),
           "--vms",
-          next.id(),
+          targetVm.id(),
           "--allow-move",
           "1");
     }
-    if (!tags.equals(next.tags())) {
-      set(next, Map.of("tags", String.join(";", tags)));
+    if (!tags.equals(targetVm.tags())) {
+      setOptions(targetVm, Map.of("tags", String.join(";", tags)));
     }
   }
 
   @Override
   public Optional<String> reasonToKeep(Template template) throws IOException {
-    ProxmoxVm vm = files.vm(template.id());
+    ProxmoxVm vm = configReader.vm(template.id());
     List<String> clones =
-        files.vms().stream().filter(other -> other.needs(vm)).map(ProxmoxVm::id).toList();
+        configReader.vms().stream()
+            .filter(other -> other.isLinkedCloneOf(vm))
+            .map(ProxmoxVm::id)
+            .toList();
     Set<String> tags = vm.tags();
     // Only tags that a user added later protect a template, so ignore those from --set. Compare
     // case-insensitively, because Proxmox lowercases tags by default.
-    ProxmoxVm.tagsIn(entry.settings().getOrDefault("tags", ""))
-        .forEach(given -> tags.removeIf(given::equalsIgnoreCase));
+    ProxmoxVm.parseTags(config.settings().getOrDefault("tags", ""))
+        .forEach(configuredTag -> tags.removeIf(configuredTag::equalsIgnoreCase));
     if (!clones.isEmpty()) {
       return Optional.of("linked clones need it, such as VM " + clones.get(0));
     } else if (!tags.isEmpty()) {
@@ -334,18 +343,18 @@ record ProxmoxPlatform(
     } else if (!vm.option("lock").isEmpty()) {
       return Optional.of("it is locked (%s)".formatted(vm.option("lock")));
     }
-    return files.isOffline(vm.node())
+    return configReader.isOffline(vm.node())
         ? Optional.of("its node %s is offline".formatted(vm.node()))
         : Optional.empty();
   }
 
   @Override
   public void remove(Template template) throws IOException, InterruptedException {
-    ProxmoxVm vm = files.vm(template.id());
+    ProxmoxVm vm = configReader.vm(template.id());
     if (isLocal(vm)) {
       // For an incomplete template, also destroy unreferenced disks, which a killed import leaves.
-      Map<String, String> force = Map.of("skiplock", "1", "destroy-unreferenced-disks", "1");
-      var unused = qm("destroy", vm.id(), template.isComplete() ? Map.of() : force);
+      Map<String, String> forceOptions = Map.of("skiplock", "1", "destroy-unreferenced-disks", "1");
+      var unused = qm("destroy", vm.id(), template.isComplete() ? Map.of() : forceOptions);
     } else {
       String reason =
           run(
@@ -353,24 +362,26 @@ record ProxmoxPlatform(
                   Map.of())
               .reason();
       // Verify the result: pvesh exits with 0 even if its task fails.
-      if (files.vms().stream().anyMatch(left -> left.id().equals(vm.id()))) {
+      if (configReader.vms().stream().anyMatch(remaining -> remaining.id().equals(vm.id()))) {
         throw new IOException("node %s has not removed it: %s".formatted(vm.node(), reason));
       }
     }
   }
 
   @Override
-  public boolean takesSeveralDisks() {
+  public boolean supportsMultipleDisks() {
     return true;
   }
 
   /** Sets a VM's options: with {@code qm} on this node, or with {@code pvesh} on another. */
-  private void set(ProxmoxVm vm, Map<String, String> options)
+  private void setOptions(ProxmoxVm vm, Map<String, String> options)
       throws IOException, InterruptedException {
-    String remote = "/nodes/%s/qemu/%s/config".formatted(vm.node(), vm.id());
+    String configPath = "/nodes/%s/qemu/%s/config".formatted(vm.node(), vm.id());
     try {
       var unused =
-          isLocal(vm) ? qm("set", vm.id(), options) : run(List.of("pvesh", "set", remote), options);
+          isLocal(vm)
+              ? qm("set", vm.id(), options)
+              : run(List.of("pvesh", "set", configPath), options);
     } catch (IOException e) {
       throw new IOException(
           "cannot change the template %s on node %s: %s"
@@ -386,8 +397,9 @@ record ProxmoxPlatform(
 
   private HostCommandRunner.Output run(List<String> command, Map<String, String> options)
       throws IOException, InterruptedException {
-    List<String> words = new ArrayList<>(command);
-    new TreeMap<>(options).forEach((option, value) -> words.addAll(List.of("--" + option, value)));
-    return programs.run(words);
+    List<String> commandLine = new ArrayList<>(command);
+    new TreeMap<>(options)
+        .forEach((option, value) -> commandLine.addAll(List.of("--" + option, value)));
+    return runner.run(commandLine);
   }
 }

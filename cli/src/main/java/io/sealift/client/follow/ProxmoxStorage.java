@@ -24,10 +24,10 @@ record ProxmoxStorage(
   /**
    * Queries a storage's status. Throws if the storage is inactive or does not accept disk images.
    */
-  static ProxmoxStorage of(String name, HostCommandRunner programs)
+  static ProxmoxStorage of(String name, HostCommandRunner runner)
       throws IOException, InterruptedException {
     ProxmoxStorage storage =
-        programs.row(
+        runner.runForJsonObject(
             ProxmoxStorage.class,
             "pvesh",
             "get",
@@ -48,7 +48,7 @@ record ProxmoxStorage(
   }
 
   /** Whether this storage type converts a template's disks to base volumes for linked clones. */
-  boolean hasBases() {
+  boolean usesBaseVolumes() {
     return type.matches("lvmthin|zfspool|zfs|rbd|dir|nfs|cifs|glusterfs|btrfs");
   }
 
@@ -59,19 +59,19 @@ record ProxmoxStorage(
    * @param smallVolumes the number of the template's EFI, TPM and cloud-init volumes
    * @param emptyBytes the size of the empty disks that the user adds
    */
-  SpaceCheck room(
+  SpaceCheck spaceCheck(
       String name,
       Map<String, String> options,
       TemplateSpec template,
       int smallVolumes,
       long emptyBytes) {
-    long disks = isThin(options) ? template.fileBytes() : template.sizeBytes() + emptyBytes;
+    long diskBytes = isThin(options) ? template.fileBytes() : template.sizeBytes() + emptyBytes;
     // On thick-provisioned ZFS, count the data twice: the template's snapshot needs space beyond
     // the volume's reservation.
-    disks += type.startsWith("zfs") && !isThin(options) ? template.fileBytes() : 0;
+    diskBytes += type.startsWith("zfs") && !isThin(options) ? template.fileBytes() : 0;
     return new SpaceCheck(
         "the storage " + name,
-        disks + smallVolumes * SMALL_VOLUME_BYTES,
+        diskBytes + smallVolumes * SMALL_VOLUME_BYTES,
         avail.orElse(0L),
         total.orElse(0L));
   }

@@ -29,7 +29,7 @@ record ProxmoxVm(
    * The description line that marks an import in progress. The template flag is no proof of
    * completion, because {@code qm template} sets it before converting the disks.
    */
-  static final String UNFINISHED = "unfinished import of Sealift";
+  static final String UNFINISHED_MARKER = "unfinished import of Sealift";
 
   private static final Pattern DRIVE =
       Pattern.compile("(scsi|virtio|sata|ide|efidisk|tpmstate)\\d+");
@@ -43,7 +43,7 @@ record ProxmoxVm(
   static ProxmoxVm parse(String node, String id, String text, Instant changedAt) {
     List<String> description = new ArrayList<>();
     Map<String, String> options = new TreeMap<>();
-    for (String line : text.lines().takeWhile(each -> !each.startsWith("[")).toList()) {
+    for (String line : text.lines().takeWhile(configLine -> !configLine.startsWith("[")).toList()) {
       String[] parts = line.split(":\\s*", 2);
       if (line.startsWith("#")) {
         description.add(line.substring(1).replace("%3A", ":"));
@@ -58,16 +58,16 @@ record ProxmoxVm(
    * Combines a VM's id and UUID into its identifier for ownership tags. Neither is unique alone:
    * ids are reused after deletion, and a restored backup keeps its UUID.
    */
-  static String object(String id, String uuid) {
+  static String objectId(String id, String uuid) {
     return id + "/" + uuid;
   }
 
-  Optional<TemplateOwnershipTag> mark() {
+  Optional<TemplateOwnershipTag> ownershipTag() {
     return UUID_FIELD
         .matcher(option("smbios1"))
         .results()
         .findFirst()
-        .flatMap(uuid -> TemplateOwnershipTag.in(description, object(id, uuid.group(1))));
+        .flatMap(uuid -> TemplateOwnershipTag.parse(description, objectId(id, uuid.group(1))));
   }
 
   /** Returns the option's value, or an empty string if it is not set. */
@@ -80,14 +80,14 @@ record ProxmoxVm(
   }
 
   boolean isUnfinished() {
-    return description.lines().anyMatch(UNFINISHED::equals);
+    return description.lines().anyMatch(UNFINISHED_MARKER::equals);
   }
 
   Set<String> tags() {
-    return tagsIn(option("tags"));
+    return parseTags(option("tags"));
   }
 
-  static Set<String> tagsIn(String list) {
+  static Set<String> parseTags(String list) {
     return Stream.of(list.split("[;, ]", -1))
         .filter(tag -> !tag.isEmpty())
         .collect(Collectors.toCollection(TreeSet::new));
@@ -114,7 +114,7 @@ record ProxmoxVm(
    * Whether this is a linked clone that needs a disk of the template. A linked clone's volume name
    * starts with the name of the template's volume.
    */
-  boolean needs(ProxmoxVm template) {
+  boolean isLinkedCloneOf(ProxmoxVm template) {
     return template.volumes().values().stream().anyMatch(base -> text.contains(base + "/"));
   }
 }

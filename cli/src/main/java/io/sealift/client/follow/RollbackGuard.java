@@ -22,9 +22,9 @@ import java.util.stream.Stream;
  */
 public final class RollbackGuard {
   private final StateFile<Saved> file;
-  private final ImageFollowConfig entry;
+  private final ImageFollowConfig config;
   private final boolean acceptsOlder;
-  private final UserMessages notes;
+  private final UserMessages messages;
   private Optional<Saved> saved;
 
   /**
@@ -46,8 +46,8 @@ public final class RollbackGuard {
    * The range is saved so that a site cannot replay these decisions later.
    */
   record OverruledRange(DecisionSequenceNumber after, DecisionSequenceNumber upTo) {
-    boolean contains(DecisionSequenceNumber stamp) {
-      return after.isBefore(stamp) && !upTo.isBefore(stamp);
+    boolean contains(DecisionSequenceNumber sequence) {
+      return after.isBefore(sequence) && !upTo.isBefore(sequence);
     }
   }
 
@@ -58,12 +58,12 @@ public final class RollbackGuard {
    *     ({@code --accept-older})
    */
   public RollbackGuard(
-      Path file, ImageFollowConfig entry, boolean acceptsOlder, UserMessages notes) {
+      Path file, ImageFollowConfig config, boolean acceptsOlder, UserMessages messages) {
     this.file = ClientStateFileCodec.file(file, Saved.class);
-    this.entry = entry;
+    this.config = config;
     this.acceptsOlder = acceptsOlder;
-    this.notes = notes;
-    this.saved = this.file.readOrEmpty().filter(it -> it.image().equals(entry.image()));
+    this.messages = messages;
+    this.saved = this.file.readOrEmpty().filter(state -> state.image().equals(config.image()));
   }
 
   /**
@@ -71,64 +71,66 @@ public final class RollbackGuard {
    * host. First saves the newest release or rollback decision, so that the site cannot replay an
    * older one after aborting the download.
    */
-  boolean admit(SiteImage latest, VersionWithdrawalHistory history, List<Template> present)
+  boolean admit(SiteImage latest, VersionWithdrawalHistory history, List<Template> templates)
       throws IOException {
     // Fail if the state file needs a newer Sealift release. Ignoring the file would let a site roll
     // this host back.
     var unused = file.readUnlessDamaged();
-    DecisionSequenceNumber stamp = history.stamp();
-    String offer =
-        "region %s offers %s:%d".formatted(entry.region(), entry.image(), latest.image().version());
-    Optional<DecisionSequenceNumber> newest = newest(present);
-    Optional<Integer> last = saved.flatMap(Saved::version);
+    DecisionSequenceNumber sequence = history.stamp();
+    String offerText =
+        "region %s offers %s:%d"
+            .formatted(config.region(), config.image(), latest.image().version());
+    Optional<DecisionSequenceNumber> newest = newestDecision(templates);
+    Optional<Integer> lastVersion = saved.flatMap(Saved::version);
     if (acceptsOlder) {
-      save(new Saved(entry.image(), stamp, last, overrule(newest, stamp)));
+      save(new Saved(config.image(), sequence, lastVersion, overrule(newest, sequence)));
       return true;
     }
-    requireCurrent(stamp, newest, offer);
+    requireNotOutdated(sequence, newest, offerText);
     if (saved.isEmpty()) {
-      notes.accept(
+      messages.accept(
           "this host has no record of earlier decisions, so it cannot know whether %s:%d is outdated"
-              .formatted(entry.image(), latest.image().version()));
+              .formatted(config.image(), latest.image().version()));
     }
-    save(new Saved(entry.image(), stamp, last, dropped()));
+    save(new Saved(config.image(), sequence, lastVersion, overruledRange()));
     Optional<TemplateOwnershipTag> current =
-        present.stream()
+        templates.stream()
             .filter(Template::isCurrent)
-            .map(Template::mark)
+            .map(Template::tag)
             .max(Comparator.comparing(TemplateOwnershipTag::version));
-    int own = current.map(TemplateOwnershipTag::version).or(() -> last).orElse(0);
-    if (own <= latest.image().version() || history.hasTakenBack(own)) {
+    int hostVersion = current.map(TemplateOwnershipTag::version).or(() -> lastVersion).orElse(0);
+    if (hostVersion <= latest.image().version() || history.hasTakenBack(hostVersion)) {
       return true;
     }
-    if (current.isPresent() && latest.releasedLater().stream().anyMatch(later -> later >= own)) {
+    if (current.isPresent()
+        && latest.releasedLater().stream().anyMatch(laterVersion -> laterVersion >= hostVersion)) {
       return false;
     }
     boolean isRestored =
-        current.filter(mark -> mark.seen().journal() != stamp.journal()).isPresent();
+        current.filter(tag -> tag.sequenceNumber().journal() != sequence.journal()).isPresent();
     throw new OutdatedVersionException(
         "%s, but shows no rollback, withdrawal or deletion of %s:%d, so this host does not go back%s"
             .formatted(
-                offer,
-                entry.image(),
-                own,
+                offerText,
+                config.image(),
+                hostVersion,
                 isRestored
                     ? "; a restore of the head office may have forgotten that release, so first try 'image release %s:%d' there"
-                        .formatted(entry.image(), own)
+                        .formatted(config.image(), hostVersion)
                     : ""));
   }
 
-  private void requireCurrent(
-      DecisionSequenceNumber stamp, Optional<DecisionSequenceNumber> newest, String offer)
+  private void requireNotOutdated(
+      DecisionSequenceNumber sequence, Optional<DecisionSequenceNumber> newest, String offerText)
       throws OutdatedVersionException {
-    if (dropped().filter(it -> it.contains(stamp)).isPresent()) {
+    if (overruledRange().filter(range -> range.contains(sequence)).isPresent()) {
       throw new OutdatedVersionException(
-          offer + " by a decision that --accept-older has overruled on this host");
+          offerText + " by a decision that --accept-older has overruled on this host");
     }
-    if (newest.filter(stamp::isBefore).isPresent()) {
+    if (newest.filter(sequence::isBefore).isPresent()) {
       throw new OutdatedVersionException(
-          offer
-              + (stamp.journal() == newest.get().journal()
+          offerText
+              + (sequence.journal() == newest.get().journal()
                   ? ", but this host has seen a later decision; the site's agent is outdated or"
                       + " hostile"
                   : ", but this host has seen a later restore of the head office; the site's agent"
@@ -136,7 +138,7 @@ public final class RollbackGuard {
     }
   }
 
-  private Optional<OverruledRange> dropped() {
+  private Optional<OverruledRange> overruledRange() {
     return saved.flatMap(Saved::dropped);
   }
 
@@ -145,12 +147,15 @@ public final class RollbackGuard {
    * tags as well as the state file, because the file may be lost, and other nodes may have added
    * templates.
    */
-  private Optional<DecisionSequenceNumber> newest(List<Template> present) {
-    Stream<DecisionSequenceNumber> marked =
-        present.stream()
-            .map(template -> template.mark().seen())
-            .filter(seen -> dropped().map(it -> it.upTo().isBefore(seen)).orElse(true));
-    return Stream.concat(saved.map(Saved::newest).stream(), marked).max(Comparator.naturalOrder());
+  private Optional<DecisionSequenceNumber> newestDecision(List<Template> templates) {
+    Stream<DecisionSequenceNumber> tagSequences =
+        templates.stream()
+            .map(template -> template.tag().sequenceNumber())
+            .filter(
+                sequence ->
+                    overruledRange().map(range -> range.upTo().isBefore(sequence)).orElse(true));
+    return Stream.concat(saved.map(Saved::newest).stream(), tagSequences)
+        .max(Comparator.naturalOrder());
   }
 
   /**
@@ -159,7 +164,7 @@ public final class RollbackGuard {
    */
   private Optional<OverruledRange> overrule(
       Optional<DecisionSequenceNumber> newest, DecisionSequenceNumber accepted) {
-    return Stream.concat(newest.stream(), dropped().map(OverruledRange::upTo).stream())
+    return Stream.concat(newest.stream(), overruledRange().map(OverruledRange::upTo).stream())
         .max(Comparator.naturalOrder())
         .filter(accepted::isBefore)
         .map(
@@ -169,12 +174,12 @@ public final class RollbackGuard {
                     : new OverruledRange(endOfJournal(accepted), endOfJournal(highest)));
   }
 
-  private static DecisionSequenceNumber endOfJournal(DecisionSequenceNumber stamp) {
-    return new DecisionSequenceNumber(stamp.journal(), Long.MAX_VALUE);
+  private static DecisionSequenceNumber endOfJournal(DecisionSequenceNumber sequence) {
+    return new DecisionSequenceNumber(sequence.journal(), Long.MAX_VALUE);
   }
 
   /** Records the version that has become the current template. */
-  void named(int version) {
+  void recordCurrentVersion(int version) {
     Saved before = saved.orElseThrow();
     save(new Saved(before.image(), before.newest(), Optional.of(version), before.dropped()));
   }
@@ -182,16 +187,16 @@ public final class RollbackGuard {
   /**
    * Saves the state. A failure is only a warning, because a rollback must also work on a full disk.
    */
-  private void save(Saved next) {
-    if (saved.equals(Optional.of(next))) {
+  private void save(Saved newState) {
+    if (saved.equals(Optional.of(newState))) {
       return;
     }
-    saved = Optional.of(next);
+    saved = Optional.of(newState);
     try {
       Directories.createPrivate(file.path().resolveSibling(""));
-      file.update(next);
+      file.update(newState);
     } catch (IOException e) {
-      notes.warn("cannot save the last decision, so the site could undo it: " + e.getMessage());
+      messages.warn("cannot save the last decision, so the site could undo it: " + e.getMessage());
     }
   }
 }

@@ -26,9 +26,9 @@ import java.util.stream.Stream;
  * an access key.
  */
 public final class SystemdFollowTimers {
-  private static final Path SAVED = Path.of("/etc/sealift-follow");
-  private static final Path UNITS = Path.of("/etc/systemd/system");
-  private static final String UNIT = "sealift-follow@";
+  private static final Path SETTINGS_DIRECTORY = Path.of("/etc/sealift-follow");
+  private static final Path UNIT_DIRECTORY = Path.of("/etc/systemd/system");
+  private static final String UNIT_PREFIX = "sealift-follow@";
 
   /**
    * The environment variable that marks a run as started by a systemd timer. Only such runs back
@@ -40,7 +40,7 @@ public final class SystemdFollowTimers {
    * Matches environment variables that point to programs or trust settings, which must belong to
    * root because the timer runs as root.
    */
-  private static final Pattern NAMES_A_FILE =
+  private static final Pattern PATH_VARIABLES =
       Pattern.compile(
           "JAVA_HOME|SEALIFT_CA|INCUS_(CONF|DIR|GLOBAL_CONF)|REGISTRY_AUTH_FILE|SSL_CERT_\\w+|OS_(CACERT|CLIENT_CONFIG_FILE)");
 
@@ -48,7 +48,7 @@ public final class SystemdFollowTimers {
    * Matches the environment variables that are copied into a timer's script, because tools such as
    * {@code openstack} need them to find their servers and credentials.
    */
-  private static final Pattern NEEDED =
+  private static final Pattern FORWARDED_VARIABLES =
       Pattern.compile(
           "PATH|HOME|XDG_(CONFIG|CACHE)_HOME|(OS|INCUS)_\\w+|REGISTRY_AUTH_FILE|SSL_CERT_\\w+"
               + "|SEALIFT_(CA|JAVA_OPTS)|JAVA_HOME|(?i:(https?|all|no)_proxy)");
@@ -67,15 +67,15 @@ public final class SystemdFollowTimers {
      */
     @Override
     public String toString() {
-      return unit(entry);
+      return unitName(entry);
     }
   }
 
   private SystemdFollowTimers() {}
 
   /** Whether the host has systemd, and the user may change its units. */
-  public static boolean isPossible() {
-    return Files.isDirectory(Path.of("/run/systemd/system")) && Files.isWritable(UNITS);
+  public static boolean isAvailable() {
+    return Files.isDirectory(Path.of("/run/systemd/system")) && Files.isWritable(UNIT_DIRECTORY);
   }
 
   /**
@@ -83,14 +83,14 @@ public final class SystemdFollowTimers {
    *
    * @throws IOException if timers exist and the user is not root
    */
-  public static List<Saved> all() throws IOException {
-    List<Saved> all = new ArrayList<>();
-    for (Path file : Directories.list(SAVED)) {
+  public static List<Saved> list() throws IOException {
+    List<Saved> timers = new ArrayList<>();
+    for (Path file : Directories.list(SETTINGS_DIRECTORY)) {
       if (file.toString().endsWith(".json")) {
-        ClientStateFileCodec.file(file, Saved.class).read().ifPresent(all::add);
+        ClientStateFileCodec.file(file, Saved.class).read().ifPresent(timers::add);
       }
     }
-    return all;
+    return timers;
   }
 
   /**
@@ -101,7 +101,7 @@ public final class SystemdFollowTimers {
   public static Map<String, String> variables(Saved timer) throws IOException {
     return timer.variables().isPresent()
         ? timer.variables().get()
-        : legacyVariables(Files.readString(SAVED.resolve(timer.entry().id() + ".sh")));
+        : legacyVariables(Files.readString(SETTINGS_DIRECTORY.resolve(timer.entry().id() + ".sh")));
   }
 
   /**
@@ -110,78 +110,79 @@ public final class SystemdFollowTimers {
    */
   static Map<String, String> legacyVariables(String script) {
     Map<String, String> variables =
-        ClusterFinder.read(script.replaceAll("(?m)^export |^exec .*", ""));
-    variables.replaceAll((name, word) -> word.replaceAll("^'|'$", "").replace("'\\''", "'"));
+        ClusterFinder.parseVariables(script.replaceAll("(?m)^export |^exec .*", ""));
+    variables.replaceAll(
+        (name, quotedValue) -> quotedValue.replaceAll("^'|'$", "").replace("'\\''", "'"));
     return variables;
   }
 
   /**
-   * Whether a timer is installed under the id of {@code entry}. False for a user who cannot see the
-   * timers.
+   * Whether a timer is installed under the id of {@code config}. False for a user who cannot see
+   * the timers.
    */
-  public static boolean has(ImageFollowConfig entry) {
-    return Files.exists(SAVED.resolve(entry.id() + ".json"));
+  public static boolean isInstalled(ImageFollowConfig config) {
+    return Files.exists(SETTINGS_DIRECTORY.resolve(config.id() + ".json"));
   }
 
-  /** Whether a timer is installed with exactly the settings of {@code entry}. */
-  public static boolean repeats(ImageFollowConfig entry) throws IOException {
-    return all().stream().map(Saved::entry).anyMatch(entry::equals);
+  /** Whether a timer is installed with exactly the settings of {@code config}. */
+  public static boolean isInstalledWithSameSettings(ImageFollowConfig config) throws IOException {
+    return list().stream().map(Saved::entry).anyMatch(config::equals);
   }
 
   /**
    * Returns the name that this subscription's systemd timer and service share, without the suffix
    * {@code .timer} or {@code .service}.
    */
-  public static String unit(ImageFollowConfig entry) {
-    return UNIT + entry.id();
+  public static String unitName(ImageFollowConfig config) {
+    return UNIT_PREFIX + config.id();
   }
 
   /**
    * Adds or replaces a timer.
    *
    * @param command the command line that the timer runs
-   * @param cluster the environment variables that select the cluster; not needed if {@code command}
-   *     selects it
+   * @param clusterVariables the environment variables that select the cluster; not needed if {@code
+   *     command} selects it
    */
   public static void install(
-      ImageFollowConfig entry,
-      HostCommandRunner programs,
+      ImageFollowConfig config,
+      HostCommandRunner runner,
       List<String> command,
-      Map<String, String> cluster)
+      Map<String, String> clusterVariables)
       throws IOException, InterruptedException {
-    Map<String, String> variables = new TreeMap<>(programs.environment());
-    variables.keySet().removeIf(name -> !NEEDED.matcher(name).matches());
-    variables.putAll(cluster);
-    variables.putAll(Map.of("PATH", programs.path(), BY_TIMER, "1"));
+    Map<String, String> variables = new TreeMap<>(runner.environment());
+    variables.keySet().removeIf(name -> !FORWARDED_VARIABLES.matcher(name).matches());
+    variables.putAll(clusterVariables);
+    variables.putAll(Map.of("PATH", runner.trustedPath(), BY_TIMER, "1"));
     StringBuilder script = new StringBuilder("# Written by 'sealift image follow'.\n");
     variables.forEach(
         (name, value) ->
             script.append("export %s=%s%n".formatted(name, ShellQuoting.quoted(value))));
     script.append(
         command.stream().map(ShellQuoting::quoted).collect(Collectors.joining(" ", "exec ", "\n")));
-    Directories.createPrivate(SAVED);
-    StateFile<Saved> description =
-        ClientStateFileCodec.file(SAVED.resolve(entry.id() + ".json"), Saved.class);
+    Directories.createPrivate(SETTINGS_DIRECTORY);
+    StateFile<Saved> settingsFile =
+        ClientStateFileCodec.file(SETTINGS_DIRECTORY.resolve(config.id() + ".json"), Saved.class);
     // This read throws if the file needs a newer Sealift release, so such a timer is never
     // overwritten.
-    var unused = description.readUnlessDamaged();
-    AtomicFile.writePrivate(SAVED.resolve(entry.id() + ".sh"), script.toString());
-    description.write(new Saved(entry, programs.directory().toString(), Optional.of(variables)));
-    for (String kind : List.of(".service", ".timer")) {
+    var unused = settingsFile.readUnlessDamaged();
+    AtomicFile.writePrivate(SETTINGS_DIRECTORY.resolve(config.id() + ".sh"), script.toString());
+    settingsFile.write(new Saved(config, runner.directory().toString(), Optional.of(variables)));
+    for (String suffix : List.of(".service", ".timer")) {
       AtomicFile.writePublic(
-          UNITS.resolve(UNIT + kind),
-          ClasspathResources.text(SystemdFollowTimers.class, UNIT + kind));
+          UNIT_DIRECTORY.resolve(UNIT_PREFIX + suffix),
+          ClasspathResources.text(SystemdFollowTimers.class, UNIT_PREFIX + suffix));
     }
-    Directories.create(limitsOf(entry).resolveSibling(""));
-    AtomicFile.writePublic(limitsOf(entry), limits(entry, programs));
-    programs.run("systemctl", "daemon-reload");
-    programs.run("systemctl", "enable", "--now", unit(entry) + ".timer");
+    Directories.create(dropInFile(config).resolveSibling(""));
+    AtomicFile.writePublic(dropInFile(config), dropInText(config, runner));
+    runner.run("systemctl", "daemon-reload");
+    runner.run("systemctl", "enable", "--now", unitName(config) + ".timer");
   }
 
   /** Runs a timer's systemd service immediately, to test that it works in systemd's environment. */
-  public static void runNow(ImageFollowConfig entry, HostCommandRunner programs)
+  public static void runNow(ImageFollowConfig config, HostCommandRunner runner)
       throws IOException, InterruptedException {
-    programs.run("systemctl", "start", unit(entry) + ".service");
+    runner.run("systemctl", "start", unitName(config) + ".service");
   }
 
   /**
@@ -190,7 +191,7 @@ public final class SystemdFollowTimers {
    */
   public static void requireTrusted(Map<String, String> environment) throws IOException {
     for (Map.Entry<String, String> variable : new TreeMap<>(environment).entrySet()) {
-      if (NAMES_A_FILE.matcher(variable.getKey()).matches()
+      if (PATH_VARIABLES.matcher(variable.getKey()).matches()
           && variable.getValue().startsWith("/")) {
         RootPathChecks.requireOnlyRoot(
             Path.of(variable.getValue()), variable.getKey(), "copy it to a directory of root");
@@ -198,8 +199,10 @@ public final class SystemdFollowTimers {
     }
   }
 
-  private static Path limitsOf(ImageFollowConfig entry) {
-    return UNITS.resolve(unit(entry) + ".service.d").resolve("50-sealift-limits.conf");
+  private static Path dropInFile(ImageFollowConfig config) {
+    return UNIT_DIRECTORY
+        .resolve(unitName(config) + ".service.d")
+        .resolve("50-sealift-limits.conf");
   }
 
   /**
@@ -207,19 +210,19 @@ public final class SystemdFollowTimers {
    * its platform needs, such as certain writable paths. It adds to the restrictions in the unit
    * file that all subscriptions share.
    */
-  private static String limits(ImageFollowConfig entry, HostCommandRunner programs) {
-    if (entry.kind().equals(ImageFollowConfig.RUN)) {
+  private static String dropInText(ImageFollowConfig config, HostCommandRunner runner) {
+    if (config.kind().equals(ImageFollowConfig.RUN)) {
       return "# Written by 'sealift image follow'. Sealift cannot know what the program needs, so"
           + " it sets no further limits.\n";
     }
-    if (entry.kind().equals("proxmox")) {
+    if (config.kind().equals("proxmox")) {
       return ClasspathResources.text(SystemdFollowTimers.class, "limits-proxmox.conf");
     }
-    Map<String, String> environment = programs.environment();
+    Map<String, String> environment = runner.environment();
     String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
     Stream<String> writable =
         Stream.of(
-            String.valueOf(programs.directory().getParent()),
+            String.valueOf(runner.directory().getParent()),
             home + "/.config",
             home + "/.cache",
             environment.getOrDefault("XDG_CONFIG_HOME", ""),
@@ -235,16 +238,16 @@ public final class SystemdFollowTimers {
   }
 
   /** Disables a timer, stops its service if it is running, and deletes its files. */
-  public static void remove(ImageFollowConfig entry, HostCommandRunner programs)
+  public static void remove(ImageFollowConfig config, HostCommandRunner runner)
       throws IOException, InterruptedException {
-    programs.run("systemctl", "disable", "--now", unit(entry) + ".timer");
-    programs.run("systemctl", "stop", unit(entry) + ".service");
+    runner.run("systemctl", "disable", "--now", unitName(config) + ".timer");
+    runner.run("systemctl", "stop", unitName(config) + ".service");
     // With a glob, reset-failed also succeeds if the unit never failed.
-    programs.run("systemctl", "reset-failed", unit(entry) + ".service*");
-    Files.deleteIfExists(limitsOf(entry));
+    runner.run("systemctl", "reset-failed", unitName(config) + ".service*");
+    Files.deleteIfExists(dropInFile(config));
     // Delete the systemd drop-in directory, unless it still contains the user's own overrides.
-    var unused = limitsOf(entry).resolveSibling("").toFile().delete();
-    Files.deleteIfExists(SAVED.resolve(entry.id() + ".sh"));
-    Files.deleteIfExists(SAVED.resolve(entry.id() + ".json"));
+    var unused = dropInFile(config).resolveSibling("").toFile().delete();
+    Files.deleteIfExists(SETTINGS_DIRECTORY.resolve(config.id() + ".sh"));
+    Files.deleteIfExists(SETTINGS_DIRECTORY.resolve(config.id() + ".json"));
   }
 }

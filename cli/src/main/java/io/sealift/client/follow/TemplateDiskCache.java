@@ -19,26 +19,26 @@ import java.util.stream.IntStream;
  * last downloaded version, so that only the changes of the next version need to be downloaded. Not
  * thread-safe.
  */
-public record TemplateDiskCache(Path directory, ImageFollowConfig entry) {
+public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
   /** The file name suffix of a disk that is being written. */
-  public static final String PART = ".part";
+  public static final String PART_SUFFIX = ".part";
 
   /** The directory for the files that a platform needs only while it adds a template. */
-  private static final String SCRATCH = "scratch";
+  private static final String SCRATCH_DIRECTORY = "scratch";
 
-  private static final String QCOW2 = ".qcow2";
+  private static final String QCOW2_SUFFIX = ".qcow2";
 
   /**
    * Creates the cache directory. When running as root, checks the path's ownership both before and
    * after creation, to guard against symlink attacks and races.
    */
-  public static TemplateDiskCache create(Path directory, ImageFollowConfig entry)
+  public static TemplateDiskCache create(Path directory, ImageFollowConfig config)
       throws IOException {
     String advice = "remove that, or set XDG_CACHE_HOME to a directory of root";
     RootPathChecks.requireOnlyRoot(directory, "the cache", advice);
     Directories.createPrivate(directory);
     RootPathChecks.requireOnlyRoot(directory, "the cache", advice);
-    return new TemplateDiskCache(directory, entry);
+    return new TemplateDiskCache(directory, config);
   }
 
   /**
@@ -53,20 +53,20 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig entry) {
             directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     if (lock.tryLock() == null) {
       lock.close();
-      throw CommandFailure.refused("another pass for %s runs; wait for it".formatted(entry.id()));
+      throw CommandFailure.refused("another pass for %s runs; wait for it".formatted(config.id()));
     }
     return lock;
   }
 
   /** The file of the disk with this number, from 0. */
   public Path disk(int number) {
-    return directory.resolve(ImageNames.diskName(entry.name(), number) + QCOW2);
+    return directory.resolve(ImageNames.diskName(config.name(), number) + QCOW2_SUFFIX);
   }
 
   /** Returns an empty scratch directory, which is deleted once the template is added. */
-  static Path scratch(Path directory) throws IOException {
-    Directories.delete(directory.resolve(SCRATCH));
-    return Files.createDirectory(directory.resolve(SCRATCH));
+  static Path createScratchDirectory(Path directory) throws IOException {
+    Directories.delete(directory.resolve(SCRATCH_DIRECTORY));
+    return Files.createDirectory(directory.resolve(SCRATCH_DIRECTORY));
   }
 
   /**
@@ -75,23 +75,23 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig entry) {
    *
    * @param scratchBytes the size of the temporary files that the platform's import needs
    */
-  void makeRoom(TemplateSpec template, long scratchBytes) throws IOException {
-    long needed = template.fileBytes() + scratchBytes;
-    if (!room(needed).suffices(entry)) {
+  void ensureSpace(TemplateSpec template, long scratchBytes) throws IOException {
+    long neededBytes = template.fileBytes() + scratchBytes;
+    if (!spaceCheck(neededBytes).isSufficient(config)) {
       deleteUnfinished();
     }
-    if (!room(needed).suffices(entry)) {
-      List<Path> older = files(name -> name.endsWith(QCOW2));
-      if (room(needed)
-          .afterDeleting(older.stream().mapToLong(file -> file.toFile().length()).sum())
-          .suffices(entry)) {
-        delete(older);
+    if (!spaceCheck(neededBytes).isSufficient(config)) {
+      List<Path> cachedDisks = files(name -> name.endsWith(QCOW2_SUFFIX));
+      if (spaceCheck(neededBytes)
+          .afterDeleting(cachedDisks.stream().mapToLong(file -> file.toFile().length()).sum())
+          .isSufficient(config)) {
+        delete(cachedDisks);
       }
     }
-    room(needed).require(entry, template.mark());
+    spaceCheck(neededBytes).require(config, template.tag());
   }
 
-  private SpaceCheck room(long neededBytes) {
+  private SpaceCheck spaceCheck(long neededBytes) {
     return SpaceCheck.in(directory, "the cache " + directory, neededBytes);
   }
 
@@ -99,32 +99,35 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig entry) {
    * Cleans up after a failed template update. Partial downloads are kept for resuming, unless free
    * space is down to the configured minimum.
    */
-  void afterFailure() throws IOException {
-    Directories.delete(directory.resolve(SCRATCH));
-    if (!room(1).suffices(entry)) {
+  void cleanUpAfterFailure() throws IOException {
+    Directories.delete(directory.resolve(SCRATCH_DIRECTORY));
+    if (!spaceCheck(1).isSufficient(config)) {
       deleteUnfinished();
     }
   }
 
-  /** Deletes partial files, and cached disks whose index is {@code disks} or higher. */
-  void tidy(int disks) throws IOException {
+  /** Deletes partial files, and cached disks whose index is {@code diskCount} or higher. */
+  void prune(int diskCount) throws IOException {
     deleteUnfinished();
-    List<Path> wanted = IntStream.range(0, disks).mapToObj(this::disk).toList();
+    List<Path> neededDisks = IntStream.range(0, diskCount).mapToObj(this::disk).toList();
     delete(
-        files(name -> name.endsWith(QCOW2)).stream()
-            .filter(file -> !wanted.contains(file))
+        files(name -> name.endsWith(QCOW2_SUFFIX)).stream()
+            .filter(file -> !neededDisks.contains(file))
             .toList());
   }
 
   private void deleteUnfinished() throws IOException {
     delete(
         files(
-            name -> name.endsWith(PART) || name.endsWith(PART + ".state") || name.equals(SCRATCH)));
+            name ->
+                name.endsWith(PART_SUFFIX)
+                    || name.endsWith(PART_SUFFIX + ".state")
+                    || name.equals(SCRATCH_DIRECTORY)));
   }
 
-  private List<Path> files(Predicate<String> hasName) throws IOException {
+  private List<Path> files(Predicate<String> nameFilter) throws IOException {
     return Directories.list(directory).stream()
-        .filter(file -> hasName.test(String.valueOf(file.getFileName())))
+        .filter(file -> nameFilter.test(String.valueOf(file.getFileName())))
         .toList();
   }
 
@@ -139,18 +142,18 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig entry) {
    * subscriptions, so that they cannot count on the same free space. Closing the channel releases
    * it.
    */
-  FileChannel awaitTurn(UserMessages notes) throws IOException {
-    FileChannel turn =
+  FileChannel acquireWriteLock(UserMessages messages) throws IOException {
+    FileChannel writeLock =
         FileChannel.open(
             directory.resolveSibling(".turn"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
-      if (turn.tryLock() == null) {
-        notes.accept("waiting until another entry of this host has written its disks");
-        var unused = turn.lock();
+      if (writeLock.tryLock() == null) {
+        messages.accept("waiting until another entry of this host has written its disks");
+        var unused = writeLock.lock();
       }
-      return turn;
+      return writeLock;
     } catch (IOException e) {
-      turn.close();
+      writeLock.close();
       throw e;
     }
   }

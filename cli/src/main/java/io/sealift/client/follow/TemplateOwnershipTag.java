@@ -12,13 +12,17 @@ import java.util.regex.Pattern;
  *
  * @param image the image name as the user typed it, without a version
  * @param name the name on the platform
- * @param content a hash of the build, the destination and the settings
- * @param seen the newest coordinator decision about the image when the template was created; it
- *     protects against rollback even if the host loses its state file
+ * @param contentHash a hash of the build, the destination and the settings
+ * @param sequenceNumber the newest coordinator decision about the image when the template was
+ *     created; it protects against rollback even if the host loses its state file
  */
 public record TemplateOwnershipTag(
-    String image, int version, String name, String content, DecisionSequenceNumber seen) {
-  private static final Pattern TEXT =
+    String image,
+    int version,
+    String name,
+    String contentHash,
+    DecisionSequenceNumber sequenceNumber) {
+  private static final Pattern TAG_PATTERN =
       Pattern.compile(
           "sealift (\\S+):([0-9]{1,9}) as (\\S+) content (\\S+) object (\\S+)"
               + " seen ([0-9]{1,18})-([0-9]{1,18})");
@@ -26,28 +30,35 @@ public record TemplateOwnershipTag(
   /**
    * Parses the ownership tag of one VM or image from {@code text}.
    *
-   * @param object the id of that VM or image on its platform. Tags with another id are ignored,
+   * @param objectId the id of that VM or image on its platform. Tags with another id are ignored,
    *     such as one that a clone inherited from its template
    */
-  static Optional<TemplateOwnershipTag> in(String text, String object) {
-    return TEXT.matcher(text)
+  static Optional<TemplateOwnershipTag> parse(String text, String objectId) {
+    return TAG_PATTERN
+        .matcher(text)
         .results()
-        .filter(parts -> parts.group(5).equals(object))
+        .filter(match -> match.group(5).equals(objectId))
         .map(
-            it ->
+            match ->
                 new TemplateOwnershipTag(
-                    it.group(1),
-                    Integer.parseInt(it.group(2)),
-                    it.group(3),
-                    it.group(4),
+                    match.group(1),
+                    Integer.parseInt(match.group(2)),
+                    match.group(3),
+                    match.group(4),
                     new DecisionSequenceNumber(
-                        Long.parseLong(it.group(6)), Long.parseLong(it.group(7)))))
+                        Long.parseLong(match.group(6)), Long.parseLong(match.group(7)))))
         .findFirst();
   }
 
-  String text(String object) {
+  String text(String objectId) {
     return "sealift %s as %s content %s object %s seen %s-%s"
-        .formatted(source(), name, content, object, seen.journal(), seen.sequence());
+        .formatted(
+            source(),
+            name,
+            contentHash,
+            objectId,
+            sequenceNumber.journal(),
+            sequenceNumber.sequence());
   }
 
   /**
@@ -55,7 +66,7 @@ public record TemplateOwnershipTag(
    * not recognize its own template, and would add a duplicate on every run.
    */
   void requireReadable() throws IOException {
-    if (!in(text("object"), "object").equals(Optional.of(this))) {
+    if (!parse(text("object"), "object").equals(Optional.of(this))) {
       throw new IOException(
           "the cluster offers %s with an impossible number or time; tell your administrator, because the head office may be compromised"
               .formatted(source()));
@@ -64,12 +75,12 @@ public record TemplateOwnershipTag(
 
   /**
    * Whether both tags name the same image version, template name and content hash. Ignores {@link
-   * #seen}, the number of the release or rollback decision that a tag records.
+   * #sequenceNumber}, the number of the release or rollback decision that a tag records.
    */
   boolean isSameAs(TemplateOwnershipTag other) {
     return source().equals(other.source())
         && name.equals(other.name)
-        && content.equals(other.content);
+        && contentHash.equals(other.contentHash);
   }
 
   /** Returns the image's name and version, such as {@code web:7}. */

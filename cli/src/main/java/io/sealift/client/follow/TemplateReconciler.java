@@ -36,20 +36,20 @@ import java.util.function.Predicate;
  * thread-safe.
  */
 public final class TemplateReconciler {
-  private final ImageFollowConfig entry;
+  private final ImageFollowConfig config;
   private final VmTemplatePlatform platform;
   private final TemplateDiskCache cache;
-  private final UserMessages notes;
+  private final UserMessages messages;
   private Optional<Integer> version;
-  private boolean wasRefused;
+  private boolean removalFailed;
 
   /** The error message if removing an incompletely imported template has failed. */
-  private Optional<String> unfinished = Optional.empty();
+  private Optional<String> cleanupError = Optional.empty();
 
   private boolean isPilot;
 
   /** The ids of the templates that this pass could not remove, and will not try again. */
-  private final Set<String> stayed = new HashSet<>();
+  private final Set<String> retainedIds = new HashSet<>();
 
   /** Supplies the versions and disks of the followed image from its region. */
   public interface ImageSource {
@@ -68,18 +68,18 @@ public final class TemplateReconciler {
    * Prepares one update of the platform's template, without running it.
    *
    * @param version the version of the platform's current template after the previous update
-   * @param notes gets a line for each change
+   * @param messages gets a line for each change
    */
   public TemplateReconciler(
       TemplateDiskCache cache,
       VmTemplatePlatform platform,
       Optional<Integer> version,
-      UserMessages notes) {
-    this.entry = cache.entry();
+      UserMessages messages) {
+    this.config = cache.config();
     this.cache = cache;
     this.platform = platform;
     this.version = version;
-    this.notes = notes;
+    this.messages = messages;
   }
 
   /**
@@ -91,8 +91,8 @@ public final class TemplateReconciler {
   }
 
   /** Whether the platform refused to remove a template. Callers should back off before retrying. */
-  public boolean wasRefused() {
-    return wasRefused;
+  public boolean removalFailed() {
+    return removalFailed;
   }
 
   /**
@@ -102,51 +102,52 @@ public final class TemplateReconciler {
    *     version without a signed rollback
    * @throws InsufficientSpaceException if the cache or the platform lacks the space
    */
-  public void run(ImageSource source, RollbackGuard seen)
+  public void run(ImageSource source, RollbackGuard rollbackGuard)
       throws IOException, InterruptedException, CommandFailure {
-    List<Template> present = completeTemplates();
-    SiteImageCatalog site = source.catalog();
-    SiteImage latest = site.find(entry.image());
+    List<Template> templates = completeTemplates();
+    SiteImageCatalog catalog = source.catalog();
+    SiteImage latest = catalog.find(config.image());
     VersionWithdrawalHistory history =
         latest
             .history()
             .orElseThrow(
                 () ->
                     new IOException(
-                        "%s is no name of a released version".formatted(entry.image())));
-    if (!seen.admit(latest, history, present)) {
+                        "%s is no name of a released version".formatted(config.image())));
+    if (!rollbackGuard.admit(latest, history, templates)) {
       // The region's latest version is older than the host's, perhaps because the region lost its
       // disk. Keep the host's template.
-      cache.tidy(SnapshotGeometry.MAX_DISKS);
+      cache.prune(SnapshotGeometry.MAX_DISKS);
       return;
     }
-    latest.notice().ifPresent(notes);
+    latest.notice().ifPresent(messages);
     isPilot = latest.state().is(VersionState.READY);
     ImageJson image = latest.image();
-    requireTrusted(site.account(), image);
-    TemplateOwnershipTag mark =
-        entry.mark(image.version(), image.build().orElseThrow(), history.stamp());
-    mark.requireReadable();
-    if (present.stream().map(Template::mark).noneMatch(mark::isSameAs)) {
-      List<Template> unnamed = present.stream().filter(template -> !template.isCurrent()).toList();
-      present =
-          add(mark, image, source, () -> removeUnwanted(unnamed, mark.version(), history, false));
+    requireTrusted(catalog.account(), image);
+    TemplateOwnershipTag tag =
+        config.ownershipTag(image.version(), image.build().orElseThrow(), history.stamp());
+    tag.requireReadable();
+    if (templates.stream().map(Template::tag).noneMatch(tag::isSameAs)) {
+      List<Template> nonCurrent =
+          templates.stream().filter(template -> !template.isCurrent()).toList();
+      templates =
+          add(tag, image, source, () -> removeObsolete(nonCurrent, tag.version(), history, false));
     }
-    cache.tidy(image.disks().size());
-    Template wanted =
-        present.stream()
-            .filter(template -> template.mark().isSameAs(mark))
+    cache.prune(image.disks().size());
+    Template target =
+        templates.stream()
+            .filter(template -> template.tag().isSameAs(tag))
             .max(Comparator.comparing(Template::isCurrent))
             .orElseThrow(
-                () -> new IOException("%s lacks the new template".formatted(entry.destination())));
-    List<Template> others = present.stream().filter(Predicate.not(wanted::equals)).toList();
-    List<Template> named = others.stream().filter(Template::isCurrent).toList();
-    if (!wanted.isCurrent() || !named.isEmpty()) {
-      platform.makeCurrent(wanted, named);
+                () -> new IOException("%s lacks the new template".formatted(config.destination())));
+    List<Template> others = templates.stream().filter(Predicate.not(target::equals)).toList();
+    List<Template> previouslyCurrent = others.stream().filter(Template::isCurrent).toList();
+    if (!target.isCurrent() || !previouslyCurrent.isEmpty()) {
+      platform.makeCurrent(target, previouslyCurrent);
     }
-    version = Optional.of(mark.version());
-    seen.named(mark.version());
-    removeUnwanted(others, mark.version(), history, true);
+    version = Optional.of(tag.version());
+    rollbackGuard.recordCurrentVersion(tag.version());
+    removeObsolete(others, tag.version(), history, true);
   }
 
   /**
@@ -155,11 +156,11 @@ public final class TemplateReconciler {
    */
   private void requireTrusted(AccountId account, ImageJson image)
       throws IOException, CommandFailure {
-    DigestCheck.require(entry.image(), image);
-    if (entry.trust().isPresent()) {
-      Path file = Path.of(entry.trust().get());
+    DigestCheck.require(config.image(), image);
+    if (config.trust().isPresent()) {
+      Path file = Path.of(config.trust().get());
       RootPathChecks.requireOnlyRoot(file, "--trust", "copy it to a directory of root");
-      var unused = TrustedKeysFile.read(file).require(entry.image(), account, image);
+      var unused = TrustedKeysFile.read(file).require(config.image(), account, image);
     }
   }
 
@@ -181,7 +182,10 @@ public final class TemplateReconciler {
       }
     }
     version =
-        complete.stream().filter(Template::isCurrent).map(it -> it.mark().version()).findFirst();
+        complete.stream()
+            .filter(Template::isCurrent)
+            .map(template -> template.tag().version())
+            .findFirst();
     return complete;
   }
 
@@ -196,36 +200,35 @@ public final class TemplateReconciler {
   }
 
   private List<Template> add(
-      TemplateOwnershipTag mark, ImageJson image, ImageSource source, TemplatePruner pruning)
+      TemplateOwnershipTag tag, ImageJson image, ImageSource source, TemplatePruner pruner)
       throws IOException, InterruptedException, CommandFailure {
-    if (image.disks().size() > 1 && !platform.takesSeveralDisks()) {
+    if (image.disks().size() > 1 && !platform.supportsMultipleDisks()) {
       throw CommandFailure.refused(
           "%s has %d disks, but %s takes one; use --run with your own program"
-              .formatted(mark.source(), image.disks().size(), entry.kind()));
+              .formatted(tag.source(), image.disks().size(), config.kind()));
     }
-    if (unfinished.isPresent()) {
+    if (cleanupError.isPresent()) {
       // Stop while an incomplete template cannot be removed, or each pass could leak another one.
-      throw new IOException(unfinished.get());
+      throw new IOException(cleanupError.get());
     }
-    TemplateSpec template =
-        new TemplateSpec(mark, image.build().orElseThrow(), source.sizes(image));
-    try (LockedDiskWriter writing = new LockedDiskWriter(template, () -> source.export(image))) {
+    TemplateSpec template = new TemplateSpec(tag, image.build().orElseThrow(), source.sizes(image));
+    try (LockedDiskWriter diskWriter = new LockedDiskWriter(template, () -> source.export(image))) {
       try {
-        writing.requireRoom();
+        diskWriter.requireSpace();
       } catch (InsufficientSpaceException e) {
         // Space is short, so delete old templates now. Normally they are deleted after the import,
         // so that a failed import changes nothing.
-        pruning.run();
-        writing.requireRoom();
+        pruner.run();
+        diskWriter.requireSpace();
       }
-      platform.add(template, writing);
+      platform.add(template, diskWriter);
     } catch (IOException | CommandFailure e) {
       // Clean up immediately: the failed import may have filled storage that running VMs need.
       try {
-        cache.afterFailure();
+        cache.cleanUpAfterFailure();
         var unused = completeTemplates();
-      } catch (IOException | CommandFailure another) {
-        e.addSuppressed(another);
+      } catch (IOException | CommandFailure cleanupFailure) {
+        e.addSuppressed(cleanupFailure);
       }
       throw e;
     }
@@ -239,54 +242,54 @@ public final class TemplateReconciler {
   private final class LockedDiskWriter implements VmTemplatePlatform.DiskFiles, AutoCloseable {
     private final TemplateSpec template;
     private final VmTemplatePlatform.DiskFiles export;
-    private Optional<FileChannel> turn = Optional.empty();
+    private Optional<FileChannel> writeLock = Optional.empty();
 
     LockedDiskWriter(TemplateSpec template, VmTemplatePlatform.DiskFiles export) {
       this.template = template;
       this.export = export;
     }
 
-    void requireRoom() throws IOException, InterruptedException, CommandFailure {
-      var unused = requireRoomOnPlatform();
-      cache.makeRoom(template, platform.scratchBytes(template));
+    void requireSpace() throws IOException, InterruptedException, CommandFailure {
+      var unused = requireSpaceOnPlatform();
+      cache.ensureSpace(template, platform.scratchBytes(template));
     }
 
     /**
      * Throws if the platform lacks the space for the template. Returns whether the check was
      * possible: false if the platform reports no free space figure.
      */
-    private boolean requireRoomOnPlatform()
+    private boolean requireSpaceOnPlatform()
         throws IOException, InterruptedException, CommandFailure {
-      Optional<SpaceCheck> room = platform.spaceCheck(template);
-      if (room.isPresent()) {
-        room.get().require(entry, template.mark());
+      Optional<SpaceCheck> spaceCheck = platform.spaceCheck(template);
+      if (spaceCheck.isPresent()) {
+        spaceCheck.get().require(config, template.tag());
       }
-      return room.isPresent();
+      return spaceCheck.isPresent();
     }
 
     @Override
     public List<Path> write() throws IOException, InterruptedException, CommandFailure {
-      turn = Optional.of(cache.awaitTurn(notes));
-      cache.makeRoom(template, platform.scratchBytes(template));
+      writeLock = Optional.of(cache.acquireWriteLock(messages));
+      cache.ensureSpace(template, platform.scratchBytes(template));
       List<Path> disks = export.write();
-      if (!platform.takesAnyFile()) {
+      if (!platform.acceptsNonDiskImages()) {
         requireHardDisk(disks.get(0));
       }
       // Check the space again: time has passed, and the cache may share the platform's disk.
-      if (!requireRoomOnPlatform() && platform.scratchBytes(template) == 0) {
+      if (!requireSpaceOnPlatform() && platform.scratchBytes(template) == 0) {
         close();
       }
-      notes.accept("giving %s to %s".formatted(template.mark().source(), entry.destination()));
+      messages.accept("giving %s to %s".formatted(template.tag().source(), config.destination()));
       return disks;
     }
 
     private void requireHardDisk(Path qcow2) throws IOException, CommandFailure {
       try (DiskFile file = DiskFile.open(qcow2, Files.size(qcow2))) {
-        Optional<String> medium = new DiskInspection(Qcow2ClusterReader.of(file)).otherMedium();
+        Optional<String> medium = new DiskInspection(Qcow2ClusterReader.of(file)).nonDiskMedium();
         if (medium.isPresent()) {
           throw CommandFailure.refused(
               "%s is %s and no hard disk, so it makes no template; get the file with 'image export', or use --run"
-                  .formatted(template.mark().source(), medium.get()));
+                  .formatted(template.tag().source(), medium.get()));
         }
       } catch (FailureException | ImageRefusedException e) {
         throw new IOException(e.getMessage(), e);
@@ -295,8 +298,8 @@ public final class TemplateReconciler {
 
     @Override
     public void close() throws IOException {
-      if (turn.isPresent()) {
-        turn.get().close();
+      if (writeLock.isPresent()) {
+        writeLock.get().close();
       }
     }
   }
@@ -308,22 +311,22 @@ public final class TemplateReconciler {
    * @param hasLatest whether the wanted template of version {@code latest} exists. Only then are
    *     other templates of that same version removed
    */
-  private void removeUnwanted(
+  private void removeObsolete(
       List<Template> others, int latest, VersionWithdrawalHistory history, boolean hasLatest)
       throws InterruptedException {
-    int kept = 1;
-    Comparator<Template> byVersion = Comparator.comparing(it -> it.mark().version());
+    int keptCount = 1;
+    Comparator<Template> byVersion = Comparator.comparing(template -> template.tag().version());
     for (Template template : others.stream().sorted(byVersion.reversed()).toList()) {
-      int number = template.mark().version();
-      if (number == latest) {
+      int templateVersion = template.tag().version();
+      if (templateVersion == latest) {
         if (hasLatest) {
           remove(template, "replaced");
         }
-      } else if (history.withdrawn().contains(number)) {
+      } else if (history.withdrawn().contains(templateVersion)) {
         remove(template, "withdrawn");
-      } else if (number > latest && history.hasTakenBack(number)) {
+      } else if (templateVersion > latest && history.hasTakenBack(templateVersion)) {
         remove(template, "deleted or skipped");
-      } else if (++kept > entry.keep()) {
+      } else if (++keptCount > config.keep()) {
         remove(template, "old");
       }
     }
@@ -333,27 +336,27 @@ public final class TemplateReconciler {
    * Removes a template unless it is in use. A failure is only a warning, because a later pass
    * retries.
    */
-  private void remove(Template template, String why) throws InterruptedException {
-    if (stayed.contains(template.id())) {
+  private void remove(Template template, String status) throws InterruptedException {
+    if (retainedIds.contains(template.id())) {
       return;
     }
-    String what = "the %s template %s".formatted(why, template.mark().numberedName());
+    String description = "the %s template %s".formatted(status, template.tag().numberedName());
     try {
       Optional<String> reason =
           template.isComplete() ? platform.reasonToKeep(template) : Optional.empty();
       if (reason.isPresent()) {
-        stayed.add(template.id());
-        notes.accept("kept %s: %s".formatted(what, reason.get()));
+        retainedIds.add(template.id());
+        messages.accept("kept %s: %s".formatted(description, reason.get()));
       } else {
         platform.remove(template);
-        notes.accept("removed " + what);
+        messages.accept("removed " + description);
       }
     } catch (IOException e) {
-      stayed.add(template.id());
-      wasRefused = true;
-      notes.warn("kept %s: %s".formatted(what, e.getMessage()));
+      retainedIds.add(template.id());
+      removalFailed = true;
+      messages.warn("kept %s: %s".formatted(description, e.getMessage()));
       if (!template.isComplete()) {
-        unfinished = Optional.of("cannot remove %s: %s".formatted(what, e.getMessage()));
+        cleanupError = Optional.of("cannot remove %s: %s".formatted(description, e.getMessage()));
       }
     }
   }

@@ -11,7 +11,7 @@ import java.util.Locale;
  * @param disks the system disk first
  */
 public record TemplateSpec(
-    TemplateOwnershipTag mark, Build build, List<TemplateSpec.DiskSize> disks) {
+    TemplateOwnershipTag tag, Build build, List<TemplateSpec.DiskSize> disks) {
   /**
    * The sizes of one disk, in bytes.
    *

@@ -19,7 +19,7 @@ public interface VmTemplatePlatform {
    * @param isComplete false if its import has not ended
    * @param isCurrent whether it has the configured template name, from which users create VMs
    */
-  record Template(String id, TemplateOwnershipTag mark, boolean isComplete, boolean isCurrent) {}
+  record Template(String id, TemplateOwnershipTag tag, boolean isComplete, boolean isCurrent) {}
 
   /** Writes the disks of a new template into the cache. */
   @FunctionalInterface
@@ -82,7 +82,7 @@ public interface VmTemplatePlatform {
    * Makes a complete template the current one: moves the configured template name to it from {@code
    * others}, along with the user's tags and permissions.
    */
-  void makeCurrent(Template wanted, List<Template> others) throws IOException, InterruptedException;
+  void makeCurrent(Template target, List<Template> others) throws IOException, InterruptedException;
 
   /**
    * Returns the reason why an old template must be kept, or empty if it may be removed. Checking
@@ -101,11 +101,11 @@ public interface VmTemplatePlatform {
   void remove(Template template) throws IOException, InterruptedException;
 
   /** Whether the platform can use an image that is no hard disk, such as an ISO image. */
-  default boolean takesAnyFile() {
+  default boolean acceptsNonDiskImages() {
     return false;
   }
 
-  default boolean takesSeveralDisks() {
+  default boolean supportsMultipleDisks() {
     return false;
   }
 }

@@ -10,14 +10,14 @@ import java.nio.channels.FileChannel;
 /** Reads an untrusted image file, with bounds checks and a size limit on each read. */
 record BoundedImageReader(BoundedImageReader.Source source, long start, long size) {
   /** The most bytes that one read may return. */
-  static final int MAX_READ = 1 << 20;
+  static final int MAX_READ_BYTES = 1 << 20;
 
   private static final int PAGE_BYTES = 4096;
 
   /** Reads like {@link FileChannel#read(ByteBuffer, long)}. */
   @FunctionalInterface
   interface Source {
-    int read(ByteBuffer into, long position) throws IOException;
+    int read(ByteBuffer target, long position) throws IOException;
   }
 
   BoundedImageReader(FileChannel channel, long start, long size) {
@@ -27,14 +27,14 @@ record BoundedImageReader(BoundedImageReader.Source source, long start, long siz
   /** Returns a reader over {@code disk} that converts read failures to {@link IOException}. */
   static BoundedImageReader of(FileDisk.SparseFile disk) {
     Source source =
-        (into, position) -> {
-          byte[] bytes = new byte[into.remaining()];
+        (target, position) -> {
+          byte[] bytes = new byte[target.remaining()];
           try {
             disk.read(position, bytes, 0, bytes.length);
           } catch (FailureException e) {
             throw new IOException(e.getMessage(), e);
           }
-          into.put(bytes);
+          target.put(bytes);
           return bytes.length;
         };
     return new BoundedImageReader(source, 0, disk.sizeBytes());
@@ -44,13 +44,13 @@ record BoundedImageReader(BoundedImageReader.Source source, long start, long siz
    * Whether the byte range lies completely inside the file. Safe for untrusted numbers: negative or
    * huge values yield false, and cannot overflow.
    */
-  boolean holds(long offset, long length) {
+  boolean containsRange(long offset, long length) {
     return offset >= 0 && length >= 0 && length <= size && offset <= size - length;
   }
 
   ByteBuffer read(long offset, int length, ByteOrder order)
       throws IOException, ImageRefusedException {
-    if (length > MAX_READ || !holds(offset, length)) {
+    if (length > MAX_READ_BYTES || !containsRange(offset, length)) {
       throw new ImageRefusedException("the file is truncated: its tables continue after its end");
     }
     ByteBuffer bytes = ByteBuffer.allocate(length).order(order);
@@ -63,17 +63,17 @@ record BoundedImageReader(BoundedImageReader.Source source, long start, long siz
   }
 
   /** Reads little-endian fields. Bytes outside the file read as zeros, which match no signature. */
-  ByteBuffer fields(long offset, int length) throws IOException, ImageRefusedException {
+  ByteBuffer readPadded(long offset, int length) throws IOException, ImageRefusedException {
     ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
-    if (holds(offset, 1)) {
+    if (containsRange(offset, 1)) {
       bytes.put(read(offset, (int) Math.min(length, size - offset), bytes.order()));
     }
     return bytes.clear();
   }
 
   /** Returns a reader for as much of this byte range as the file has. */
-  BoundedImageReader part(long offset, long length) {
-    return holds(offset, 0)
+  BoundedImageReader slice(long offset, long length) {
+    return containsRange(offset, 0)
         ? new BoundedImageReader(
             source, start + offset, Math.max(0, Math.min(length, size - offset)))
         : new BoundedImageReader(source, start, 0);
@@ -82,20 +82,20 @@ record BoundedImageReader(BoundedImageReader.Source source, long start, long siz
   /**
    * Counts the bytes in pages that are not zero. Reads the whole range, so callers must limit it.
    */
-  long dataBytes() throws IOException, ImageRefusedException {
+  long countDataBytes() throws IOException, ImageRefusedException {
     ByteBuffer zeros = ByteBuffer.allocate(PAGE_BYTES);
     long count = 0;
-    for (long at = 0; at < size; at += MAX_READ) {
-      ByteBuffer chunk = fields(at, MAX_READ);
-      for (int page = 0; page < MAX_READ; page += PAGE_BYTES) {
+    for (long offset = 0; offset < size; offset += MAX_READ_BYTES) {
+      ByteBuffer chunk = readPadded(offset, MAX_READ_BYTES);
+      for (int page = 0; page < MAX_READ_BYTES; page += PAGE_BYTES) {
         count += chunk.slice(page, PAGE_BYTES).equals(zeros) ? 0 : PAGE_BYTES;
       }
     }
     return count;
   }
 
-  boolean has(long offset, String ascii) throws IOException, ImageRefusedException {
-    if (!holds(offset, ascii.length())) {
+  boolean hasSignature(long offset, String ascii) throws IOException, ImageRefusedException {
+    if (!containsRange(offset, ascii.length())) {
       return false;
     }
     ByteBuffer bytes = read(offset, ascii.length(), ByteOrder.BIG_ENDIAN);

@@ -16,8 +16,8 @@ import java.nio.file.StandardOpenOption;
  * @param offset where the image starts in the file
  */
 public record DiskFileRange(Path path, long offset, long sizeBytes) {
-  private static final int FILE_TYPE = 0170000;
-  private static final int BLOCK_DEVICE = 0060000;
+  private static final int FILE_TYPE_MASK = 0170000;
+  private static final int BLOCK_DEVICE_TYPE = 0060000;
 
   /**
    * Returns a source that covers a whole file or block device.
@@ -42,6 +42,6 @@ public record DiskFileRange(Path path, long offset, long sizeBytes) {
   public static boolean isBlockDevice(Path path) throws IOException {
     return path.getFileSystem().supportedFileAttributeViews().contains("unix")
         && Files.getAttribute(path, "unix:mode") instanceof Integer mode
-        && (mode & FILE_TYPE) == BLOCK_DEVICE;
+        && (mode & FILE_TYPE_MASK) == BLOCK_DEVICE_TYPE;
   }
 }

@@ -25,18 +25,18 @@ import java.util.Set;
  */
 public final class DiskInspection {
   /** Less data than this is not worth a warning. */
-  public static final long NOTABLE_BYTES = 8 << 20;
+  public static final long WARNING_THRESHOLD_BYTES = 8 << 20;
 
   private static final int MAX_VOLUMES = 32;
 
   /** The most bytes that a search for boot loaders, or a count of data, reads. */
   private static final long MAX_SCAN_BYTES = 1L << 30;
 
-  private static final int CHUNK_BYTES = BoundedImageReader.MAX_READ;
+  private static final int CHUNK_BYTES = BoundedImageReader.MAX_READ_BYTES;
   private static final int EFI_APPLICATION = 10;
 
   /** The machine types of the PE format, which EFI programs have. */
-  private static final Map<Integer, ProcessorFamily> MACHINES =
+  private static final Map<Integer, ProcessorFamily> PE_MACHINE_TYPES =
       Map.of(0x14c, ProcessorFamily.X86, 0x8664, ProcessorFamily.X86, 0xaa64, ProcessorFamily.ARM);
 
   private final FileDisk.SparseFile file;
@@ -45,7 +45,7 @@ public final class DiskInspection {
   private final List<Volume> volumes = new ArrayList<>();
 
   /** A partition, or a whole disk with the empty string as its type. */
-  private record Volume(String name, String type, VolumeKind kind, BoundedImageReader bytes) {
+  private record Volume(String name, String type, VolumeKind kind, BoundedImageReader reader) {
     boolean isForFirmware() {
       return PartitionTable.ESP.contains(type) || type.equals(PartitionTable.BIOS_BOOT);
     }
@@ -63,16 +63,20 @@ public final class DiskInspection {
     if (table.partitions().isEmpty() || VolumeKind.ISO.matches(disk)) {
       volumes.add(new Volume("the disk", "", VolumeKind.of(disk), disk));
     } else {
-      for (var each : table.partitions().stream().limit(MAX_VOLUMES).toList()) {
-        BoundedImageReader bytes = disk.part(each.offset(), each.sizeBytes());
+      for (var partition : table.partitions().stream().limit(MAX_VOLUMES).toList()) {
+        BoundedImageReader reader = disk.slice(partition.offset(), partition.sizeBytes());
         volumes.add(
-            new Volume("partition " + each.number(), each.type(), VolumeKind.of(bytes), bytes));
+            new Volume(
+                "partition " + partition.number(),
+                partition.type(),
+                VolumeKind.of(reader),
+                reader));
       }
     }
   }
 
   /** Names the kind of file, such as "an ISO image", if the bytes are no hard disk. */
-  public Optional<String> otherMedium() throws IOException, ImageRefusedException {
+  public Optional<String> nonDiskMedium() throws IOException, ImageRefusedException {
     if (VolumeKind.ISO.matches(disk)) {
       return Optional.of("an ISO image");
     }
@@ -82,20 +86,20 @@ public final class DiskInspection {
   }
 
   /** Describes the first sign that the disk is not whole or not at rest, with its cure. */
-  public Optional<String> defect(boolean allowsTruncated)
+  public Optional<String> findDefect(boolean allowsTruncated)
       throws IOException, ImageRefusedException {
     // Makers of ISO images write unusual tables, which no CD drive reads.
-    Optional<String> cut =
+    Optional<String> tableDefect =
         VolumeKind.ISO.matches(disk) ? Optional.empty() : table.truncation(disk).or(table::damage);
-    if (cut.isPresent() && !allowsTruncated) {
-      return Optional.of(cut.get() + "; get the whole file");
+    if (tableDefect.isPresent() && !allowsTruncated) {
+      return Optional.of(tableDefect.get() + "; get the whole file");
     }
     for (Volume volume : volumes) {
-      long stated = volume.kind.statedBytes(volume.bytes);
-      if (stated > volume.bytes.size() && !allowsTruncated) {
+      long statedBytes = volume.kind.statedBytes(volume.reader);
+      if (statedBytes > volume.reader.size() && !allowsTruncated) {
         return Optional.of(
             "%s has %d bytes, but its file system needs %d; get the whole file"
-                .formatted(volume.name, volume.bytes.size(), stated));
+                .formatted(volume.name, volume.reader.size(), statedBytes));
       }
       if (volume.kind == VolumeKind.HIBERNATION) {
         return Optional.of(
@@ -103,7 +107,7 @@ public final class DiskInspection {
       }
       Optional<String> defect =
           volume.kind == VolumeKind.EXT
-              ? ExtSuperblock.read(volume.bytes).defect()
+              ? ExtSuperblock.read(volume.reader).findDefect()
               : Optional.empty();
       if (defect.isPresent()) {
         return Optional.of("the file system on %s %s".formatted(volume.name, defect.get()));
@@ -114,27 +118,33 @@ public final class DiskInspection {
 
   /** Adds the kind of this disk, and the processor if all its boot loaders need the same one. */
   public BootFindings addTo(BootFindings findings) throws IOException, ImageRefusedException {
-    Set<ProcessorFamily> loaders = EnumSet.noneOf(ProcessorFamily.class);
-    boolean searchedAll = findEfiPrograms(loaders);
+    Set<ProcessorFamily> loaderProcessors = EnumSet.noneOf(ProcessorFamily.class);
+    boolean searchedAll = findEfiPrograms(loaderProcessors);
     if (StandardCharsets.ISO_8859_1
-        .decode(disk.fields(0, PartitionTable.SECTOR_BYTES))
+        .decode(disk.readPadded(0, PartitionTable.SECTOR_BYTES))
         .toString()
         .contains("GRUB \0")) {
-      loaders.add(ProcessorFamily.X86);
+      loaderProcessors.add(ProcessorFamily.X86);
     }
     // FAT and NTFS start with boot code even on a data disk.
-    boolean hasCode =
+    boolean hasBootCode =
         PartitionTable.hasBootCode(disk)
             && (!table.partitions().isEmpty()
                 || volumes.get(0).isAnyOf(VolumeKind.EXT, VolumeKind.BTRFS));
     DiskContent content =
-        content(hasCode || !loaders.isEmpty() || (!searchedAll && table.has(PartitionTable.ESP)));
+        classifyContent(
+            hasBootCode
+                || !loaderProcessors.isEmpty()
+                || (!searchedAll && table.hasAnyType(PartitionTable.ESP)));
     return findings
         .withContent(Optional.of(content))
-        .withProcessor(loaders.size() == 1 ? loaders.stream().findFirst() : Optional.empty());
+        .withProcessor(
+            loaderProcessors.size() == 1
+                ? loaderProcessors.stream().findFirst()
+                : Optional.empty());
   }
 
-  private DiskContent content(boolean mayBoot) throws IOException, ImageRefusedException {
+  private DiskContent classifyContent(boolean mayBoot) throws IOException, ImageRefusedException {
     if (VolumeKind.ISO.matches(disk)) {
       return DiskContent.ISO;
     }
@@ -144,7 +154,7 @@ public final class DiskInspection {
       if (mayBoot
           && (hasOnlyFirmware || !volume.isForFirmware())
           && volume.kind != VolumeKind.SWAP
-          && volume.bytes.part(0, CHUNK_BYTES).dataBytes() > 0) {
+          && volume.reader.slice(0, CHUNK_BYTES).countDataBytes() > 0) {
         return DiskContent.SYSTEM;
       }
     }
@@ -156,22 +166,22 @@ public final class DiskInspection {
   /**
    * Searches FAT volumes for the headers of EFI programs. Returns false if it stopped at its limit.
    */
-  private boolean findEfiPrograms(Set<ProcessorFamily> found)
+  private boolean findEfiPrograms(Set<ProcessorFamily> processors)
       throws IOException, ImageRefusedException {
-    long left = MAX_SCAN_BYTES;
+    long remainingScanBytes = MAX_SCAN_BYTES;
     for (Volume volume : volumes) {
       if (!volume.isForFirmware() && !volume.isAnyOf(VolumeKind.FAT16, VolumeKind.FAT32)) {
         continue;
       }
-      long end = volume.bytes.start() + volume.bytes.size();
-      for (long at = file.nextData(volume.bytes.start());
-          at < end;
-          at = file.nextData(at + CHUNK_BYTES)) {
-        left -= CHUNK_BYTES;
-        if (left < 0) {
+      long end = volume.reader.start() + volume.reader.size();
+      for (long offset = file.nextData(volume.reader.start());
+          offset < end;
+          offset = file.nextData(offset + CHUNK_BYTES)) {
+        remainingScanBytes -= CHUNK_BYTES;
+        if (remainingScanBytes < 0) {
           return false;
         }
-        addEfiPrograms(disk.part(at, end - at).fields(0, CHUNK_BYTES), found);
+        addEfiPrograms(disk.slice(offset, end - offset).readPadded(0, CHUNK_BYTES), processors);
       }
     }
     return true;
@@ -181,14 +191,15 @@ public final class DiskInspection {
    * Each file starts at a sector. A program starts with "MZ", and has the offset of "PE" at byte
    * 60.
    */
-  private static void addEfiPrograms(ByteBuffer chunk, Set<ProcessorFamily> found) {
-    for (int at = 0; at < CHUNK_BYTES; at += PartitionTable.SECTOR_BYTES) {
-      int header = at + chunk.getChar(at + 60);
-      if (chunk.getChar(at) == 0x5a4d
-          && header + 94 <= CHUNK_BYTES
-          && chunk.getInt(header) == 0x4550
-          && chunk.getChar(header + 92) == EFI_APPLICATION) {
-        Optional.ofNullable(MACHINES.get((int) chunk.getChar(header + 4))).ifPresent(found::add);
+  private static void addEfiPrograms(ByteBuffer chunk, Set<ProcessorFamily> processors) {
+    for (int offset = 0; offset < CHUNK_BYTES; offset += PartitionTable.SECTOR_BYTES) {
+      int peOffset = offset + chunk.getChar(offset + 60);
+      if (chunk.getChar(offset) == 0x5a4d
+          && peOffset + 94 <= CHUNK_BYTES
+          && chunk.getInt(peOffset) == 0x4550
+          && chunk.getChar(peOffset + 92) == EFI_APPLICATION) {
+        Optional.ofNullable(PE_MACHINE_TYPES.get((int) chunk.getChar(peOffset + 4)))
+            .ifPresent(processors::add);
       }
     }
   }
@@ -199,38 +210,39 @@ public final class DiskInspection {
    *
    * @param dataBytes the size of all the disk's pages that are not zero
    */
-  public Optional<String> waste(long dataBytes) throws IOException, ImageRefusedException {
+  public Optional<String> describeWastedSpace(long dataBytes)
+      throws IOException, ImageRefusedException {
     // The estimate is rough, so less than 2 % of the data proves nothing.
-    long notable = Math.max(NOTABLE_BYTES, dataBytes / 50);
-    long deleted = dataBytes;
-    long left = MAX_SCAN_BYTES;
+    long thresholdBytes = Math.max(WARNING_THRESHOLD_BYTES, dataBytes / 50);
+    long deletedBytes = dataBytes;
+    long remainingScanBytes = MAX_SCAN_BYTES;
     for (Volume volume : volumes) {
       if (volume.kind == VolumeKind.EXT) {
-        deleted -= ExtSuperblock.read(volume.bytes).liveBytes();
+        deletedBytes -= ExtSuperblock.read(volume.reader).liveBytes();
       } else if (volume.kind == VolumeKind.XFS) {
         // 4 block size, 8 blocks, 144 free blocks
-        ByteBuffer head = volume.bytes.fields(0, 152).order(ByteOrder.BIG_ENDIAN);
-        deleted -= (head.getLong(8) - head.getLong(144)) * head.getInt(4);
+        ByteBuffer superblock = volume.reader.readPadded(0, 152).order(ByteOrder.BIG_ENDIAN);
+        deletedBytes -= (superblock.getLong(8) - superblock.getLong(144)) * superblock.getInt(4);
       } else {
         boolean isSparse = volume.isForFirmware() || volume.kind == VolumeKind.SWAP;
-        BoundedImageReader counted = volume.bytes.part(0, isSparse ? left : 0);
-        left -= counted.size();
-        long written = counted.dataBytes();
-        if (volume.kind == VolumeKind.SWAP && written >= notable) {
+        BoundedImageReader scanned = volume.reader.slice(0, isSparse ? remainingScanBytes : 0);
+        remainingScanBytes -= scanned.size();
+        long writtenBytes = scanned.countDataBytes();
+        if (volume.kind == VolumeKind.SWAP && writtenBytes >= thresholdBytes) {
           return Optional.of(
               "%s has %s of old swap data; end the build with swapoff, blkdiscard and mkswap"
-                  .formatted(volume.name, QuantityFormat.bytes(written)));
+                  .formatted(volume.name, QuantityFormat.bytes(writtenBytes)));
         }
-        deleted -= written + volume.bytes.size() - counted.size();
+        deletedBytes -= writtenBytes + volume.reader.size() - scanned.size();
       }
     }
-    long outside =
-        Math.max(0, disk.size() - volumes.stream().mapToLong(each -> each.bytes.size()).sum());
-    return deleted - outside < notable
+    long unpartitionedBytes =
+        Math.max(0, disk.size() - volumes.stream().mapToLong(volume -> volume.reader.size()).sum());
+    return deletedBytes - unpartitionedBytes < thresholdBytes
         ? Optional.empty()
         : Optional.of(
             "about %s of the disk are probably deleted files; end the build with 'fstrim -a', or run 'virt-sparsify --in-place'"
-                .formatted(QuantityFormat.bytes(deleted - outside)));
+                .formatted(QuantityFormat.bytes(deletedBytes - unpartitionedBytes)));
   }
 
   /**
@@ -238,7 +250,8 @@ public final class DiskInspection {
    * cure.
    */
   public String causeOfDifference() {
-    Volume largest = Collections.max(volumes, Comparator.comparingLong(each -> each.bytes.size()));
+    Volume largest =
+        Collections.max(volumes, Comparator.comparingLong(volume -> volume.reader.size()));
     return switch (largest.kind) {
       case LUKS, BITLOCKER ->
           largest.name

@@ -23,38 +23,39 @@ record ExtSuperblock(BoundedImageReader volume, ByteBuffer fields) {
   private static final int EXTENT_SIGNATURE = 0xf30a;
 
   static ExtSuperblock read(BoundedImageReader volume) throws IOException, ImageRefusedException {
-    return new ExtSuperblock(volume, volume.fields(1024, 1024));
+    return new ExtSuperblock(volume, volume.readPadded(1024, 1024));
   }
 
   /** The signature has only two bytes, so random data can have it too. */
   boolean isPlausible() {
-    return number(24) <= 6
-        && number(76) <= 1
-        && number(32) > 0
-        && (number(96) & JOURNAL_DEVICE) == 0;
+    return unsignedInt(24) <= 6
+        && unsignedInt(76) <= 1
+        && unsignedInt(32) > 0
+        && (unsignedInt(96) & JOURNAL_DEVICE) == 0;
   }
 
   long sizeBytes() {
-    return bytes(number(4));
+    return blocksToBytes(unsignedInt(4));
   }
 
   /** Describes why the file system is not whole or not at rest, with the cure. */
-  Optional<String> defect() throws IOException, ImageRefusedException {
+  Optional<String> findDefect() throws IOException, ImageRefusedException {
     if ((fields.getShort(58) & HAS_ERRORS) != 0) {
       return Optional.of("is marked as having errors; repair it with e2fsck");
     }
-    if ((fields.getShort(58) & CLEAN) == 0 || (number(96) & NEEDS_RECOVERY) != 0) {
+    if ((fields.getShort(58) & CLEAN) == 0 || (unsignedInt(96) & NEEDS_RECOVERY) != 0) {
       return Optional.of(
           "was not unmounted, so writes may be missing; shut the VM down or freeze it first");
     }
     // Each block group whose number is a power of 3 starts with a backup of this header.
     for (long group = 1;
-        group < number(4) / number(32) && (number(92) & SPARSE_SUPER2) == 0;
+        group < unsignedInt(4) / unsignedInt(32) && (unsignedInt(92) & SPARSE_SUPER2) == 0;
         group *= 3) {
-      long at = bytes(number(20) + group * number(32));
-      if (volume.holds(at, 1024) && volume.fields(at, 1024).getShort(56) != fields.getShort(56)) {
+      long offset = blocksToBytes(unsignedInt(20) + group * unsignedInt(32));
+      if (volume.containsRange(offset, 1024)
+          && volume.readPadded(offset, 1024).getShort(56) != fields.getShort(56)) {
         return Optional.of(
-            "lacks its backup superblock at byte %d; get the whole file".formatted(at));
+            "lacks its backup superblock at byte %d; get the whole file".formatted(offset));
       }
     }
     return Optional.empty();
@@ -62,30 +63,37 @@ record ExtSuperblock(BoundedImageReader volume, ByteBuffer fields) {
 
   /** Estimates how many bytes would not be zero after trimming. */
   long liveBytes() throws IOException, ImageRefusedException {
-    long used = bytes(number(4) - number(12));
-    if (number(584) == 0 || fields.getChar(268) != EXTENT_SIGNATURE || fields.getChar(274) != 0) {
-      return used;
+    long usedBytes = blocksToBytes(unsignedInt(4) - unsignedInt(12));
+    if (unsignedInt(584) == 0
+        || fields.getChar(268) != EXTENT_SIGNATURE
+        || fields.getChar(274) != 0) {
+      return usedBytes;
     }
     // Inode tables and the journal count as used, but are mostly zeros, and would hide deleted
     // data.
-    long inodes = (number(0) - number(16)) * fields.getShort(88);
-    long journal = 0;
+    long inodeBytes = (unsignedInt(0) - unsignedInt(16)) * fields.getShort(88);
+    long journalBytes = 0;
     for (int extent = 0; extent < Math.min(4, fields.getChar(270)); extent++) {
-      int at = 280 + 12 * extent;
-      journal +=
+      int offset = 280 + 12 * extent;
+      journalBytes +=
           volume
-              .part(bytes(number(at + 8)), Math.min(bytes(fields.getChar(at + 4)), 128 << 20))
-              .dataBytes();
+              .slice(
+                  blocksToBytes(unsignedInt(offset + 8)),
+                  Math.min(blocksToBytes(fields.getChar(offset + 4)), 128 << 20))
+              .countDataBytes();
     }
-    long bitmapsAndDescriptors = 2 * (number(4) / number(32)) + fields.getShort(206);
-    return used - bytes(number(584) - bitmapsAndDescriptors) + inodes + journal;
+    long bitmapsAndDescriptors = 2 * (unsignedInt(4) / unsignedInt(32)) + fields.getShort(206);
+    return usedBytes
+        - blocksToBytes(unsignedInt(584) - bitmapsAndDescriptors)
+        + inodeBytes
+        + journalBytes;
   }
 
-  private long bytes(long blocks) {
-    return blocks << (10 + number(24));
+  private long blocksToBytes(long blocks) {
+    return blocks << (10 + unsignedInt(24));
   }
 
-  private long number(int offset) {
+  private long unsignedInt(int offset) {
     return Integer.toUnsignedLong(fields.getInt(offset));
   }
 }

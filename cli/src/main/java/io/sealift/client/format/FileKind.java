@@ -73,22 +73,23 @@ public enum FileKind {
   BZIP2("bzip2", "bzip2 -dc %s > %s", "", at(4, "1AY&SY")),
   LZ4("lz4", "lz4 -dc %s > %s", "", at(0, "\u0004\"M\u0018"));
 
-  private static final Pattern PACKED_ARCHIVE =
+  private static final Pattern COMPRESSED_TAR =
       Pattern.compile("(?i).+\\.(tar\\.[a-z0-9]+|tgz|txz|tzst|tbz2?)");
-  private static final Pattern PLAIN_WORD = Pattern.compile("[A-Za-z0-9_./][A-Za-z0-9_./+=:@%-]*");
+  private static final Pattern SHELL_SAFE_WORD =
+      Pattern.compile("[A-Za-z0-9_./][A-Za-z0-9_./+=:@%-]*");
 
   private final String label;
   private final String command;
   private final String suffix;
 
   @SuppressWarnings("ImmutableEnumChecker") // List.of returns immutable lists.
-  private final List<MagicNumber> marks;
+  private final List<MagicNumber> magicNumbers;
 
-  FileKind(String label, String command, String suffix, MagicNumber... marks) {
+  FileKind(String label, String command, String suffix, MagicNumber... magicNumbers) {
     this.label = label;
     this.command = command;
     this.suffix = suffix;
-    this.marks = List.of(marks);
+    this.magicNumbers = List.of(magicNumbers);
   }
 
   /**
@@ -103,11 +104,12 @@ public enum FileKind {
   }
 
   /** Returns all kinds with a magic number that the file matches. */
-  static List<FileKind> of(BoundedImageReader file) throws IOException, ImageRefusedException {
+  static List<FileKind> of(BoundedImageReader reader) throws IOException, ImageRefusedException {
     List<FileKind> kinds = new ArrayList<>();
     for (FileKind kind : values()) {
-      for (MagicNumber mark : kind.marks) {
-        if (file.has(mark.offset < 0 ? file.size() + mark.offset : mark.offset, mark.bytes)) {
+      for (MagicNumber magic : kind.magicNumbers) {
+        if (reader.hasSignature(
+            magic.offset < 0 ? reader.size() + magic.offset : magic.offset, magic.bytes)) {
           kinds.add(kind);
           break;
         }
@@ -117,8 +119,8 @@ public enum FileKind {
   }
 
   /** Whether this is the name of a compressed tar archive. */
-  public static boolean isPackedArchive(String name) {
-    return PACKED_ARCHIVE.matcher(name).matches();
+  public static boolean isCompressedTar(String name) {
+    return COMPRESSED_TAR.matcher(name).matches();
   }
 
   public String label() {
@@ -127,7 +129,7 @@ public enum FileKind {
 
   /** The format to import the file as, if it can be imported. */
   public Optional<ImageFormat> format() {
-    return ImageFormat.named(label);
+    return ImageFormat.ofLabel(label);
   }
 
   /**
@@ -136,15 +138,15 @@ public enum FileKind {
    */
   public String unpackCommand(Path file) {
     String name = file.toString();
-    FileKind kind = isPackedArchive(name) ? TAR : this;
-    return kind.command.formatted(quoted(name), quoted(kind.output(name)));
+    FileKind kind = isCompressedTar(name) ? TAR : this;
+    return kind.command.formatted(quoted(name), quoted(kind.outputName(name)));
   }
 
   /**
    * Derives the extracted file's name by replacing the extension with this type's suffix. The
    * result always differs from {@code file}.
    */
-  private String output(String file) {
+  private String outputName(String file) {
     int dot = file.lastIndexOf('.');
     String stem = dot > file.lastIndexOf('/') + 1 ? file.substring(0, dot) : file;
     String output = stem.endsWith(suffix) ? stem : stem + suffix;
@@ -152,7 +154,7 @@ public enum FileKind {
   }
 
   private static String quoted(String file) {
-    if (PLAIN_WORD.matcher(file).matches()) {
+    if (SHELL_SAFE_WORD.matcher(file).matches()) {
       return file;
     }
     String path = file.startsWith("-") ? "./" + file : file;

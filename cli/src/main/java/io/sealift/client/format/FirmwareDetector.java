@@ -22,7 +22,7 @@ public final class FirmwareDetector {
           "01", "04", "06", "0b", "0c", "0e", "05", "0f", "85", "a2a0d0ebe5b9334487c068b6b72699c7");
 
   /** The GPT partition type "Microsoft reserved", E3C9E316-0B5C-4DB8-817D-F92DF00215AE. */
-  private static final String GPT_MICROSOFT = "16e3c9e35c0bb84d817df92df00215ae";
+  private static final String GPT_MICROSOFT_RESERVED = "16e3c9e35c0bb84d817df92df00215ae";
 
   /**
    * Classifies a disk's partition table by whether UEFI can boot it. ESP stands for EFI system
@@ -51,18 +51,19 @@ public final class FirmwareDetector {
   public static Optional<Firmware> onlyFirmware(List<? extends FileDisk.SparseFile> disks)
       throws IOException {
     try {
-      BoundedImageReader system = BoundedImageReader.of(disks.get(0));
-      PartitionLayout table = table(system);
-      if (table == PartitionLayout.WINDOWS_GPT
-          || (table == PartitionLayout.WITH_ESP && !PartitionTable.hasBootCode(system))) {
+      BoundedImageReader systemDisk = BoundedImageReader.of(disks.get(0));
+      PartitionLayout layout = layoutOf(systemDisk);
+      if (layout == PartitionLayout.WINDOWS_GPT
+          || (layout == PartitionLayout.WITH_ESP && !PartitionTable.hasBootCode(systemDisk))) {
         return Optional.of(Firmware.UEFI);
       }
-      if (table != PartitionLayout.WITHOUT_ESP || !PartitionTable.hasBootCode(system)) {
+      if (layout != PartitionLayout.WITHOUT_ESP || !PartitionTable.hasBootCode(systemDisk)) {
         return Optional.empty();
       }
       for (FileDisk.SparseFile disk : disks.subList(1, disks.size())) {
-        PartitionLayout other = table(BoundedImageReader.of(disk));
-        if (other != PartitionLayout.NONE && other != PartitionLayout.WITHOUT_ESP) {
+        PartitionLayout dataDiskLayout = layoutOf(BoundedImageReader.of(disk));
+        if (dataDiskLayout != PartitionLayout.NONE
+            && dataDiskLayout != PartitionLayout.WITHOUT_ESP) {
           return Optional.empty();
         }
       }
@@ -78,14 +79,15 @@ public final class FirmwareDetector {
    */
   public static boolean bootsBothWays(FileDisk.SparseFile disk) throws IOException {
     try {
-      BoundedImageReader system = BoundedImageReader.of(disk);
-      return table(system) == PartitionLayout.WITH_ESP && PartitionTable.hasBootCode(system);
+      BoundedImageReader systemDisk = BoundedImageReader.of(disk);
+      return layoutOf(systemDisk) == PartitionLayout.WITH_ESP
+          && PartitionTable.hasBootCode(systemDisk);
     } catch (ImageRefusedException outsideOfTheDisk) {
       return false;
     }
   }
 
-  private static PartitionLayout table(BoundedImageReader disk)
+  private static PartitionLayout layoutOf(BoundedImageReader disk)
       throws IOException, ImageRefusedException {
     if (!PartitionTable.hasBootSector(disk)) {
       return PartitionLayout.NONE;
@@ -95,13 +97,13 @@ public final class FirmwareDetector {
     if (table.partitions().isEmpty() || VolumeKind.ISO.matches(disk)) {
       return PartitionLayout.IN_DOUBT;
     }
-    if (table.has(PartitionTable.ESP)) {
-      return table.has(Set.of(GPT_MICROSOFT))
-              && !table.has(Set.of(PartitionTable.BIOS_BOOT))
+    if (table.hasAnyType(PartitionTable.ESP)) {
+      return table.hasAnyType(Set.of(GPT_MICROSOFT_RESERVED))
+              && !table.hasAnyType(Set.of(PartitionTable.BIOS_BOOT))
               && !table.isHybrid()
           ? PartitionLayout.WINDOWS_GPT
           : PartitionLayout.WITH_ESP;
     }
-    return table.has(MAYBE_ESP) ? PartitionLayout.IN_DOUBT : PartitionLayout.WITHOUT_ESP;
+    return table.hasAnyType(MAYBE_ESP) ? PartitionLayout.IN_DOUBT : PartitionLayout.WITHOUT_ESP;
   }
 }

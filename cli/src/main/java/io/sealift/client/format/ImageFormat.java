@@ -47,7 +47,7 @@ public enum ImageFormat {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  public static Optional<ImageFormat> named(String label) {
+  public static Optional<ImageFormat> ofLabel(String label) {
     return Arrays.stream(values()).filter(format -> format.label().equals(label)).findFirst();
   }
 

@@ -47,13 +47,13 @@ public record ImageInspector(boolean allowsTruncated) {
   public InspectedImage inspect(DiskFileRange source, ImageFormat declared)
       throws IOException, ImageRefusedException {
     try (FileChannel channel = FileChannel.open(source.path(), StandardOpenOption.READ)) {
-      BoundedImageReader bytes =
+      BoundedImageReader reader =
           new BoundedImageReader(channel, source.offset(), source.sizeBytes());
-      long sizeBytes = sizeBytes(bytes, declared);
+      long sizeBytes = sizeBytes(reader, declared);
       // A fixed VHD is the disk's bytes, followed by a footer.
       boolean verbatim =
           declared == ImageFormat.RAW
-              || (declared == ImageFormat.VHD && !VhdInspection.isDynamic(bytes));
+              || (declared == ImageFormat.VHD && !VhdInspection.isDynamic(reader));
       return new InspectedImage(source, declared, sizeBytes, verbatim);
     }
   }
@@ -66,25 +66,25 @@ public record ImageInspector(boolean allowsTruncated) {
   public Optional<FileKind> detectKind(DiskFileRange source)
       throws IOException, ImageRefusedException {
     try (FileChannel channel = FileChannel.open(source.path(), StandardOpenOption.READ)) {
-      BoundedImageReader bytes =
+      BoundedImageReader reader =
           new BoundedImageReader(channel, source.offset(), source.sizeBytes());
-      return FileKind.of(bytes).stream().findFirst();
+      return FileKind.of(reader).stream().findFirst();
     }
   }
 
-  private long sizeBytes(BoundedImageReader file, ImageFormat declared)
+  private long sizeBytes(BoundedImageReader reader, ImageFormat declared)
       throws IOException, ImageRefusedException {
-    refuseIf(file.size() == 0, "the file is empty");
+    refuseIf(reader.size() == 0, "the file is empty");
     if (declared != ImageFormat.RAW) {
-      requireMark(declared, FileKind.of(file));
+      requireMagicNumber(declared, FileKind.of(reader));
     } else if (!allowsTruncated) {
-      Optional<String> cut = PartitionTable.read(file).truncation(file);
+      Optional<String> truncation = PartitionTable.read(reader).truncation(reader);
       refuseIf(
-          cut.isPresent(),
+          truncation.isPresent(),
           "%s; get the whole file, or use image import --allow-truncated",
-          cut.orElse(""));
+          truncation.orElse(""));
     }
-    long sizeBytes = checkedSize(file, declared);
+    long sizeBytes = validateAndGetSize(reader, declared);
     requireSize(sizeBytes);
     return sizeBytes;
   }
@@ -92,16 +92,16 @@ public record ImageInspector(boolean allowsTruncated) {
   /**
    * Validates the file's headers and tables as {@code format}, and returns the virtual disk's size.
    */
-  private static long checkedSize(BoundedImageReader file, ImageFormat format)
+  private static long validateAndGetSize(BoundedImageReader reader, ImageFormat format)
       throws IOException, ImageRefusedException {
     try {
       return switch (format) {
-        case RAW -> file.size();
-        case QCOW2 -> new Qcow2Inspection(file).sizeBytes();
-        case VMDK -> new VmdkInspection(file).sizeBytes();
-        case VHD -> new VhdInspection(file).sizeBytes();
-        case VHDX -> new VhdxInspection(file).sizeBytes();
-        case VDI -> new VdiInspection(file).sizeBytes();
+        case RAW -> reader.size();
+        case QCOW2 -> new Qcow2Inspection(reader).sizeBytes();
+        case VMDK -> new VmdkInspection(reader).sizeBytes();
+        case VHD -> new VhdInspection(reader).sizeBytes();
+        case VHDX -> new VhdxInspection(reader).sizeBytes();
+        case VDI -> new VdiInspection(reader).sizeBytes();
       };
     } catch (ImageRefusedException e) {
       throw new ImageRefusedException(format.label() + ": " + e.getMessage());
@@ -127,12 +127,12 @@ public record ImageInspector(boolean allowsTruncated) {
    */
   public Optional<FileKind> inspectRaw(FileDisk.SparseFile disk)
       throws IOException, ImageRefusedException {
-    BoundedImageReader bytes = BoundedImageReader.of(disk);
-    sizeBytes(bytes, ImageFormat.RAW);
-    return FileKind.of(bytes).stream().findFirst();
+    BoundedImageReader reader = BoundedImageReader.of(disk);
+    sizeBytes(reader, ImageFormat.RAW);
+    return FileKind.of(reader).stream().findFirst();
   }
 
-  private static void requireMark(ImageFormat declared, List<FileKind> kinds)
+  private static void requireMagicNumber(ImageFormat declared, List<FileKind> kinds)
       throws ImageRefusedException {
     if (kinds.stream().noneMatch(kind -> kind.format().equals(Optional.of(declared)))) {
       throw new ImageRefusedException(

@@ -27,12 +27,12 @@ record PartitionTable(
   /** The types of an EFI system partition; in a GPT, C12A7328-F81F-11D2-BA4B-00A0C93EC93B. */
   static final Set<String> ESP = Set.of("ef", "28732ac11ff8d211ba4b00a0c93ec93b");
 
-  private static final String PROTECTIVE = "ee";
-  private static final String GPT_MARK = "EFI PART";
-  private static final int CODE_BYTES = 440;
-  private static final int FIRST_ENTRY = 446;
+  private static final String PROTECTIVE_MBR_TYPE = "ee";
+  private static final String GPT_SIGNATURE = "EFI PART";
+  private static final int BOOT_CODE_BYTES = 440;
+  private static final int FIRST_ENTRY_OFFSET = 446;
   private static final int ENTRY_BYTES = 16;
-  private static final int SIGNATURE = 510;
+  private static final int SIGNATURE_OFFSET = 510;
   private static final int GPT_HEADER_BYTES = 92;
   private static final int GPT_ENTRY_BYTES = 128;
 
@@ -44,34 +44,40 @@ record PartitionTable(
   record Partition(int number, String type, long offset, long sizeBytes) {}
 
   static PartitionTable read(BoundedImageReader disk) throws IOException, ImageRefusedException {
-    List<Partition> primary = mbr(disk);
-    long bytes =
+    List<Partition> primary = readMbr(disk);
+    long mbrEnd =
         primary.stream()
-            .filter(each -> !each.type.equals(PROTECTIVE))
-            .mapToLong(each -> each.offset + each.sizeBytes)
+            .filter(partition -> !partition.type.equals(PROTECTIVE_MBR_TYPE))
+            .mapToLong(partition -> partition.offset + partition.sizeBytes)
             .max()
             .orElse(0);
-    if (primary.stream().noneMatch(each -> each.type.equals(PROTECTIVE))) {
-      return new PartitionTable(primary, bytes, false, Optional.empty());
+    if (primary.stream().noneMatch(partition -> partition.type.equals(PROTECTIVE_MBR_TYPE))) {
+      return new PartitionTable(primary, mbrEnd, false, Optional.empty());
     }
-    int sector = disk.has(SECTOR_BYTES, GPT_MARK) ? SECTOR_BYTES : 4096;
+    int sectorBytes = disk.hasSignature(SECTOR_BYTES, GPT_SIGNATURE) ? SECTOR_BYTES : 4096;
     // The header names the sector of its backup, which is the last one of the disk.
-    long last = disk.has(sector, GPT_MARK) ? disk.fields(sector, sector).getLong(32) : 0;
-    long end = last < 0 || last >= Long.MAX_VALUE / sector ? Long.MAX_VALUE : (last + 1) * sector;
-    Optional<List<Partition>> entries = gpt(disk, sector);
+    long lastSector =
+        disk.hasSignature(sectorBytes, GPT_SIGNATURE)
+            ? disk.readPadded(sectorBytes, sectorBytes).getLong(32)
+            : 0;
+    long gptEnd =
+        lastSector < 0 || lastSector >= Long.MAX_VALUE / sectorBytes
+            ? Long.MAX_VALUE
+            : (lastSector + 1) * sectorBytes;
+    Optional<List<Partition>> entries = readGpt(disk, sectorBytes);
     Optional<String> damage = Optional.empty();
     if (entries.isEmpty()) {
       damage = Optional.of("its GPT is damaged");
-    } else if (end <= disk.size() && !disk.has(end - sector, GPT_MARK)) {
+    } else if (gptEnd <= disk.size() && !disk.hasSignature(gptEnd - sectorBytes, GPT_SIGNATURE)) {
       damage =
           Optional.of("its backup GPT is missing, so the disk's end may not have been written");
     }
     return new PartitionTable(
-        entries.orElse(List.of()), Math.max(bytes, end), primary.size() > 1, damage);
+        entries.orElse(List.of()), Math.max(mbrEnd, gptEnd), primary.size() > 1, damage);
   }
 
-  boolean has(Set<String> types) {
-    return partitions.stream().anyMatch(each -> types.contains(each.type));
+  boolean hasAnyType(Set<String> types) {
+    return partitions.stream().anyMatch(partition -> types.contains(partition.type));
   }
 
   /** Describes how the disk is shorter than this table says, if it is. */
@@ -84,82 +90,84 @@ record PartitionTable(
   }
 
   static boolean hasBootSector(BoundedImageReader disk) throws IOException, ImageRefusedException {
-    return disk.has(SIGNATURE, "U\u00aa");
+    return disk.hasSignature(SIGNATURE_OFFSET, "U\u00aa");
   }
 
   static boolean hasBootCode(BoundedImageReader disk) throws IOException, ImageRefusedException {
     return hasBootSector(disk)
-        && !disk.fields(0, CODE_BYTES).equals(ByteBuffer.allocate(CODE_BYTES));
+        && !disk.readPadded(0, BOOT_CODE_BYTES).equals(ByteBuffer.allocate(BOOT_CODE_BYTES));
   }
 
-  private static List<Partition> mbr(BoundedImageReader disk)
+  private static List<Partition> readMbr(BoundedImageReader disk)
       throws IOException, ImageRefusedException {
     if (!hasBootSector(disk)) {
       return List.of();
     }
-    ByteBuffer mbr = disk.fields(0, SECTOR_BYTES);
-    List<Partition> found = new ArrayList<>();
-    for (int at = FIRST_ENTRY; at < SIGNATURE; at += ENTRY_BYTES) {
-      if ((mbr.get(at) & 0x7f) != 0) {
+    ByteBuffer mbr = disk.readPadded(0, SECTOR_BYTES);
+    List<Partition> partitions = new ArrayList<>();
+    for (int entryOffset = FIRST_ENTRY_OFFSET;
+        entryOffset < SIGNATURE_OFFSET;
+        entryOffset += ENTRY_BYTES) {
+      if ((mbr.get(entryOffset) & 0x7f) != 0) {
         // An invalid boot flag: this may be a file system's boot sector, which has the same
         // signature as an MBR.
         return List.of();
       }
-      if (mbr.get(at + 4) != 0 && mbr.getInt(at + 12) != 0) {
-        found.add(
+      if (mbr.get(entryOffset + 4) != 0 && mbr.getInt(entryOffset + 12) != 0) {
+        partitions.add(
             new Partition(
-                (at - FIRST_ENTRY) / ENTRY_BYTES + 1,
-                HexFormat.of().toHexDigits(mbr.get(at + 4)),
-                Integer.toUnsignedLong(mbr.getInt(at + 8)) * SECTOR_BYTES,
-                Integer.toUnsignedLong(mbr.getInt(at + 12)) * SECTOR_BYTES));
+                (entryOffset - FIRST_ENTRY_OFFSET) / ENTRY_BYTES + 1,
+                HexFormat.of().toHexDigits(mbr.get(entryOffset + 4)),
+                Integer.toUnsignedLong(mbr.getInt(entryOffset + 8)) * SECTOR_BYTES,
+                Integer.toUnsignedLong(mbr.getInt(entryOffset + 12)) * SECTOR_BYTES));
       }
     }
-    return found;
+    return partitions;
   }
 
-  private static Optional<List<Partition>> gpt(BoundedImageReader disk, int sector)
+  private static Optional<List<Partition>> readGpt(BoundedImageReader disk, int sectorBytes)
       throws IOException, ImageRefusedException {
-    ByteBuffer header = disk.fields(sector, sector);
+    ByteBuffer header = disk.readPadded(sectorBytes, sectorBytes);
     int headerBytes = header.getInt(12);
-    int headerSum = header.getInt(16);
-    long start = header.getLong(72);
+    int headerChecksum = header.getInt(16);
+    long entriesSector = header.getLong(72);
     int count = header.getInt(80);
     int entryBytes = header.getInt(84);
-    if (!disk.has(sector, GPT_MARK)
+    if (!disk.hasSignature(sectorBytes, GPT_SIGNATURE)
         || headerBytes < GPT_HEADER_BYTES
-        || headerBytes > sector
-        || checksum(header.putInt(16, 0), headerBytes) != headerSum
-        || start < 2
-        || start > disk.size() / sector
+        || headerBytes > sectorBytes
+        || checksum(header.putInt(16, 0), headerBytes) != headerChecksum
+        || entriesSector < 2
+        || entriesSector > disk.size() / sectorBytes
         || entryBytes < GPT_ENTRY_BYTES
         || count < 1
-        || count > BoundedImageReader.MAX_READ / entryBytes) {
+        || count > BoundedImageReader.MAX_READ_BYTES / entryBytes) {
       return Optional.empty();
     }
-    ByteBuffer entries = disk.fields(start * sector, count * entryBytes);
+    ByteBuffer entries = disk.readPadded(entriesSector * sectorBytes, count * entryBytes);
     if (checksum(entries, entries.limit()) != header.getInt(88)) {
       return Optional.empty();
     }
-    List<Partition> found = new ArrayList<>();
-    for (int at = 0; at < entries.limit(); at += entryBytes) {
-      if (entries.getLong(at) != 0) {
+    List<Partition> partitions = new ArrayList<>();
+    for (int entryOffset = 0; entryOffset < entries.limit(); entryOffset += entryBytes) {
+      if (entries.getLong(entryOffset) != 0) {
         byte[] type = new byte[16];
-        entries.get(at, type);
-        long first = entries.getLong(at + 32);
-        found.add(
+        entries.get(entryOffset, type);
+        long firstSector = entries.getLong(entryOffset + 32);
+        partitions.add(
             new Partition(
-                at / entryBytes + 1,
+                entryOffset / entryBytes + 1,
                 HexFormat.of().formatHex(type),
-                first * sector,
-                (entries.getLong(at + 40) - first + 1) * sector));
+                firstSector * sectorBytes,
+                (entries.getLong(entryOffset + 40) - firstSector + 1) * sectorBytes));
       }
     }
-    return Optional.of(found);
+    return Optional.of(partitions);
   }
 
   private static int checksum(ByteBuffer bytes, int length) {
-    CRC32 sum = new CRC32();
-    sum.update(bytes.slice(0, length));
-    return (int) sum.getValue();
+    CRC32 crc = new CRC32();
+    crc.update(bytes.slice(0, length));
+    return (int) crc.getValue();
   }
 }

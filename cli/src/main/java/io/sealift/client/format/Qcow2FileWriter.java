@@ -26,12 +26,12 @@ public final class Qcow2FileWriter {
    * The timeout of {@code qemu-img}. It is very long, because the NBD server stalls reads during an
    * outage.
    */
-  private static final Duration LONGEST = Duration.ofDays(30);
+  private static final Duration TIMEOUT = Duration.ofDays(30);
 
   /**
    * The LUKS options. Key derivation takes only 10 ms, because the passphrase is 256 random bits.
    */
-  private static final String LUKS =
+  private static final String LUKS_OPTIONS =
       "encrypt.format=luks,encrypt.key-secret=key,encrypt.iter-time=10";
 
   /**
@@ -40,7 +40,7 @@ public final class Qcow2FileWriter {
    */
   private static final String TIMING_FAILURE = "Unable to get accurate CPU usage";
 
-  private static final int TRIES = 20;
+  private static final int MAX_ATTEMPTS = 20;
 
   private final Path file;
   private final Optional<String> passphrase;
@@ -59,20 +59,27 @@ public final class Qcow2FileWriter {
    * the export.
    */
   public void link(NbdAddress backing, long sizeBytes) throws IOException, InterruptedException {
-    create(sizeBytes, "-u", "-F", "raw", "-b", source(backing, RECONNECT_SECONDS));
+    create(sizeBytes, "-u", "-F", "raw", "-b", sourceSpec(backing, RECONNECT_SECONDS));
   }
 
   /**
    * Copies an NBD export into a standalone qcow2 file, over one connection. Holes in the export
    * stay unallocated in the file.
    */
-  public void copy(NbdAddress from, long sizeBytes, QemuImg.Watchdog<IOException> watchdog)
+  public void copy(NbdAddress source, long sizeBytes, QemuImg.Watchdog<IOException> watchdog)
       throws IOException, InterruptedException {
     create(sizeBytes);
     run(
         "convert",
         List.of(
-            "-n", "-O", "qcow2", "--target-is-zero", "-t", "writeback", source(from, 0), target()),
+            "-n",
+            "-O",
+            "qcow2",
+            "--target-is-zero",
+            "-t",
+            "writeback",
+            sourceSpec(source, 0),
+            targetSpec()),
         watchdog);
   }
 
@@ -83,18 +90,18 @@ public final class Qcow2FileWriter {
   public void relink(NbdAddress backing) throws IOException, InterruptedException {
     run(
         "rebase",
-        List.of("-u", "-F", "raw", "-b", source(backing, RECONNECT_SECONDS), target()),
+        List.of("-u", "-F", "raw", "-b", sourceSpec(backing, RECONNECT_SECONDS), targetSpec()),
         () -> {});
   }
 
-  private String target() {
+  private String targetSpec() {
     ObjectNode target = StrictJson.mapper().createObjectNode().put("driver", "qcow2");
     target.putObject("file").put("driver", "file").put("filename", file.toString());
-    passphrase.ifPresent(any -> target.put("encrypt.key-secret", "key"));
+    passphrase.ifPresent(unused -> target.put("encrypt.key-secret", "key"));
     return "json:" + target;
   }
 
-  private static String source(NbdAddress address, long reconnectSeconds) {
+  private static String sourceSpec(NbdAddress address, long reconnectSeconds) {
     ObjectNode raw = StrictJson.mapper().createObjectNode().put("driver", "raw");
     raw.putObject("file")
         .put("driver", "nbd")
@@ -108,14 +115,14 @@ public final class Qcow2FileWriter {
 
   private void create(long sizeBytes, String... options) throws IOException, InterruptedException {
     List<String> arguments = new ArrayList<>(List.of(options));
-    passphrase.ifPresent(any -> arguments.addAll(List.of("-o", LUKS)));
+    passphrase.ifPresent(unused -> arguments.addAll(List.of("-o", LUKS_OPTIONS)));
     arguments.addAll(List.of("-f", "qcow2", file.toString(), Long.toString(sizeBytes)));
-    for (int tries = 1; ; tries++) {
+    for (int attempt = 1; ; attempt++) {
       try {
         run("create", arguments, () -> {});
         return;
       } catch (IOException e) {
-        if (tries == TRIES || !String.valueOf(e.getMessage()).contains(TIMING_FAILURE)) {
+        if (attempt == MAX_ATTEMPTS || !String.valueOf(e.getMessage()).contains(TIMING_FAILURE)) {
           throw e;
         }
       }
@@ -126,14 +133,14 @@ public final class Qcow2FileWriter {
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of(QemuImg.program().toString(), action));
     passphrase.ifPresent(
-        any -> command.addAll(List.of("--object", "secret,id=key,file=/dev/stdin")));
+        unused -> command.addAll(List.of("--object", "secret,id=key,file=/dev/stdin")));
     command.addAll(arguments);
     Process process = Sandbox.startTrusted(command);
     try {
       try (OutputStream input = process.getOutputStream()) {
         input.write(passphrase.orElse("").getBytes(StandardCharsets.US_ASCII));
       }
-      QemuImg.run(process, file, LONGEST, watchdog);
+      QemuImg.run(process, file, TIMEOUT, watchdog);
     } finally {
       // Wait for qemu-img to exit, or it could recreate the file after the caller has deleted it.
       process.destroyForcibly().waitFor(1, TimeUnit.SECONDS);

@@ -42,57 +42,57 @@ final class Qcow2Inspection {
   private static final long OFFSET_MASK = 0x00ff_ffff_ffff_fe00L;
   private static final long COMPRESSED = 1L << 62;
 
-  private static final String BACKING_FILE =
+  private static final String BACKING_FILE_MESSAGE =
       "it has a backing file; merge them with qemu-img convert -f qcow2 -O qcow2 FILE WHOLE";
 
-  private final BoundedImageReader file;
+  private final BoundedImageReader reader;
   private final long sizeBytes;
   private final int clusterBits;
   private final int l1Entries;
   private final long l1Offset;
   private final int l2EntryBytes;
-  private final DiskImageBombGuard named;
+  private final DiskImageBombGuard bombGuard;
 
-  Qcow2Inspection(BoundedImageReader file) throws IOException, ImageRefusedException {
-    this.file = file;
-    this.named = new DiskImageBombGuard(file.size());
-    ByteBuffer head = file.read(0, (int) Math.min(file.size(), 112), ByteOrder.BIG_ENDIAN);
-    refuseIf(head.limit() < V2_HEADER_BYTES, "the header is cut off");
-    int version = head.getInt(4);
+  Qcow2Inspection(BoundedImageReader reader) throws IOException, ImageRefusedException {
+    this.reader = reader;
+    this.bombGuard = new DiskImageBombGuard(reader.size());
+    ByteBuffer header = reader.read(0, (int) Math.min(reader.size(), 112), ByteOrder.BIG_ENDIAN);
+    refuseIf(header.limit() < V2_HEADER_BYTES, "the header is cut off");
+    int version = header.getInt(4);
     refuseIf(version != 2 && version != 3, "qcow2 version must be 2 or 3");
-    refuseIf(head.getLong(8) != 0 || head.getInt(16) != 0, BACKING_FILE);
-    clusterBits = head.getInt(20);
+    refuseIf(header.getLong(8) != 0 || header.getInt(16) != 0, BACKING_FILE_MESSAGE);
+    clusterBits = header.getInt(20);
     refuseIf(
         clusterBits < MIN_CLUSTER_BITS || clusterBits > MAX_CLUSTER_BITS,
         "cluster size must be 512 bytes to 2 MiB");
-    sizeBytes = head.getLong(24);
+    sizeBytes = header.getLong(24);
     ImageInspector.requireSize(sizeBytes);
     refuseIf(sizeBytes % SECTOR_BYTES != 0, "the disk's size is not a multiple of 512 bytes");
     refuseIf(
-        head.getInt(32) != 0,
+        header.getInt(32) != 0,
         "it is encrypted; import it through qemu-nbd, as docs/reference/files.md shows");
     refuseIf(
-        Integer.compareUnsigned(head.getInt(60), MAX_INTERNAL_SNAPSHOTS) > 0,
+        Integer.compareUnsigned(header.getInt(60), MAX_INTERNAL_SNAPSHOTS) > 0,
         "it has too many internal snapshots");
     refuseIf(
-        head.getInt(60) != 0 && !file.holds(head.getLong(64), 1),
+        header.getInt(60) != 0 && !reader.containsRange(header.getLong(64), 1),
         "its snapshot table is outside the file, which may be cut off");
     long features = 0;
     int headerBytes = V2_HEADER_BYTES;
     if (version == 3) {
-      refuseIf(head.limit() < V3_HEADER_BYTES, "the header is cut off");
-      features = head.getLong(72);
-      headerBytes = head.getInt(100);
-      checkVersion3(head, features, headerBytes);
+      refuseIf(header.limit() < V3_HEADER_BYTES, "the header is cut off");
+      features = header.getLong(72);
+      headerBytes = header.getInt(100);
+      checkVersion3(header, features, headerBytes);
     }
     checkExtensions(headerBytes);
     l2EntryBytes = (features & EXTENDED_L2) != 0 ? 16 : 8;
     refuseIf(
         l2EntryBytes == 16 && clusterBits < MIN_EXTENDED_CLUSTER_BITS,
         "extended L2 entries need larger clusters");
-    l1Entries = head.getInt(36);
-    l1Offset = head.getLong(40);
-    checkTables(head.getLong(48), head.getInt(56));
+    l1Entries = header.getInt(36);
+    l1Offset = header.getLong(40);
+    checkTables(header.getLong(48), header.getInt(56));
     checkClusters();
   }
 
@@ -108,7 +108,7 @@ final class Qcow2Inspection {
     return clusterBytes() / l2EntryBytes * clusterBytes();
   }
 
-  private void checkVersion3(ByteBuffer head, long features, int headerBytes)
+  private void checkVersion3(ByteBuffer header, long features, int headerBytes)
       throws ImageRefusedException {
     refuseIf((features & EXTERNAL_DATA) != 0, "it has an external data file");
     refuseIf(
@@ -118,14 +118,14 @@ final class Qcow2Inspection {
         (features & ~(COMPRESSION_TYPE | EXTENDED_L2)) != 0,
         "it has unknown incompatible features");
     refuseIf(
-        Integer.compareUnsigned(head.getInt(96), MAX_REFCOUNT_ORDER) > 0,
+        Integer.compareUnsigned(header.getInt(96), MAX_REFCOUNT_ORDER) > 0,
         "refcount order must be 0 to 6");
     refuseIf(
         headerBytes < V3_HEADER_BYTES || headerBytes % 8 != 0 || headerBytes > clusterBytes(),
         "the header's length is wrong");
     int compression =
-        headerBytes > V3_HEADER_BYTES && head.limit() > V3_HEADER_BYTES
-            ? head.get(V3_HEADER_BYTES)
+        headerBytes > V3_HEADER_BYTES && header.limit() > V3_HEADER_BYTES
+            ? header.get(V3_HEADER_BYTES)
             : 0;
     refuseIf(compression < 0 || compression > 1, "its compression is unknown");
     refuseIf(
@@ -136,7 +136,7 @@ final class Qcow2Inspection {
   private void checkExtensions(int headerBytes) throws IOException, ImageRefusedException {
     long position = headerBytes;
     while (position + 8 <= clusterBytes()) {
-      ByteBuffer extension = file.read(position, 8, ByteOrder.BIG_ENDIAN);
+      ByteBuffer extension = reader.read(position, 8, ByteOrder.BIG_ENDIAN);
       int type = extension.getInt(0);
       long length = Integer.toUnsignedLong(extension.getInt(4));
       if (type == EXTENSION_END) {
@@ -157,14 +157,14 @@ final class Qcow2Inspection {
         (sizeBytes + bytesPerL1Entry() - 1) / bytesPerL1Entry() > l1Entries,
         "its L1 table is too small for the disk");
     refuseIf(
-        !aligned(l1Offset) || !file.holds(l1Offset, l1Bytes),
+        !isAligned(l1Offset) || !reader.containsRange(l1Offset, l1Bytes),
         "its L1 table is outside the file, which may be cut off");
     long refcountBytes = Integer.toUnsignedLong(refcountClusters) * clusterBytes();
     refuseIf(
         refcountBytes < 1 || refcountBytes > MAX_REFCOUNT_TABLE_BYTES,
         "its refcount table is too large");
     refuseIf(
-        !aligned(refcountOffset) || !file.holds(refcountOffset, 1),
+        !isAligned(refcountOffset) || !reader.containsRange(refcountOffset, 1),
         "its refcount table is outside the file, which may be cut off");
   }
 
@@ -173,43 +173,44 @@ final class Qcow2Inspection {
    * Otherwise the missing data of a truncated file would be read as zeros.
    */
   private void checkClusters() throws IOException, ImageRefusedException {
-    Set<Long> seen = new HashSet<>();
-    int perRead = BoundedImageReader.MAX_READ / 8;
-    for (int first = 0; first < l1Entries; first += perRead) {
-      int count = Math.min(perRead, l1Entries - first);
-      ByteBuffer entries = file.read(l1Offset + first * 8L, count * 8, ByteOrder.BIG_ENDIAN);
+    Set<Long> seenTables = new HashSet<>();
+    int entriesPerRead = BoundedImageReader.MAX_READ_BYTES / 8;
+    for (int first = 0; first < l1Entries; first += entriesPerRead) {
+      int count = Math.min(entriesPerRead, l1Entries - first);
+      ByteBuffer entries = reader.read(l1Offset + first * 8L, count * 8, ByteOrder.BIG_ENDIAN);
       for (int i = 0; i < count; i++) {
-        long table = entries.getLong(i * 8) & OFFSET_MASK;
-        if (table != 0) {
+        long tableOffset = entries.getLong(i * 8) & OFFSET_MASK;
+        if (tableOffset != 0) {
           refuseIf(
-              !aligned(table) || !file.holds(table, clusterBytes()),
+              !isAligned(tableOffset) || !reader.containsRange(tableOffset, clusterBytes()),
               "an L2 table is outside the file, which may be cut off");
-          refuseIf(!seen.add(table), "two L1 entries share one L2 table");
-          checkL2(table, (first + i) * bytesPerL1Entry());
+          refuseIf(!seenTables.add(tableOffset), "two L1 entries share one L2 table");
+          checkL2(tableOffset, (first + i) * bytesPerL1Entry());
         }
       }
     }
-    named.requireDistinct();
+    bombGuard.requireDistinct();
   }
 
   /**
    * Checks that the clusters of one L2 table lie inside the file.
    *
-   * @param table the table's offset in the file
+   * @param tableOffset the table's offset in the file
    * @param start the offset on the virtual disk of the table's first entry
    */
-  private void checkL2(long table, long start) throws IOException, ImageRefusedException {
-    int step = (int) Math.min(clusterBytes(), BoundedImageReader.MAX_READ);
+  private void checkL2(long tableOffset, long start) throws IOException, ImageRefusedException {
+    int chunkBytes = (int) Math.min(clusterBytes(), BoundedImageReader.MAX_READ_BYTES);
     long diskBytes = sizeBytes - start;
-    for (long at = 0; at < clusterBytes(); at += step) {
-      ByteBuffer entries = file.read(table + at, step, ByteOrder.BIG_ENDIAN);
-      for (int i = 0; i < step; i += l2EntryBytes) {
+    for (long offset = 0; offset < clusterBytes(); offset += chunkBytes) {
+      ByteBuffer entries = reader.read(tableOffset + offset, chunkBytes, ByteOrder.BIG_ENDIAN);
+      for (int i = 0; i < chunkBytes; i += l2EntryBytes) {
         long entry = entries.getLong(i);
         if ((entry & COMPRESSED) != 0) {
           checkCompressed(entry);
         } else {
-          long written = l2EntryBytes == 16 ? subclusterBytes(entries.getInt(i + 12)) : diskBytes;
-          checkCluster(entry & OFFSET_MASK, Math.min(written, diskBytes));
+          long allocatedBytes =
+              l2EntryBytes == 16 ? subclusterBytes(entries.getInt(i + 12)) : diskBytes;
+          checkCluster(entry & OFFSET_MASK, Math.min(allocatedBytes, diskBytes));
         }
         diskBytes -= clusterBytes();
       }
@@ -232,25 +233,25 @@ final class Qcow2Inspection {
     int offsetBits = 62 - (clusterBits - 8);
     long offset = entry & ((1L << offsetBits) - 1);
     long furtherSectors = (entry & (COMPRESSED - 1)) >> offsetBits;
-    named.compressed(offset);
+    bombGuard.recordCompressed(offset);
     long lastSector = (offset / SECTOR_BYTES + furtherSectors) * SECTOR_BYTES;
     refuseIf(
-        offset < clusterBytes() || Math.max(offset, lastSector) >= file.size(),
+        offset < clusterBytes() || Math.max(offset, lastSector) >= reader.size(),
         "a compressed cluster is outside the file, which may be cut off");
   }
 
   private void checkCluster(long offset, long diskBytes) throws ImageRefusedException {
     long length = Math.max(1, Math.min(diskBytes, clusterBytes()));
     if (offset != 0) {
-      named.plain(length);
+      bombGuard.recordUncompressed(length);
     }
     refuseIf(
-        offset != 0 && (!aligned(offset) || !file.holds(offset, length)),
+        offset != 0 && (!isAligned(offset) || !reader.containsRange(offset, length)),
         "a cluster is outside the file, which may be cut off");
   }
 
   /** Whether an offset is cluster-aligned and beyond cluster 0, which holds the header. */
-  private boolean aligned(long offset) {
+  private boolean isAligned(long offset) {
     return offset >= clusterBytes() && (offset & (clusterBytes() - 1)) == 0;
   }
 }

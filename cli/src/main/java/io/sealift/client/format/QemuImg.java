@@ -25,15 +25,15 @@ import java.util.function.Consumer;
  */
 public final class QemuImg {
   private static final String PROGRAM = "qemu-img";
-  private static final String INSTALL =
+  private static final String INSTALL_ADVICE =
       "install the package qemu-utils (Debian, Ubuntu) or qemu-img";
 
-  private static final long MEMORY_BYTES = 4L << 30;
+  private static final long MAX_MEMORY_BYTES = 4L << 30;
 
   private static final Duration TIMEOUT = Duration.ofHours(12);
   private static final int MAX_REASON_BYTES = 500;
-  private static final int ENDED_BY_CTRL_C = 128 + 2;
-  private static final long CHECK_MILLIS = 100;
+  private static final int SIGINT_EXIT_CODE = 128 + 2;
+  private static final long POLL_INTERVAL_MILLIS = 100;
   private static final long METADATA_ALLOWANCE = 1L << 30;
   private static final int SECTOR_BYTES = 512;
 
@@ -50,7 +50,7 @@ public final class QemuImg {
     this.warnings = warnings;
   }
 
-  public static boolean available() {
+  public static boolean isAvailable() {
     return Sandbox.find(PROGRAM).isPresent();
   }
 
@@ -70,20 +70,20 @@ public final class QemuImg {
   public <E extends Exception> void convert(InspectedImage image, Path target, Watchdog<E> watchdog)
       throws IOException, InterruptedException, E {
     Path program = program();
-    boolean ownTarget = !Files.exists(target);
-    if (ownTarget) {
+    boolean createsTarget = !Files.exists(target);
+    if (createsTarget) {
       Files.createFile(target);
     }
     boolean converted = false;
-    try (Sandbox confinement = confine(program, image.source().path())) {
+    try (Sandbox sandbox = createSandbox(program, image.source().path())) {
       TemporaryFile.requireSpace(target);
-      List<String> command = command(program, description(image, input(confinement)));
+      List<String> command = command(program, sourceOptions(image, inputOptions(sandbox)));
       long outputBytes = image.sizeBytes() + METADATA_ALLOWANCE;
-      run(confinement.start(command, target, MEMORY_BYTES, outputBytes), target, TIMEOUT, watchdog);
+      run(sandbox.start(command, target, MAX_MEMORY_BYTES, outputBytes), target, TIMEOUT, watchdog);
       requireSize(target, image.sizeBytes());
       converted = true;
     } finally {
-      if (ownTarget && !converted) {
+      if (createsTarget && !converted) {
         Files.deleteIfExists(target);
       }
     }
@@ -91,10 +91,13 @@ public final class QemuImg {
 
   static Path program() throws IOException {
     return Sandbox.find(PROGRAM)
-        .orElseThrow(() -> new IOException(Sandbox.whyUnusable(PROGRAM, INSTALL).orElse(INSTALL)));
+        .orElseThrow(
+            () ->
+                new IOException(
+                    Sandbox.whyUnusable(PROGRAM, INSTALL_ADVICE).orElse(INSTALL_ADVICE)));
   }
 
-  private Sandbox confine(Path program, Path input) throws IOException, InterruptedException {
+  private Sandbox createSandbox(Path program, Path input) throws IOException, InterruptedException {
     Optional<String> problem = Sandbox.sandboxProblem(program);
     if (problem.isEmpty()) {
       return Sandbox.inSandbox(input);
@@ -111,12 +114,12 @@ public final class QemuImg {
         program.toString(), "convert", "-O", "raw", "--", "json:" + source, Sandbox.OUTPUT);
   }
 
-  private static ObjectNode input(Sandbox confinement) {
+  private static ObjectNode inputOptions(Sandbox sandbox) {
     ObjectNode node = StrictJson.mapper().createObjectNode();
-    if (!confinement.inputIsSocket()) {
-      return node.put("driver", "file").put("filename", confinement.input());
+    if (!sandbox.inputIsSocket()) {
+      return node.put("driver", "file").put("filename", sandbox.input());
     }
-    node.putObject("server").put("type", "unix").put("path", confinement.input());
+    node.putObject("server").put("type", "unix").put("path", sandbox.input());
     return node.put("driver", "nbd");
   }
 
@@ -124,10 +127,10 @@ public final class QemuImg {
    * Builds the JSON source options with an explicit format, so that {@code qemu-img} does no format
    * probing and opens no other file.
    */
-  private static ObjectNode description(InspectedImage image, ObjectNode file) {
+  private static ObjectNode sourceOptions(InspectedImage image, ObjectNode file) {
     ObjectNode content = StrictJson.mapper().createObjectNode();
     if (image.isVerbatim()) {
-      return part(content, image.source().offset(), image.sizeBytes()).set("file", file);
+      return putRawRange(content, image.source().offset(), image.sizeBytes()).set("file", file);
     }
     content.put("driver", image.format().driver()).putNull("backing");
     if (image.format() == ImageFormat.VHD) {
@@ -138,62 +141,62 @@ public final class QemuImg {
     if (image.source().offset() == 0) {
       return content.set("file", file);
     }
-    ObjectNode part = StrictJson.mapper().createObjectNode();
-    part(part, image.source().offset(), image.source().sizeBytes()).set("file", file);
-    return content.set("file", part);
+    ObjectNode range = StrictJson.mapper().createObjectNode();
+    putRawRange(range, image.source().offset(), image.source().sizeBytes()).set("file", file);
+    return content.set("file", range);
   }
 
-  private static ObjectNode part(ObjectNode node, long offset, long sizeBytes) {
-    return node.put("driver", "raw").put("offset", offset).put("size", wholeSectors(sizeBytes));
+  private static ObjectNode putRawRange(ObjectNode node, long offset, long sizeBytes) {
+    return node.put("driver", "raw").put("offset", offset).put("size", roundUpToSector(sizeBytes));
   }
 
-  private static long wholeSectors(long sizeBytes) {
+  private static long roundUpToSector(long sizeBytes) {
     return (sizeBytes + SECTOR_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES;
   }
 
   private static void requireSize(Path target, long sizeBytes) throws IOException {
-    long written = Files.size(target);
-    if (written != wholeSectors(sizeBytes)) {
+    long actualBytes = Files.size(target);
+    if (actualBytes != roundUpToSector(sizeBytes)) {
       throw new ConversionException(
-          "qemu-img made a disk of %d bytes from one of %d".formatted(written, sizeBytes));
+          "qemu-img made a disk of %d bytes from one of %d".formatted(actualBytes, sizeBytes));
     }
   }
 
   static <E extends Exception> void run(
-      Process process, Path output, Duration longest, Watchdog<E> watchdog)
+      Process process, Path output, Duration timeout, Watchdog<E> watchdog)
       throws IOException, InterruptedException, E {
-    ByteArrayOutputStream said = new ByteArrayOutputStream();
-    long deadline = System.nanoTime() + longest.toNanos();
+    ByteArrayOutputStream stderr = new ByteArrayOutputStream();
+    long deadline = System.nanoTime() + timeout.toNanos();
     try {
-      while (!process.waitFor(CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
-        drain(process.getErrorStream(), said);
+      while (!process.waitFor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
+        drain(process.getErrorStream(), stderr);
         watchdog.check();
         TemporaryFile.requireSpace(output);
         if (System.nanoTime() > deadline) {
-          throw new IOException("qemu-img did not end within %d s".formatted(longest.toSeconds()));
+          throw new IOException("qemu-img did not end within %d s".formatted(timeout.toSeconds()));
         }
       }
-      drain(process.getErrorStream(), said);
+      drain(process.getErrorStream(), stderr);
     } finally {
       Sandbox.kill(process);
     }
-    if (process.exitValue() == ENDED_BY_CTRL_C) {
+    if (process.exitValue() == SIGINT_EXIT_CODE) {
       // Ctrl-C killed qemu-img. Wait for the same signal to interrupt this thread.
       TimeUnit.SECONDS.sleep(1);
     }
     if (process.exitValue() != 0) {
-      throw failure(said.toString(StandardCharsets.UTF_8));
+      throw failure(stderr.toString(StandardCharsets.UTF_8));
     }
   }
 
   /**
-   * Saves the start of qemu-img's stderr in {@code said}. Reads and discards the rest, so that the
-   * program never blocks on its output.
+   * Saves the start of qemu-img's stderr in {@code stderr}. Reads and discards the rest, so that
+   * the program never blocks on its output.
    */
-  private static void drain(InputStream errors, ByteArrayOutputStream said) throws IOException {
+  private static void drain(InputStream errors, ByteArrayOutputStream stderr) throws IOException {
     while (errors.available() > 0) {
-      byte[] next = errors.readNBytes(errors.available());
-      said.write(next, 0, Math.min(next.length, MAX_REASON_BYTES - said.size()));
+      byte[] chunk = errors.readNBytes(errors.available());
+      stderr.write(chunk, 0, Math.min(chunk.length, MAX_REASON_BYTES - stderr.size()));
     }
   }
 
@@ -201,8 +204,8 @@ public final class QemuImg {
    * Classifies the error of {@code qemu-img}: a write error may be temporary, and any other becomes
    * a {@link ConversionException}.
    */
-  private static IOException failure(String said) {
-    String reason = said.lines().findFirst().orElse("no reason given");
+  private static IOException failure(String stderr) {
+    String reason = stderr.lines().findFirst().orElse("no reason given");
     String message =
         "qemu-img failed: " + TextSanitizer.of(reason.replaceFirst("'json:.*}'", "the image"));
     return reason.contains("error while writing") || reason.contains("error while converting")

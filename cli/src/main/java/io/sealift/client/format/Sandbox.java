@@ -25,14 +25,14 @@ final class Sandbox implements AutoCloseable {
   static final String OUTPUT = "/dev/fd/1";
 
   private static final String INPUT = "/input";
-  private static final long PROBE_SECONDS = 30;
+  private static final long PROBE_TIMEOUT_SECONDS = 30;
 
   /**
    * The options of {@code bwrap} (bubblewrap). No device files are mounted, because a sandboxed
    * root could change their permissions on the host, even without capabilities. So {@code
    * /dev/null} is only a symlink to standard input, which is an empty pipe.
    */
-  private static final String SANDBOX =
+  private static final String BWRAP_OPTIONS =
       """
       --unshare-all --die-with-parent --new-session --cap-drop ALL --chdir /
       --ro-bind /usr /usr --ro-bind-try /bin /bin --ro-bind-try /lib /lib
@@ -41,14 +41,15 @@ final class Sandbox implements AutoCloseable {
       --symlink /proc/self/fd /dev/fd --symlink /proc/self/fd/0 /dev/null
       """;
 
-  private final List<String> sandbox;
+  private final List<String> bwrapCommand;
   private final String input;
-  private final Optional<SandboxInputNbdServer> served;
+  private final Optional<SandboxInputNbdServer> nbdServer;
 
-  private Sandbox(List<String> sandbox, String input, Optional<SandboxInputNbdServer> served) {
-    this.sandbox = sandbox;
+  private Sandbox(
+      List<String> bwrapCommand, String input, Optional<SandboxInputNbdServer> nbdServer) {
+    this.bwrapCommand = bwrapCommand;
     this.input = input;
-    this.served = served;
+    this.nbdServer = nbdServer;
   }
 
   /**
@@ -56,18 +57,18 @@ final class Sandbox implements AutoCloseable {
    * sandboxing works.
    */
   static Sandbox inSandbox(Path input) throws IOException, InterruptedException {
-    Optional<Path> name = nameOf(input);
-    if (name.isPresent()) {
-      List<String> sandbox = sandbox(name.get());
+    Optional<Path> realPath = mountablePath(input);
+    if (realPath.isPresent()) {
+      List<String> bwrapCommand = bwrapCommand(realPath.get());
       // Test that the sandbox can open the input: without capabilities, even root may be unable to
       // read another user's file.
-      if (failureOf(sandbox, "/bin/sh", "-c", "exec <" + INPUT).isEmpty()) {
-        return new Sandbox(sandbox, INPUT, Optional.empty());
+      if (probe(bwrapCommand, "/bin/sh", "-c", "exec <" + INPUT).isEmpty()) {
+        return new Sandbox(bwrapCommand, INPUT, Optional.empty());
       }
     }
     // Use NBD, not an inherited descriptor, which the program could reopen writable via /proc.
-    SandboxInputNbdServer served = SandboxInputNbdServer.start(input);
-    return new Sandbox(sandbox(served.socket()), INPUT, Optional.of(served));
+    SandboxInputNbdServer nbdServer = SandboxInputNbdServer.start(input);
+    return new Sandbox(bwrapCommand(nbdServer.socket()), INPUT, Optional.of(nbdServer));
   }
 
   /**
@@ -75,12 +76,12 @@ final class Sandbox implements AutoCloseable {
    * this process.
    */
   static Sandbox withoutSandbox(Path input) throws IOException {
-    Optional<Path> name = nameOf(input);
-    if (name.isPresent()) {
-      return new Sandbox(List.of(), name.get().toString(), Optional.empty());
+    Optional<Path> realPath = mountablePath(input);
+    if (realPath.isPresent()) {
+      return new Sandbox(List.of(), realPath.get().toString(), Optional.empty());
     }
-    SandboxInputNbdServer served = SandboxInputNbdServer.start(input);
-    return new Sandbox(List.of(), served.socket().toString(), Optional.of(served));
+    SandboxInputNbdServer nbdServer = SandboxInputNbdServer.start(input);
+    return new Sandbox(List.of(), nbdServer.socket().toString(), Optional.of(nbdServer));
   }
 
   /**
@@ -88,34 +89,34 @@ final class Sandbox implements AutoCloseable {
    * name, or its path fails {@link RootPathChecks#requireSafeLocation}. Also empty for a device,
    * which stays writable on a read-only mount.
    */
-  private static Optional<Path> nameOf(Path file) {
+  private static Optional<Path> mountablePath(Path file) {
     try {
-      Path name = file.toRealPath();
-      RootPathChecks.requireSafeLocation(name);
-      return Files.isRegularFile(name) && Files.isSameFile(name, file)
-          ? Optional.of(name)
+      Path realPath = file.toRealPath();
+      RootPathChecks.requireSafeLocation(realPath);
+      return Files.isRegularFile(realPath) && Files.isSameFile(realPath, file)
+          ? Optional.of(realPath)
           : Optional.empty();
     } catch (IOException e) {
       return Optional.empty();
     }
   }
 
-  private static List<String> sandbox(Path input) {
-    List<String> words = new ArrayList<>();
-    words.add(find("bwrap").map(Path::toString).orElse("bwrap"));
-    words.addAll(List.of(SANDBOX.strip().split("\\s+")));
-    words.addAll(List.of("--ro-bind", input.toString(), INPUT, "--remount-ro", "/"));
-    return words;
+  private static List<String> bwrapCommand(Path input) {
+    List<String> commandLine = new ArrayList<>();
+    commandLine.add(find("bwrap").map(Path::toString).orElse("bwrap"));
+    commandLine.addAll(List.of(BWRAP_OPTIONS.strip().split("\\s+")));
+    commandLine.addAll(List.of("--ro-bind", input.toString(), INPUT, "--remount-ro", "/"));
+    return commandLine;
   }
 
   /** Why a program cannot run in the sandbox on this machine, as a line for users. */
   static Optional<String> sandboxProblem(Path program) throws InterruptedException {
-    Optional<String> unusable = whyUnusable("bwrap", "install the package bubblewrap");
-    if (unusable.isPresent()) {
-      return unusable;
+    Optional<String> problem = whyUnusable("bwrap", "install the package bubblewrap");
+    if (problem.isPresent()) {
+      return problem;
     }
     String check = "test -x \"$0\" || { echo \"$0 is not below /usr\"; exit 1; }";
-    return failureOf(sandbox(program), "/bin/sh", "-c", check, program.toString())
+    return probe(bwrapCommand(program), "/bin/sh", "-c", check, program.toString())
         .map("bwrap does not work here (%s)"::formatted);
   }
 
@@ -126,7 +127,7 @@ final class Sandbox implements AutoCloseable {
 
   /** Whether {@link #input} is a socket that speaks NBD. Otherwise it is a file. */
   boolean inputIsSocket() {
-    return served.isPresent();
+    return nbdServer.isPresent();
   }
 
   /**
@@ -139,18 +140,19 @@ final class Sandbox implements AutoCloseable {
    */
   Process start(List<String> command, Path output, long memoryBytes, long outputBytes)
       throws IOException, InterruptedException {
-    List<String> words = new ArrayList<>();
+    List<String> commandLine = new ArrayList<>();
     // Make the child die with this process, even after kill -9. Test first, because old setpriv
     // versions lack --pdeathsig.
-    List<String> setpriv = ifInstalled("setpriv", "--pdeathsig", "KILL");
-    if (failureOf(setpriv, "/bin/sh", "-c", ":").isEmpty()) {
-      words.addAll(setpriv);
+    List<String> setpriv = commandIfInstalled("setpriv", "--pdeathsig", "KILL");
+    if (probe(setpriv, "/bin/sh", "-c", ":").isEmpty()) {
+      commandLine.addAll(setpriv);
     }
-    words.addAll(
-        ifInstalled("prlimit", "--as=" + memoryBytes, "--core=0", "--fsize=" + outputBytes, "--"));
-    words.addAll(sandbox);
-    words.addAll(command);
-    Process process = withoutEnvironment(words).redirectOutput(output.toFile()).start();
+    commandLine.addAll(
+        commandIfInstalled(
+            "prlimit", "--as=" + memoryBytes, "--core=0", "--fsize=" + outputBytes, "--"));
+    commandLine.addAll(bwrapCommand);
+    commandLine.addAll(command);
+    Process process = withoutEnvironment(commandLine).redirectOutput(output.toFile()).start();
     process.getOutputStream().close();
     return process;
   }
@@ -161,7 +163,7 @@ final class Sandbox implements AutoCloseable {
    */
   static Process startTrusted(List<String> command) throws IOException {
     return withoutEnvironment(
-            join(ifInstalled("prlimit", "--core=0", "--"), command.toArray(String[]::new)))
+            join(commandIfInstalled("prlimit", "--core=0", "--"), command.toArray(String[]::new)))
         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
         .start();
   }
@@ -174,12 +176,12 @@ final class Sandbox implements AutoCloseable {
     return Subprocesses.builder(command, Map.of(), name -> false);
   }
 
-  private static List<String> ifInstalled(String program, String... arguments) {
+  private static List<String> commandIfInstalled(String program, String... arguments) {
     return find(program).map(path -> join(List.of(path.toString()), arguments)).orElse(List.of());
   }
 
-  private static List<String> join(List<String> first, String... rest) {
-    return Stream.concat(first.stream(), Stream.of(rest)).toList();
+  private static List<String> join(List<String> prefix, String... arguments) {
+    return Stream.concat(prefix.stream(), Stream.of(arguments)).toList();
   }
 
   /**
@@ -212,23 +214,23 @@ final class Sandbox implements AutoCloseable {
    * with its options. Returns empty on success, and otherwise the reason, normally the first
    * sentence of the output.
    */
-  private static Optional<String> failureOf(List<String> wrapper, String... command)
+  private static Optional<String> probe(List<String> wrapper, String... command)
       throws InterruptedException {
     try {
       Process process =
           withoutEnvironment(join(wrapper, command)).redirectErrorStream(true).start();
       try {
-        if (!process.waitFor(PROBE_SECONDS, TimeUnit.SECONDS)) {
-          return Optional.of("no answer within %d s".formatted(PROBE_SECONDS));
+        if (!process.waitFor(PROBE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+          return Optional.of("no answer within %d s".formatted(PROBE_TIMEOUT_SECONDS));
         }
         if (process.exitValue() == 0) {
           return Optional.empty();
         }
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return Optional.of(
-            said.isBlank()
+            output.isBlank()
                 ? "exit code " + process.exitValue()
-                : said.replaceFirst("^bwrap: ", "").split("[.,] |\n", 2)[0]);
+                : output.replaceFirst("^bwrap: ", "").split("[.,] |\n", 2)[0]);
       } finally {
         kill(process);
       }
@@ -248,8 +250,8 @@ final class Sandbox implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    if (served.isPresent()) {
-      served.get().close();
+    if (nbdServer.isPresent()) {
+      nbdServer.get().close();
     }
   }
 }

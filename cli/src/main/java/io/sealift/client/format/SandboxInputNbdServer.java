@@ -59,18 +59,18 @@ final class SandboxInputNbdServer implements AutoCloseable {
 
     @Override
     public void read(long position, byte[] into, int offset, int length) throws FailureException {
-      int held = (int) Math.max(0, Math.min(length, fileBytes - position));
-      ByteBuffer target = ByteBuffer.wrap(into, offset, held);
+      int availableBytes = (int) Math.max(0, Math.min(length, fileBytes - position));
+      ByteBuffer target = ByteBuffer.wrap(into, offset, availableBytes);
       try {
         while (target.hasRemaining()) {
-          if (file.read(target, position + held - target.remaining()) < 0) {
+          if (file.read(target, position + availableBytes - target.remaining()) < 0) {
             throw new EOFException("the file became shorter");
           }
         }
       } catch (IOException e) {
         throw new FailureException(FailureCode.FILE_REFUSED, "cannot read the input", e);
       }
-      Arrays.fill(into, offset + held, offset + length, (byte) 0);
+      Arrays.fill(into, offset + availableBytes, offset + length, (byte) 0);
     }
   }
 }

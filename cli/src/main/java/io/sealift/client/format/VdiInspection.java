@@ -26,19 +26,19 @@ final class VdiInspection {
   private static final int UNUSED = -1;
   private static final int ZEROS = -2;
 
-  private final BoundedImageReader file;
+  private final BoundedImageReader reader;
   private final long sizeBytes;
 
-  VdiInspection(BoundedImageReader file) throws IOException, ImageRefusedException {
-    this.file = file;
-    refuseIf(file.size() < SECTOR_BYTES, "the header is cut off");
-    ByteBuffer header = file.read(0, SECTOR_BYTES, ByteOrder.LITTLE_ENDIAN);
+  VdiInspection(BoundedImageReader reader) throws IOException, ImageRefusedException {
+    this.reader = reader;
+    refuseIf(reader.size() < SECTOR_BYTES, "the header is cut off");
+    ByteBuffer header = reader.read(0, SECTOR_BYTES, ByteOrder.LITTLE_ENDIAN);
     refuseIf(header.getInt(68) != VERSION, "its version is unknown");
     int type = header.getInt(76);
-    long parent =
+    long parentIdBits =
         header.getLong(424) | header.getLong(432) | header.getLong(440) | header.getLong(448);
     refuseIf(
-        (type != DYNAMIC && type != FIXED) || parent != 0,
+        (type != DYNAMIC && type != FIXED) || parentIdBits != 0,
         "it is a differencing disk, which needs its parent; merge them with VBoxManage"
             + " clonemedium FILE WHOLE.vdi");
     refuseIf(header.getInt(360) != SECTOR_BYTES, "its sector size must be 512 bytes");
@@ -53,15 +53,15 @@ final class VdiInspection {
     ImageInspector.requireSize(sizeBytes);
     long tableOffset = Integer.toUnsignedLong(header.getInt(340));
     long dataOffset = Integer.toUnsignedLong(header.getInt(344));
-    long entries = Integer.toUnsignedLong(header.getInt(384));
-    refuseIf(entries > MAX_ENTRIES, "its block table is too large");
-    refuseIf(entries < blocks(), "its block table is too small for the disk");
+    long entryCount = Integer.toUnsignedLong(header.getInt(384));
+    refuseIf(entryCount > MAX_ENTRIES, "its block table is too large");
+    refuseIf(entryCount < blockCount(), "its block table is too small for the disk");
     refuseIf(
-        !file.holds(tableOffset, entries * 4),
+        !reader.containsRange(tableOffset, entryCount * 4),
         "its block table is outside the file, which may be cut off");
     refuseIf(
         tableOffset < SECTOR_BYTES
-            || dataOffset < tableOffset + entries * 4
+            || dataOffset < tableOffset + entryCount * 4
             || (tableOffset | dataOffset) % SECTOR_BYTES != 0,
         "its header contains a wrong offset");
     checkTable(tableOffset, dataOffset);
@@ -71,7 +71,7 @@ final class VdiInspection {
     return sizeBytes;
   }
 
-  private long blocks() {
+  private long blockCount() {
     return (sizeBytes + BLOCK_BYTES - 1) / BLOCK_BYTES;
   }
 
@@ -80,20 +80,20 @@ final class VdiInspection {
    * the missing data of a truncated file would be read as zeros.
    */
   private void checkTable(long offset, long dataOffset) throws IOException, ImageRefusedException {
-    ExtentOverlapDetector used = new ExtentOverlapDetector();
-    long perRead = BoundedImageReader.MAX_READ / 4;
-    for (long first = 0; first < blocks(); first += perRead) {
-      int count = (int) Math.min(perRead, blocks() - first);
-      ByteBuffer table = file.read(offset + first * 4, count * 4, ByteOrder.LITTLE_ENDIAN);
+    ExtentOverlapDetector overlaps = new ExtentOverlapDetector();
+    long entriesPerRead = BoundedImageReader.MAX_READ_BYTES / 4;
+    for (long first = 0; first < blockCount(); first += entriesPerRead) {
+      int count = (int) Math.min(entriesPerRead, blockCount() - first);
+      ByteBuffer table = reader.read(offset + first * 4, count * 4, ByteOrder.LITTLE_ENDIAN);
       for (int i = 0; i < count; i++) {
         int entry = table.getInt(i * 4);
         if (entry != UNUSED && entry != ZEROS) {
-          long at = Integer.toUnsignedLong(entry) * BLOCK_BYTES;
+          long blockOffset = Integer.toUnsignedLong(entry) * BLOCK_BYTES;
           long length = Math.min(BLOCK_BYTES, sizeBytes - (first + i) * BLOCK_BYTES);
           refuseIf(
-              !file.holds(dataOffset + at, length),
+              !reader.containsRange(dataOffset + blockOffset, length),
               "a block is outside the file, which may be cut off");
-          used.claim(at, length);
+          overlaps.claim(blockOffset, length);
         }
       }
     }

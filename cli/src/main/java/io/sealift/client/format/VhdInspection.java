@@ -24,14 +24,17 @@ final class VhdInspection {
   private static final int MAX_BLOCK_BYTES = 256 << 20;
   private static final int UNUSED = -1;
 
-  private final BoundedImageReader file;
+  private final BoundedImageReader reader;
   private final long sizeBytes;
 
-  VhdInspection(BoundedImageReader file) throws IOException, ImageRefusedException {
-    this.file = file;
-    refuseIf(file.size() < FOOTER_BYTES, "the file is shorter than a footer");
-    ByteBuffer footer = file.read(file.size() - FOOTER_BYTES, FOOTER_BYTES, ByteOrder.BIG_ENDIAN);
-    refuseIf(!file.has(file.size() - FOOTER_BYTES, "conectix"), "it has no footer at its end");
+  VhdInspection(BoundedImageReader reader) throws IOException, ImageRefusedException {
+    this.reader = reader;
+    refuseIf(reader.size() < FOOTER_BYTES, "the file is shorter than a footer");
+    ByteBuffer footer =
+        reader.read(reader.size() - FOOTER_BYTES, FOOTER_BYTES, ByteOrder.BIG_ENDIAN);
+    refuseIf(
+        !reader.hasSignature(reader.size() - FOOTER_BYTES, "conectix"),
+        "it has no footer at its end");
     refuseIf(!checksumMatches(footer, 64), "the footer's checksum is wrong");
     refuseIf(footer.getInt(12) != VERSION, "its version is unknown");
     sizeBytes = footer.getLong(48);
@@ -42,11 +45,11 @@ final class VhdInspection {
     refuseIf(sizeBytes < 1 || sizeBytes % SECTOR_BYTES != 0, "the disk's size is wrong");
     // Only a dynamic VHD may start with a copy of its footer. Refuse a mismatch, because other
     // programs would read the file differently.
-    refuseIf((type == DYNAMIC) != isDynamic(file), "its footer and the start of the file differ");
+    refuseIf((type == DYNAMIC) != isDynamic(reader), "its footer and the start of the file differ");
     if (type == FIXED) {
-      refuseIf(file.size() - FOOTER_BYTES < sizeBytes, "the file is shorter than the disk");
+      refuseIf(reader.size() - FOOTER_BYTES < sizeBytes, "the file is shorter than the disk");
     } else {
-      checkCopy(footer);
+      checkFooterCopy(footer);
       checkDynamic(footer.getLong(16));
     }
   }
@@ -54,16 +57,16 @@ final class VhdInspection {
   /**
    * Whether the VHD is dynamic: such a file starts with a copy of its footer instead of disk data.
    */
-  static boolean isDynamic(BoundedImageReader file) throws IOException, ImageRefusedException {
-    return file.has(0, "conectix");
+  static boolean isDynamic(BoundedImageReader reader) throws IOException, ImageRefusedException {
+    return reader.hasSignature(0, "conectix");
   }
 
   long sizeBytes() {
     return sizeBytes;
   }
 
-  private void checkCopy(ByteBuffer footer) throws IOException, ImageRefusedException {
-    ByteBuffer copy = file.read(0, FOOTER_BYTES, ByteOrder.BIG_ENDIAN);
+  private void checkFooterCopy(ByteBuffer footer) throws IOException, ImageRefusedException {
+    ByteBuffer copy = reader.read(0, FOOTER_BYTES, ByteOrder.BIG_ENDIAN);
     refuseIf(
         copy.getLong(16) != footer.getLong(16)
             || copy.getLong(48) != footer.getLong(48)
@@ -73,45 +76,46 @@ final class VhdInspection {
 
   private void checkDynamic(long headerOffset) throws IOException, ImageRefusedException {
     refuseIf(
-        !file.holds(headerOffset, HEADER_BYTES) || !file.has(headerOffset, "cxsparse"),
+        !reader.containsRange(headerOffset, HEADER_BYTES)
+            || !reader.hasSignature(headerOffset, "cxsparse"),
         "its header is missing");
-    ByteBuffer header = file.read(headerOffset, HEADER_BYTES, ByteOrder.BIG_ENDIAN);
+    ByteBuffer header = reader.read(headerOffset, HEADER_BYTES, ByteOrder.BIG_ENDIAN);
     refuseIf(!checksumMatches(header, 36), "the header's checksum is wrong");
     refuseIf(header.getLong(40) != 0 || header.getLong(48) != 0, "it has a parent");
     long tableOffset = header.getLong(16);
-    long entries = Integer.toUnsignedLong(header.getInt(28));
+    long entryCount = Integer.toUnsignedLong(header.getInt(28));
     long blockBytes = Integer.toUnsignedLong(header.getInt(32));
     refuseIf(
         blockBytes < SECTOR_BYTES || blockBytes > MAX_BLOCK_BYTES || Long.bitCount(blockBytes) != 1,
         "its block size is wrong");
     refuseIf(
-        !file.holds(tableOffset, entries * 4),
+        !reader.containsRange(tableOffset, entryCount * 4),
         "its block table is outside the file, which may be cut off");
     refuseIf(
-        (sizeBytes + blockBytes - 1) / blockBytes > entries,
+        (sizeBytes + blockBytes - 1) / blockBytes > entryCount,
         "its block table is too small for the disk");
-    checkTable(tableOffset, entries, blockBytes);
+    checkTable(tableOffset, entryCount, blockBytes);
   }
 
-  private void checkTable(long offset, long entries, long blockBytes)
+  private void checkTable(long offset, long entryCount, long blockBytes)
       throws IOException, ImageRefusedException {
-    long perRead = BoundedImageReader.MAX_READ / 4;
+    long entriesPerRead = BoundedImageReader.MAX_READ_BYTES / 4;
     long bitmapBytes =
         (blockBytes / SECTOR_BYTES / 8 + SECTOR_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES;
-    DiskImageBombGuard named = new DiskImageBombGuard(file.size());
-    for (long first = 0; first < entries; first += perRead) {
-      int count = (int) Math.min(perRead, entries - first);
-      ByteBuffer table = file.read(offset + first * 4, count * 4, ByteOrder.BIG_ENDIAN);
+    DiskImageBombGuard bombGuard = new DiskImageBombGuard(reader.size());
+    for (long first = 0; first < entryCount; first += entriesPerRead) {
+      int count = (int) Math.min(entriesPerRead, entryCount - first);
+      ByteBuffer table = reader.read(offset + first * 4, count * 4, ByteOrder.BIG_ENDIAN);
       for (int i = 0; i < count; i++) {
         int sector = table.getInt(i * 4);
-        long at = Integer.toUnsignedLong(sector) * SECTOR_BYTES;
+        long blockOffset = Integer.toUnsignedLong(sector) * SECTOR_BYTES;
         refuseIf(
-            sector != UNUSED && !file.holds(at, bitmapBytes + blockBytes),
+            sector != UNUSED && !reader.containsRange(blockOffset, bitmapBytes + blockBytes),
             "a block is outside the file, which may be cut off");
-        named.plain(sector == UNUSED ? 0 : blockBytes);
+        bombGuard.recordUncompressed(sector == UNUSED ? 0 : blockBytes);
       }
     }
-    named.requireDistinct();
+    bombGuard.requireDistinct();
   }
 
   /** The checksum is the one's complement of the sum of all bytes except its own. */

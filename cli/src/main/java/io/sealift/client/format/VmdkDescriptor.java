@@ -21,44 +21,45 @@ final class VmdkDescriptor {
           "(RW|RDONLY|NOACCESS)\\s+([0-9]{1,18})\\s+([A-Z0-9]+)\\b\\s*(?:\"([^\"]*)\".*)?");
   private static final Set<String> TWO_BYTE_ENCODINGS =
       Set.of("gbk", "gb2312", "gb18030", "big5", "shift_jis");
-  private static final String ACCESS = "(RW|RDONLY|NOACCESS)\\b.*";
+  private static final String EXTENT_LINE = "(RW|RDONLY|NOACCESS)\\b.*";
 
   private VmdkDescriptor() {}
 
-  static void check(ByteBuffer bytes, long capacity) throws ImageRefusedException {
-    int extents = 0;
+  static void check(ByteBuffer bytes, long capacitySectors) throws ImageRefusedException {
+    int extentCount = 0;
     boolean typeSeen = false;
-    List<String> lines = text(bytes).lines().toList();
+    List<String> lines = decodeText(bytes).lines().toList();
     Charset encoding = encoding(lines);
-    for (String raw : lines) {
-      String line = raw.strip();
-      String lower = line.toLowerCase(Locale.ROOT);
-      if (lower.startsWith("createtype")) {
+    for (String rawLine : lines) {
+      String line = rawLine.strip();
+      String lowerCaseLine = line.toLowerCase(Locale.ROOT);
+      if (lowerCaseLine.startsWith("createtype")) {
         refuseIf(typeSeen, "its descriptor names two types");
         typeSeen = true;
         String type = value(line);
         refuseIf(
             !type.equals("monolithicSparse") && !type.equals("streamOptimized"),
             "only monolithicSparse and streamOptimized can be imported");
-      } else if (lower.startsWith("parentcid")) {
+      } else if (lowerCaseLine.startsWith("parentcid")) {
         refuseIf(!value(line).equalsIgnoreCase("ffffffff"), "it has a parent");
-      } else if (line.toUpperCase(Locale.ROOT).matches(ACCESS)) {
-        checkExtent(line, capacity, encoding);
-        extents++;
+      } else if (line.toUpperCase(Locale.ROOT).matches(EXTENT_LINE)) {
+        checkExtent(line, capacitySectors, encoding);
+        extentCount++;
       }
     }
     refuseIf(!typeSeen, "its descriptor names no type");
-    refuseIf(extents != 1, "its descriptor must name exactly one extent");
+    refuseIf(extentCount != 1, "its descriptor must name exactly one extent");
   }
 
-  private static void checkExtent(String line, long capacity, Charset encoding)
+  private static void checkExtent(String line, long capacitySectors, Charset encoding)
       throws ImageRefusedException {
     Matcher extent = EXTENT.matcher(line);
     refuseIf(!extent.matches() || !extent.group(3).equals("SPARSE"), "its extent is not SPARSE");
     String name = extent.group(4);
     refuseIf(name == null || isPath(name, encoding), "its extent names another file");
     refuseIf(
-        Long.parseLong(extent.group(2)) != capacity, "its extent's size differs from the disk's");
+        Long.parseLong(extent.group(2)) != capacitySectors,
+        "its extent's size differs from the disk's");
   }
 
   /**
@@ -81,7 +82,7 @@ final class VmdkDescriptor {
   }
 
   /** Decodes the text with one character per byte, because file names may have any encoding. */
-  private static String text(ByteBuffer bytes) throws ImageRefusedException {
+  private static String decodeText(ByteBuffer bytes) throws ImageRefusedException {
     StringBuilder text = new StringBuilder();
     while (bytes.hasRemaining()) {
       byte next = bytes.get();
@@ -98,7 +99,7 @@ final class VmdkDescriptor {
   }
 
   private static String value(String line) {
-    int equals = line.indexOf('=');
-    return equals < 0 ? "" : line.substring(equals + 1).strip().replace("\"", "");
+    int separatorIndex = line.indexOf('=');
+    return separatorIndex < 0 ? "" : line.substring(separatorIndex + 1).strip().replace("\"", "");
   }
 }

@@ -31,36 +31,36 @@ final class VmdkInspection {
   private static final int FLAG_COMPRESSED = 1 << 16;
   private static final int ENTRIES_PER_TABLE = 512;
   private static final long DIRECTORY_IN_FOOTER = -1L;
-  private static final long MAX_CAPACITY = SnapshotGeometry.MAX_SIZE_BYTES / SECTOR_BYTES;
-  private static final long MIN_GRAIN = 8;
-  private static final long MAX_GRAIN = 1 << 12;
+  private static final long MAX_CAPACITY_SECTORS = SnapshotGeometry.MAX_SIZE_BYTES / SECTOR_BYTES;
+  private static final long MIN_GRAIN_SECTORS = 8;
+  private static final long MAX_GRAIN_SECTORS = 1 << 12;
   private static final long MAX_DESCRIPTOR_SECTORS = 2_048;
 
-  private final BoundedImageReader file;
-  private final long capacity;
-  private final long grain;
+  private final BoundedImageReader reader;
+  private final long capacitySectors;
+  private final long grainSectors;
   private final boolean compressed;
-  private final DiskImageBombGuard named;
+  private final DiskImageBombGuard bombGuard;
 
-  VmdkInspection(BoundedImageReader file) throws IOException, ImageRefusedException {
-    this.file = file;
-    this.named = new DiskImageBombGuard(file.size());
+  VmdkInspection(BoundedImageReader reader) throws IOException, ImageRefusedException {
+    this.reader = reader;
+    this.bombGuard = new DiskImageBombGuard(reader.size());
     refuseIf(
-        file.has(0, VMFS_SPARSE) || file.has(0, SE_SPARSE),
+        reader.hasSignature(0, VMFS_SPARSE) || reader.hasSignature(0, SE_SPARSE),
         "it is an ESXi snapshot, which contains only changes to another disk; join them with"
             + " qemu-img convert -f vmdk -O raw NAME-000001.vmdk DISK.raw");
     refuseIf(
-        !file.has(0, "KDMV"),
+        !reader.hasSignature(0, "KDMV"),
         "it only lists other files; join them with qemu-img convert -f vmdk -O raw FILE DISK.raw");
-    refuseIf(file.size() < SECTOR_BYTES, "the header is cut off");
-    ByteBuffer header = file.read(0, SECTOR_BYTES, ByteOrder.LITTLE_ENDIAN);
-    capacity = header.getLong(12);
-    grain = header.getLong(20);
+    refuseIf(reader.size() < SECTOR_BYTES, "the header is cut off");
+    ByteBuffer header = reader.read(0, SECTOR_BYTES, ByteOrder.LITTLE_ENDIAN);
+    capacitySectors = header.getLong(12);
+    grainSectors = header.getLong(20);
     compressed = (header.getInt(8) & FLAG_COMPRESSED) != 0;
     checkHeader(header);
     ByteBuffer directoryHeader = header;
     if (header.getLong(56) == DIRECTORY_IN_FOOTER) {
-      directoryHeader = footer(header);
+      directoryHeader = readFooter(header);
     }
     long descriptorOffset = header.getLong(28);
     long descriptorSectors = header.getLong(36);
@@ -70,13 +70,13 @@ final class VmdkInspection {
         "its descriptor's size is wrong");
     refuseParent();
     VmdkDescriptor.check(
-        file.read(SECTOR_BYTES, (int) descriptorSectors * SECTOR_BYTES, ByteOrder.LITTLE_ENDIAN),
-        capacity);
+        reader.read(SECTOR_BYTES, (int) descriptorSectors * SECTOR_BYTES, ByteOrder.LITTLE_ENDIAN),
+        capacitySectors);
     checkGrains(directoryHeader.getLong(56));
   }
 
   long sizeBytes() {
-    return capacity * SECTOR_BYTES;
+    return capacitySectors * SECTOR_BYTES;
   }
 
   /**
@@ -85,17 +85,21 @@ final class VmdkInspection {
    * for that key, even past the descriptor's end.
    */
   private void refuseParent() throws IOException, ImageRefusedException {
-    int length = (int) Math.min(PARENT_RANGE_BYTES, file.size() - SECTOR_BYTES);
-    ByteBuffer range = file.read(SECTOR_BYTES, length, ByteOrder.LITTLE_ENDIAN);
+    int length = (int) Math.min(PARENT_RANGE_BYTES, reader.size() - SECTOR_BYTES);
+    ByteBuffer range = reader.read(SECTOR_BYTES, length, ByteOrder.LITTLE_ENDIAN);
     String text = StandardCharsets.ISO_8859_1.decode(range).toString();
     refuseIf(text.toLowerCase(Locale.ROOT).contains("parentfilenamehint"), "it has a parent");
   }
 
   private void checkHeader(ByteBuffer header) throws ImageRefusedException {
     refuseIf(header.getInt(4) < 1 || header.getInt(4) > 3, "its version is unknown");
-    refuseIf(capacity < 1 || capacity > MAX_CAPACITY, "the disk's size must be at most 32 TiB");
     refuseIf(
-        grain < MIN_GRAIN || grain > MAX_GRAIN || Long.bitCount(grain) != 1,
+        capacitySectors < 1 || capacitySectors > MAX_CAPACITY_SECTORS,
+        "the disk's size must be at most 32 TiB");
+    refuseIf(
+        grainSectors < MIN_GRAIN_SECTORS
+            || grainSectors > MAX_GRAIN_SECTORS
+            || Long.bitCount(grainSectors) != 1,
         "its grain size is wrong");
     refuseIf(header.getInt(44) != ENTRIES_PER_TABLE, "its grain tables are not of 512 entries");
     int compression = header.getShort(77);
@@ -108,9 +112,9 @@ final class VmdkInspection {
    * Reads the footer, a second copy of the header near the end of a streamed VMDK. Refuses the file
    * if the two differ, because programs that use the footer would see values that were not checked.
    */
-  private ByteBuffer footer(ByteBuffer header) throws IOException, ImageRefusedException {
+  private ByteBuffer readFooter(ByteBuffer header) throws IOException, ImageRefusedException {
     ByteBuffer footer =
-        file.read(file.size() - FOOTER_FROM_END, SECTOR_BYTES, ByteOrder.LITTLE_ENDIAN);
+        reader.read(reader.size() - FOOTER_FROM_END, SECTOR_BYTES, ByteOrder.LITTLE_ENDIAN);
     refuseIf(
         footer.getInt(0) != header.getInt(0), "its footer is missing; the file may be cut off");
     for (int i = 0; i < SECTOR_BYTES; i++) {
@@ -123,26 +127,27 @@ final class VmdkInspection {
   }
 
   private void checkGrains(long directorySector) throws IOException, ImageRefusedException {
-    long sectorsPerTable = ENTRIES_PER_TABLE * grain;
-    long tables = (capacity + sectorsPerTable - 1) / sectorsPerTable;
+    long sectorsPerTable = ENTRIES_PER_TABLE * grainSectors;
+    long tableCount = (capacitySectors + sectorsPerTable - 1) / sectorsPerTable;
     refuseIf(
         directorySector < 1
-            || directorySector > file.size() / SECTOR_BYTES
-            || !file.holds(directorySector * SECTOR_BYTES, tables * 4),
+            || directorySector > reader.size() / SECTOR_BYTES
+            || !reader.containsRange(directorySector * SECTOR_BYTES, tableCount * 4),
         "its grain directory is outside the file, which may be cut off");
-    long perRead = BoundedImageReader.MAX_READ / 4;
-    for (long first = 0; first < tables; first += perRead) {
-      int count = (int) Math.min(perRead, tables - first);
+    long entriesPerRead = BoundedImageReader.MAX_READ_BYTES / 4;
+    for (long first = 0; first < tableCount; first += entriesPerRead) {
+      int count = (int) Math.min(entriesPerRead, tableCount - first);
       ByteBuffer directory =
-          file.read(directorySector * SECTOR_BYTES + first * 4, count * 4, ByteOrder.LITTLE_ENDIAN);
+          reader.read(
+              directorySector * SECTOR_BYTES + first * 4, count * 4, ByteOrder.LITTLE_ENDIAN);
       for (int i = 0; i < count; i++) {
-        long table = Integer.toUnsignedLong(directory.getInt(i * 4));
-        if (table != 0) {
-          checkTable(table * SECTOR_BYTES, (first + i) * sectorsPerTable);
+        long tableSector = Integer.toUnsignedLong(directory.getInt(i * 4));
+        if (tableSector != 0) {
+          checkTable(tableSector * SECTOR_BYTES, (first + i) * sectorsPerTable);
         }
       }
     }
-    named.requireDistinct();
+    bombGuard.requireDistinct();
   }
 
   /**
@@ -152,19 +157,22 @@ final class VmdkInspection {
    * @param start the position of the table's first grain on the virtual disk, in sectors
    */
   private void checkTable(long offset, long start) throws IOException, ImageRefusedException {
-    ByteBuffer table = file.read(offset, ENTRIES_PER_TABLE * 4, ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer table = reader.read(offset, ENTRIES_PER_TABLE * 4, ByteOrder.LITTLE_ENDIAN);
     for (int i = 0; i < ENTRIES_PER_TABLE; i++) {
       long sector = Integer.toUnsignedLong(table.getInt(i * 4));
       // For a compressed grain, check only its first sector, because its length varies; qemu-img
       // detects truncation.
-      long sectors = compressed ? 1 : Math.max(1, Math.min(grain, capacity - start - i * grain));
+      long sectors =
+          compressed
+              ? 1
+              : Math.max(1, Math.min(grainSectors, capacitySectors - start - i * grainSectors));
       refuseIf(
-          sector > 1 && !file.holds(sector * SECTOR_BYTES, sectors * SECTOR_BYTES),
+          sector > 1 && !reader.containsRange(sector * SECTOR_BYTES, sectors * SECTOR_BYTES),
           "a grain is outside the file, which may be cut off");
       if (sector > 1 && compressed) {
-        named.compressed(sector);
+        bombGuard.recordCompressed(sector);
       } else if (sector > 1) {
-        named.plain(sectors * SECTOR_BYTES);
+        bombGuard.recordUncompressed(sectors * SECTOR_BYTES);
       }
     }
   }

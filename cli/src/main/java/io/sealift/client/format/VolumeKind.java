@@ -45,22 +45,23 @@ enum VolumeKind {
   }
 
   boolean matches(BoundedImageReader volume) throws IOException, ImageRefusedException {
-    return volume.has(offset, signature)
+    return volume.hasSignature(offset, signature)
         && (this != EXT || ExtSuperblock.read(volume).isPlausible());
   }
 
   /** Returns the size in bytes that the volume's header states, or 0 if it is unknown. */
   long statedBytes(BoundedImageReader volume) throws IOException, ImageRefusedException {
-    ByteBuffer head = volume.fields(0, 2048);
+    ByteBuffer header = volume.readPadded(0, 2048);
     return switch (this) {
       case EXT -> ExtSuperblock.read(volume).sizeBytes();
       // These headers have a number of blocks, and the block size or its logarithm.
-      case XFS -> head.order(ByteOrder.BIG_ENDIAN).getLong(8) * head.getInt(4);
-      case NTFS -> head.getLong(40) * head.getShort(11);
-      case EROFS -> (long) head.getInt(1060) << head.get(1036);
-      case ISO -> (long) volume.fields(32_848, 4).getInt() * volume.fields(32_896, 2).getShort();
-      case SQUASHFS -> head.getShort(28) == 4 ? head.getLong(40) : 0; // bytes_used of version 4
-      case BTRFS -> volume.fields(65_745, 8).getLong(); // dev_item.total_bytes
+      case XFS -> header.order(ByteOrder.BIG_ENDIAN).getLong(8) * header.getInt(4);
+      case NTFS -> header.getLong(40) * header.getShort(11);
+      case EROFS -> (long) header.getInt(1060) << header.get(1036);
+      case ISO ->
+          (long) volume.readPadded(32_848, 4).getInt() * volume.readPadded(32_896, 2).getShort();
+      case SQUASHFS -> header.getShort(28) == 4 ? header.getLong(40) : 0; // bytes_used of version 4
+      case BTRFS -> volume.readPadded(65_745, 8).getLong(); // dev_item.total_bytes
       default -> 0;
     };
   }

@@ -39,19 +39,19 @@ public enum Compression {
   }
 
   static Optional<Compression> of(FileKind kind) {
-    return Stream.of(values()).filter(each -> each.kind == kind).findFirst();
+    return Stream.of(values()).filter(compression -> compression.kind == kind).findFirst();
   }
 
   static Optional<Compression> ofFileName(String name) {
     return Stream.of(values())
-        .filter(each -> name.toLowerCase(Locale.ROOT).endsWith(each.suffix))
+        .filter(compression -> name.toLowerCase(Locale.ROOT).endsWith(compression.suffix))
         .findFirst();
   }
 
   /** Returns {@code web.raw} for {@code web.raw.gz}, and other names unchanged. */
   public static String unpackedName(String name) {
     return ofFileName(name)
-        .map(found -> name.substring(0, name.length() - found.suffix.length()))
+        .map(compression -> name.substring(0, name.length() - compression.suffix.length()))
         .orElse(name);
   }
 
@@ -67,10 +67,10 @@ public enum Compression {
    * Returns the unpacked bytes. A read fails if the data is cut off or damaged, or if other bytes
    * follow it.
    */
-  InputStream unpack(InputStream packed) throws IOException {
-    ReadLimitInputStream rationed = new ReadLimitInputStream(packed);
-    InputStream buffered = new BufferedInputStream(rationed, 64 << 10);
-    InputStream plain =
+  InputStream unpack(InputStream compressed) throws IOException {
+    ReadLimitInputStream limited = new ReadLimitInputStream(compressed);
+    InputStream buffered = new BufferedInputStream(limited, 64 << 10);
+    InputStream decompressed =
         switch (this) {
           // Avoid the JDK's GZIPInputStream, because it silently ignores a damaged second stream.
           case GZIP ->
@@ -82,10 +82,10 @@ public enum Compression {
           case ZSTD -> new ZstdInputStreamNoFinalizer(new LastByteDeferringInputStream(buffered));
           case BZIP2 -> new BZip2CompressorInputStream(buffered, true);
         };
-    return new ProxyInputStream(plain) {
+    return new ProxyInputStream(decompressed) {
       @Override
       protected void afterRead(int count) {
-        rationed.taken = 0;
+        limited.consumedBytes = 0;
       }
     };
   }
@@ -97,16 +97,16 @@ public enum Compression {
   private static final class ReadLimitInputStream extends ProxyInputStream {
     private static final int MAX_BYTES = 16 << 20;
 
-    private long taken;
+    private long consumedBytes;
 
-    ReadLimitInputStream(InputStream packed) {
-      super(packed);
+    ReadLimitInputStream(InputStream compressed) {
+      super(compressed);
     }
 
     @Override
     protected void afterRead(int count) throws IOException {
-      taken += count;
-      if (taken > MAX_BYTES) {
+      consumedBytes += count;
+      if (consumedBytes > MAX_BYTES) {
         throw new IOException("a header is too long");
       }
     }
@@ -117,15 +117,15 @@ public enum Compression {
    * notice a truncated frame if the frame before it ended in the same read.
    */
   private static final class LastByteDeferringInputStream extends PushbackInputStream {
-    LastByteDeferringInputStream(InputStream packed) {
-      super(packed);
+    LastByteDeferringInputStream(InputStream compressed) {
+      super(compressed);
     }
 
     @Override
-    public int read(byte[] into, int offset, int length) throws IOException {
-      int count = super.read(into, offset, length);
+    public int read(byte[] target, int offset, int length) throws IOException {
+      int count = super.read(target, offset, length);
       if (count > 1) {
-        unread(into[offset + --count]);
+        unread(target[offset + --count]);
       }
       return count;
     }

@@ -18,8 +18,8 @@ final class ConcatenatedInputStream extends InputStream {
   private final Iterator<DiskFileRange> parts;
   private final LongConsumer progress;
   private InputStream current = InputStream.nullInputStream();
-  private long left;
-  private long done;
+  private long remainingInPart;
+  private long bytesRead;
 
   /**
    * Creates a stream over {@code parts}, in their order.
@@ -35,36 +35,36 @@ final class ConcatenatedInputStream extends InputStream {
     return parts.stream().mapToLong(DiskFileRange::sizeBytes).sum();
   }
 
-  static byte[] bytesOf(DiskFileRange part) throws IOException {
-    try (InputStream stream = new ConcatenatedInputStream(List.of(part), done -> {})) {
+  static byte[] readAll(DiskFileRange part) throws IOException {
+    try (InputStream stream = new ConcatenatedInputStream(List.of(part), bytesRead -> {})) {
       return stream.readAllBytes();
     }
   }
 
   @Override
   public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    byte[] buffer = new byte[1];
+    return read(buffer, 0, 1) < 0 ? -1 : buffer[0] & 0xff;
   }
 
   @Override
-  public int read(byte[] into, int offset, int length) throws IOException {
-    while (left == 0 && parts.hasNext()) {
+  public int read(byte[] target, int offset, int length) throws IOException {
+    while (remainingInPart == 0 && parts.hasNext()) {
       DiskFileRange part = parts.next();
       current.close();
       current = Channels.newInputStream(FileChannel.open(part.path()).position(part.offset()));
-      left = part.sizeBytes();
+      remainingInPart = part.sizeBytes();
     }
-    if (left == 0) {
+    if (remainingInPart == 0) {
       return -1;
     }
-    int count = current.read(into, offset, (int) Math.min(length, left));
+    int count = current.read(target, offset, (int) Math.min(length, remainingInPart));
     if (count < 0) {
       throw new EOFException("the file became shorter during the import");
     }
-    left -= count;
-    done += count;
-    progress.accept(done);
+    remainingInPart -= count;
+    bytesRead += count;
+    progress.accept(bytesRead);
     return count;
   }
 

@@ -35,10 +35,10 @@ public sealed interface DiskInput {
    * A file at an HTTP or HTTPS URL. It must be downloaded before {@link ImportSourceDisks} can open
    * it.
    */
-  record FromUrl(DownloadUrl address) implements DiskInput {
+  record FromUrl(DownloadUrl url) implements DiskInput {
     @Override
     public Optional<String> fileName() {
-      String name = address.fileName();
+      String name = url.fileName();
       return name.isEmpty() ? Optional.empty() : Optional.of(name);
     }
   }

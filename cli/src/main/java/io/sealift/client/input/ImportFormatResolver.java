@@ -24,107 +24,116 @@ import java.util.Optional;
  * @param allowsTruncated whether a raw disk may be shorter than its partition table says
  */
 public record ImportFormatResolver(Optional<ImageFormat> format, boolean allowsTruncated) {
-  private static final String AS_RAW = "--format raw if its bytes are the disk";
+  private static final String RAW_FORMAT_HINT = "--format raw if its bytes are the disk";
 
   /**
    * Returns the resolver for a data disk, meaning any disk after the system disk. That resolver
    * ignores {@code --format} if the file is an OVA or its extension matches its content, because
    * users usually mean the option for the system disk.
    */
-  ImportFormatResolver ofDataDisk(String shown, Optional<FileKind> kind) {
-    Optional<ImageFormat> named = ImageFormat.ofFileName(Compression.unpackedName(shown));
-    boolean agrees =
-        named.isPresent()
-            && named.equals(kind.isEmpty() ? Optional.of(ImageFormat.RAW) : kind.get().format());
-    return agrees || isNamedOva(shown)
+  ImportFormatResolver ofDataDisk(String displayName, Optional<FileKind> kind) {
+    Optional<ImageFormat> formatByName =
+        ImageFormat.ofFileName(Compression.unpackedName(displayName));
+    boolean nameMatchesContent =
+        formatByName.isPresent()
+            && formatByName.equals(
+                kind.isEmpty() ? Optional.of(ImageFormat.RAW) : kind.get().format());
+    return nameMatchesContent || hasOvaExtension(displayName)
         ? new ImportFormatResolver(Optional.empty(), allowsTruncated)
         : this;
   }
 
   /**
-   * Returns the compression format of the file named {@code shown}, if it must be decompressed. For
-   * standard input, the format is detected from the content alone.
+   * Returns the compression format of the file named {@code displayName}, if it must be
+   * decompressed. For standard input, the format is detected from the content alone.
    */
-  Optional<Compression> compression(String shown, Optional<FileKind> kind) throws CommandFailure {
-    Optional<Compression> content = kind.flatMap(Compression::of);
-    Optional<Compression> named = Compression.ofFileName(shown);
-    if (content.isPresent() && FileKind.isPackedArchive(shown)) {
-      throw cannotImport(shown, FileKind.TAR);
+  Optional<Compression> compression(String displayName, Optional<FileKind> kind)
+      throws CommandFailure {
+    Optional<Compression> compressionByContent = kind.flatMap(Compression::of);
+    Optional<Compression> compressionByName = Compression.ofFileName(displayName);
+    if (compressionByContent.isPresent() && FileKind.isCompressedTar(displayName)) {
+      throw cannotImport(displayName, FileKind.TAR);
     }
-    if (named.isPresent() && content.isEmpty()) {
+    if (compressionByName.isPresent() && compressionByContent.isEmpty()) {
       throw CommandFailure.refused(
           "%s is named %s, but its content is not compressed; get the file again, or rename it"
-              .formatted(shown, named.get().label()));
+              .formatted(displayName, compressionByName.get().label()));
     }
-    if (content.isEmpty()
-        || named.isPresent()
-        || isNamedOva(shown)
-        || shown.equals(StdinDisk.SHOWN)) {
-      return content;
+    if (compressionByContent.isEmpty()
+        || compressionByName.isPresent()
+        || hasOvaExtension(displayName)
+        || displayName.equals(StdinDisk.DISPLAY_NAME)) {
+      return compressionByContent;
     }
     if (format.isEmpty()) {
       throw CommandFailure.refused(
           "%s looks like %s, but its name does not end in %s; rename it, or add %s"
-              .formatted(shown, content.get().label(), content.get().suffix(), AS_RAW));
+              .formatted(
+                  displayName,
+                  compressionByContent.get().label(),
+                  compressionByContent.get().suffix(),
+                  RAW_FORMAT_HINT));
     }
-    return isRaw() ? Optional.empty() : content;
+    return isRaw() ? Optional.empty() : compressionByContent;
   }
 
   /**
-   * Whether to treat a file as an OVA archive. True if its name {@code shown} ends in {@code .ova},
-   * ignoring a compression suffix, or if it is a tar archive on standard input and no format was
-   * given.
+   * Whether to treat a file as an OVA archive. True if its name {@code displayName} ends in {@code
+   * .ova}, ignoring a compression suffix, or if it is a tar archive on standard input and no format
+   * was given.
    */
-  boolean isOva(String shown, Optional<FileKind> kind) throws CommandFailure {
-    if (isNamedOva(shown) && format.isPresent()) {
+  boolean isOva(String displayName, Optional<FileKind> kind) throws CommandFailure {
+    if (hasOvaExtension(displayName) && format.isPresent()) {
       throw CommandFailure.refused(
-          "%s: an OVA states the formats of its disks; leave out --format".formatted(shown));
+          "%s: an OVA states the formats of its disks; leave out --format".formatted(displayName));
     }
-    return isNamedOva(shown)
-        || (shown.equals(StdinDisk.SHOWN)
+    return hasOvaExtension(displayName)
+        || (displayName.equals(StdinDisk.DISPLAY_NAME)
             && format.isEmpty()
             && kind.equals(Optional.of(FileKind.TAR)));
   }
 
-  private static boolean isNamedOva(String shown) {
-    return Compression.unpackedName(shown).toLowerCase(Locale.ROOT).endsWith(".ova");
+  private static boolean hasOvaExtension(String displayName) {
+    return Compression.unpackedName(displayName).toLowerCase(Locale.ROOT).endsWith(".ova");
   }
 
   /**
-   * Determines the format of a decompressed, single-disk image file named {@code shown}.
+   * Determines the format of a decompressed, single-disk image file named {@code displayName}.
    *
    * @param kind the file type detected from its content; empty if it looks like a raw disk
    */
-  ImageFormat formatOf(String shown, Optional<FileKind> kind) throws CommandFailure {
-    if (shown.matches("(?is).*\\.(ovf|mf)") && format.isEmpty()) {
+  ImageFormat formatOf(String displayName, Optional<FileKind> kind) throws CommandFailure {
+    if (displayName.matches("(?is).*\\.(ovf|mf)") && format.isEmpty()) {
       throw CommandFailure.refused(
-          shown
+          displayName
               + " is one file of an OVF folder; pack all files there, and import the result: tar cf"
               + " ../vm.ova *");
     }
-    if (shown.matches("(?is).*\\.(lzma|lzo|lz|br|gpg|pgp|age)") && format.isEmpty()) {
+    if (displayName.matches("(?is).*\\.(lzma|lzo|lz|br|gpg|pgp|age)") && format.isEmpty()) {
       throw CommandFailure.refused(
-          "%s is packed or encrypted, by its name; unpack it, or add %s".formatted(shown, AS_RAW));
+          "%s is packed or encrypted, by its name; unpack it, or add %s"
+              .formatted(displayName, RAW_FORMAT_HINT));
     }
     if (kind.isPresent() && kind.get().format().isEmpty() && !isRaw()) {
-      throw cannotImport(shown, kind.get());
+      throw cannotImport(displayName, kind.get());
     }
-    ImageFormat named =
-        ImageFormat.ofFileName(Compression.unpackedName(shown)).orElse(ImageFormat.RAW);
-    ImageFormat content = kind.flatMap(FileKind::format).orElse(ImageFormat.RAW);
-    if (format.isPresent() || named == content) {
-      return format.orElse(content);
+    ImageFormat formatByName =
+        ImageFormat.ofFileName(Compression.unpackedName(displayName)).orElse(ImageFormat.RAW);
+    ImageFormat formatByContent = kind.flatMap(FileKind::format).orElse(ImageFormat.RAW);
+    if (format.isPresent() || formatByName == formatByContent) {
+      return format.orElse(formatByContent);
     }
-    if (shown.equals(StdinDisk.SHOWN)) {
+    if (displayName.equals(StdinDisk.DISPLAY_NAME)) {
       throw CommandFailure.refused(
-          "%s looks like %s; add --format %2$s, or %s".formatted(shown, content.label(), AS_RAW));
+          "%s looks like %s; add --format %2$s, or %s"
+              .formatted(displayName, formatByContent.label(), RAW_FORMAT_HINT));
     }
     throw CommandFailure.refused(
-        content == ImageFormat.RAW
+        formatByContent == ImageFormat.RAW
             ? "%s is named %s, but its content is not %2$s; add %s, or check the file"
-                .formatted(shown, named.label(), AS_RAW)
+                .formatted(displayName, formatByName.label(), RAW_FORMAT_HINT)
             : "%s looks like %s, but its name does not end in .%2$s; add --format %2$s if it is a %2$s file, or %s"
-                .formatted(shown, content.label(), AS_RAW));
+                .formatted(displayName, formatByContent.label(), RAW_FORMAT_HINT));
   }
 
   InspectedImage inspect(DiskFileRange source, ImageFormat declared)
@@ -138,7 +147,7 @@ public record ImportFormatResolver(Optional<ImageFormat> format, boolean allowsT
     if (kind.isPresent() && !isRaw()) {
       throw new ImageRefusedException(
           "it looks like %s; import the file itself, or add %s"
-              .formatted(kind.get().label(), AS_RAW));
+              .formatted(kind.get().label(), RAW_FORMAT_HINT));
     }
   }
 
@@ -146,14 +155,15 @@ public record ImportFormatResolver(Optional<ImageFormat> format, boolean allowsT
     return format.equals(Optional.of(ImageFormat.RAW));
   }
 
-  private static CommandFailure cannotImport(String shown, FileKind kind) {
-    String advice = "to get the disk: " + kind.unpackCommand(Path.of(shown));
-    if (shown.equals(StdinDisk.SHOWN)) {
+  private static CommandFailure cannotImport(String displayName, FileKind kind) {
+    String advice = "to get the disk: " + kind.unpackCommand(Path.of(displayName));
+    if (displayName.equals(StdinDisk.DISPLAY_NAME)) {
       advice = "unpack it in the pipe";
-    } else if (kind != FileKind.TAR && Compression.ofFileName(shown).isPresent()) {
+    } else if (kind != FileKind.TAR && Compression.ofFileName(displayName).isPresent()) {
       advice = "unpack it first";
     }
     return CommandFailure.refused(
-        "%s looks like %s, which cannot be imported; %s".formatted(shown, kind.label(), advice));
+        "%s looks like %s, which cannot be imported; %s"
+            .formatted(displayName, kind.label(), advice));
   }
 }

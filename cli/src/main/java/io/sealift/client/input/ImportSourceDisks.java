@@ -35,44 +35,44 @@ public final class ImportSourceDisks implements AutoCloseable {
   private static final int SECTOR_BYTES = 512;
   private static final Path STANDARD_INPUT = Path.of("/dev/stdin");
 
-  private final ImportFormatResolver rules;
+  private final ImportFormatResolver formatResolver;
   private final ImportWorkspace workspace;
-  private final List<RawDisk> raw = new ArrayList<>();
+  private final List<RawDisk> rawDisks = new ArrayList<>();
   private final List<LocalDisk> disks = new ArrayList<>();
-  private final List<SymlinkSafeFile> opened = new ArrayList<>();
-  private BootFindings stated = BootFindings.NONE;
+  private final List<SymlinkSafeFile> openFiles = new ArrayList<>();
+  private BootFindings declaredFindings = BootFindings.NONE;
 
-  private ImportSourceDisks(ImportFormatResolver rules, ImportWorkspace workspace) {
-    this.rules = rules;
+  private ImportSourceDisks(ImportFormatResolver formatResolver, ImportWorkspace workspace) {
+    this.formatResolver = formatResolver;
     this.workspace = workspace;
   }
 
   /**
    * Inspects, unpacks, converts and opens the files. Closing the result also closes the workspace.
    *
-   * @param piped standard input, which is read for the argument {@code -}; if empty, {@code -} is
+   * @param stdin standard input, which is read for the argument {@code -}; if empty, {@code -} is
    *     an ordinary file name
    * @throws CommandFailure if a file is refused, or cannot be converted
    */
   public static ImportSourceDisks open(
       List<? extends DiskInput> inputs,
-      ImportFormatResolver rules,
+      ImportFormatResolver formatResolver,
       ImportWorkspace workspace,
-      Optional<StdinDisk> piped)
+      Optional<StdinDisk> stdin)
       throws IOException, InterruptedException, CommandFailure {
-    ImportSourceDisks source = new ImportSourceDisks(rules, workspace);
+    ImportSourceDisks sourceDisks = new ImportSourceDisks(formatResolver, workspace);
     try {
       for (DiskInput input : inputs) {
         if (input instanceof DiskInput.FromFile file) {
-          source.add(
-              file.path(), file.path().equals(StdinDisk.ARGUMENT) ? piped : Optional.empty());
+          sourceDisks.add(
+              file.path(), file.path().equals(StdinDisk.ARGUMENT) ? stdin : Optional.empty());
         } else {
-          source.add(((DiskInput.FromNbd) input).address());
+          sourceDisks.add(((DiskInput.FromNbd) input).address());
         }
       }
-      return source;
+      return sourceDisks;
     } catch (IOException | InterruptedException | CommandFailure e) {
-      source.close();
+      sourceDisks.close();
       throw e;
     }
   }
@@ -86,7 +86,7 @@ public final class ImportSourceDisks implements AutoCloseable {
    * over NBD are omitted.
    */
   public List<RawDisk> files() {
-    return List.copyOf(raw);
+    return List.copyOf(rawDisks);
   }
 
   /**
@@ -94,7 +94,7 @@ public final class ImportSourceDisks implements AutoCloseable {
    * and operating system that it declares.
    */
   public BootFindings findings() throws IOException {
-    return stated
+    return declaredFindings
         .withOnlyFirmware(FirmwareDetector.onlyFirmware(disks))
         .withBootsBothWays(
             FirmwareDetector.bootsBothWays(disks.get(0)) ? Optional.of(true) : Optional.empty());
@@ -104,7 +104,7 @@ public final class ImportSourceDisks implements AutoCloseable {
     try {
       NbdSourceDisk export = new NbdSourceDisk(address);
       disks.add(export);
-      rules.inspect(export);
+      formatResolver.inspect(export);
     } catch (ImageRefusedException e) {
       throw CommandFailure.refused("%s: %s".formatted(address, e.getMessage()), e);
     } catch (IOException e) {
@@ -115,37 +115,37 @@ public final class ImportSourceDisks implements AutoCloseable {
     }
   }
 
-  private void add(Path file, Optional<StdinDisk> piped)
+  private void add(Path file, Optional<StdinDisk> stdin)
       throws IOException, InterruptedException, CommandFailure {
-    String shown = piped.isPresent() ? StdinDisk.SHOWN : file.toString();
-    if (piped.isEmpty() && shown.equals(StdinDisk.SHOWN)) {
-      shown = "./" + shown; // The format rules must not mistake this file for the pipe.
+    String displayName = stdin.isPresent() ? StdinDisk.DISPLAY_NAME : file.toString();
+    if (stdin.isEmpty() && displayName.equals(StdinDisk.DISPLAY_NAME)) {
+      displayName = "./" + displayName; // The format rules must not mistake this file for the pipe.
     }
     try {
-      if (piped.isPresent()) {
+      if (stdin.isPresent()) {
         // Check for QEMU's lock here too: standard input may be redirected from a disk file that a
         // VM is writing.
         if (Files.isReadable(STANDARD_INPUT)) {
-          QemuImageLock.requireUnwritten(STANDARD_INPUT, STANDARD_INPUT);
+          QemuImageLock.requireNoWriter(STANDARD_INPUT, STANDARD_INPUT);
         }
-        add(piped.get().saveIn(workspace), shown);
+        add(stdin.get().saveIn(workspace), displayName);
         return;
       }
       DiskFile.Identity identity = DiskFile.Identity.of(file);
       SymlinkSafeFile input = SymlinkSafeFile.of(file);
-      opened.add(input);
-      QemuImageLock.requireUnwritten(input.path(), file);
+      openFiles.add(input);
+      QemuImageLock.requireNoWriter(input.path(), file);
       if (DiskFileRange.isBlockDevice(file) && BlockDevice.isMounted(file)) {
         workspace.warn(
             "%s is mounted, so the image may lack recent writes; unmount or freeze it"
                 .formatted(file));
       }
-      add(DiskFileRange.whole(input.path()), shown);
+      add(DiskFileRange.whole(input.path()), displayName);
       if (!DiskFile.Identity.of(file).equals(identity)) {
         throw CommandFailure.refused("%s changed during the import".formatted(file));
       }
     } catch (ImageRefusedException e) {
-      throw CommandFailure.refused("%s: %s".formatted(shown, e.getMessage()), e);
+      throw CommandFailure.refused("%s: %s".formatted(displayName, e.getMessage()), e);
     } catch (LocalFileException.InUse e) {
       throw CommandFailure.refused(String.valueOf(e.getMessage()), e);
     } catch (ClosedByInterruptException e) {
@@ -154,47 +154,51 @@ public final class ImportSourceDisks implements AutoCloseable {
       throw e;
     } catch (IOException e) {
       throw CommandFailure.failed(
-          "cannot convert %s: %s".formatted(shown, workspace.explain(e)), e);
+          "cannot convert %s: %s".formatted(displayName, workspace.explain(e)), e);
     }
   }
 
-  private void add(DiskFileRange file, String shown)
+  private void add(DiskFileRange file, String displayName)
       throws IOException, InterruptedException, ImageRefusedException, CommandFailure {
-    for (RawDisk disk : disksOf(file, shown)) {
-      raw.add(disk);
+    for (RawDisk disk : disksOf(file, displayName)) {
+      rawDisks.add(disk);
       disks.add(DiskFile.open(disk.file(), disk.sizeBytes()));
     }
   }
 
-  private List<RawDisk> disksOf(DiskFileRange file, String shown)
+  private List<RawDisk> disksOf(DiskFileRange file, String displayName)
       throws IOException, InterruptedException, ImageRefusedException, CommandFailure {
-    String name = shown.substring(shown.lastIndexOf('/') + 1);
+    String name = displayName.substring(displayName.lastIndexOf('/') + 1);
     DiskFileRange source = file;
     Optional<FileKind> kind = new ImageInspector().detectKind(source);
     boolean isArchive =
-        FileKind.isPackedArchive(shown) || (name.endsWith(".tar") && rules.format().isEmpty());
+        FileKind.isCompressedTar(displayName)
+            || (name.endsWith(".tar") && formatResolver.format().isEmpty());
     ImageRefusedException.refuseIf(
         isArchive && TarIndex.startsWithoutDisk(file, kind.flatMap(Compression::of)),
         "it is an archive of files, such as a container's template, and no disk; to copy it as a"
             + " file, import the uncompressed tar with --format raw");
-    Optional<Compression> compression = rules.compression(shown, kind);
+    Optional<Compression> compression = formatResolver.compression(displayName, kind);
     if (compression.isPresent()) {
-      source = workspace.unpacked(List.of(file), name, compression.get());
+      source = workspace.unpack(List.of(file), name, compression.get());
       workspace.release(file.path());
       kind = new ImageInspector().detectKind(source);
     }
-    ImportFormatResolver own = disks.isEmpty() ? rules : rules.ofDataDisk(shown, kind);
-    if (own.isOva(shown, kind)) {
+    ImportFormatResolver diskResolver =
+        disks.isEmpty() ? formatResolver : formatResolver.ofDataDisk(displayName, kind);
+    if (diskResolver.isOva(displayName, kind)) {
       OvaArchive ova = new OvaArchive(source, workspace);
-      stated = disks.isEmpty() ? ova.findings() : stated;
-      return ova.disks(rules);
+      declaredFindings = disks.isEmpty() ? ova.findings() : declaredFindings;
+      return ova.disks(formatResolver);
     }
-    InspectedImage image = rules.inspect(source, own.formatOf(shown, kind));
-    if (image.sizeBytes() % SECTOR_BYTES != 0 && own.format().isEmpty() && !name.endsWith(".raw")) {
+    InspectedImage image = formatResolver.inspect(source, diskResolver.formatOf(displayName, kind));
+    if (image.sizeBytes() % SECTOR_BYTES != 0
+        && diskResolver.format().isEmpty()
+        && !name.endsWith(".raw")) {
       workspace.warn(
           "%s does not end with a whole sector, so it may be cut off or no disk".formatted(name));
     }
-    return List.of(new RawDisk(workspace.raw(image, name, image.sizeBytes()), image.sizeBytes()));
+    return List.of(new RawDisk(workspace.toRaw(image, name, image.sizeBytes()), image.sizeBytes()));
   }
 
   @Override
@@ -202,7 +206,7 @@ public final class ImportSourceDisks implements AutoCloseable {
     for (LocalDisk disk : disks) {
       disk.close();
     }
-    for (SymlinkSafeFile file : opened) {
+    for (SymlinkSafeFile file : openFiles) {
       file.close();
     }
     workspace.close();

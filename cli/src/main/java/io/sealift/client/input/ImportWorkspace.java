@@ -30,18 +30,18 @@ import org.apache.commons.io.function.IOSupplier;
  * thread.
  */
 public final class ImportWorkspace implements AutoCloseable {
-  public static final long DEFAULT_UNPACKED_BYTES = 100L << 30;
+  public static final long DEFAULT_MAX_UNPACKED_BYTES = 100L << 30;
 
   /** The minimum file size for which progress is shown. */
-  private static final int SHOWN_BYTES = 8 << 20;
+  private static final int MIN_PROGRESS_BYTES = 8 << 20;
 
-  private static final int PIECE_BYTES = 64 << 10;
-  private static final byte[] ZEROS = new byte[PIECE_BYTES];
+  private static final int CHUNK_BYTES = 64 << 10;
+  private static final byte[] ZEROS = new byte[CHUNK_BYTES];
 
   private final Path directory;
   private final long maxUnpackedBytes;
   private final ProgressDisplay display;
-  private final UserMessages notes;
+  private final UserMessages messages;
   private final Map<Path, TemporaryFile> files = new HashMap<>();
   private final QemuImg converter = new QemuImg(this::warn);
   private long unpackedBytes;
@@ -50,14 +50,14 @@ public final class ImportWorkspace implements AutoCloseable {
    * Prepares a workspace, which creates its files on demand.
    *
    * @param maxUnpackedBytes the limit for the total decompressed size of all files, including zeros
-   * @param notes receives messages for the user
+   * @param messages receives messages for the user
    */
   public ImportWorkspace(
-      Path directory, long maxUnpackedBytes, ProgressDisplay display, UserMessages notes) {
+      Path directory, long maxUnpackedBytes, ProgressDisplay display, UserMessages messages) {
     this.directory = directory;
     this.maxUnpackedBytes = maxUnpackedBytes;
     this.display = display;
-    this.notes = notes;
+    this.messages = messages;
   }
 
   /**
@@ -65,15 +65,15 @@ public final class ImportWorkspace implements AutoCloseable {
    */
   @FunctionalInterface
   interface ChunkReader {
-    int next(byte[] into) throws IOException, ImageRefusedException;
+    int next(byte[] buffer) throws IOException, ImageRefusedException;
   }
 
-  void note(String line) {
-    display.note(() -> notes.accept(TextSanitizer.of(line)));
+  void info(String line) {
+    display.printAbove(() -> messages.accept(TextSanitizer.of(line)));
   }
 
   void warn(String text) {
-    display.note(() -> notes.warn(TextSanitizer.of(text)));
+    display.printAbove(() -> messages.warn(TextSanitizer.of(text)));
   }
 
   /**
@@ -83,17 +83,17 @@ public final class ImportWorkspace implements AutoCloseable {
   InputStream read(List<DiskFileRange> parts, String name, String state) {
     long total = ConcatenatedInputStream.sizeBytes(parts);
     return new ConcatenatedInputStream(
-        parts, done -> displayFor(total).report(name, state, done, total));
+        parts, bytesRead -> displayFor(total).report(name, state, bytesRead, total));
   }
 
   private ProgressDisplay displayFor(long bytes) {
-    return bytes < SHOWN_BYTES ? ProgressDisplay.SILENT : display;
+    return bytes < MIN_PROGRESS_BYTES ? ProgressDisplay.SILENT : display;
   }
 
-  DiskFileRange joined(List<DiskFileRange> parts, String name)
+  DiskFileRange concatenate(List<DiskFileRange> parts, String name)
       throws IOException, ImageRefusedException {
     try (InputStream stream = read(parts, name, "unpacking")) {
-      return saved(into -> stream.readNBytes(into, 0, into.length));
+      return save(buffer -> stream.readNBytes(buffer, 0, buffer.length));
     }
   }
 
@@ -102,18 +102,21 @@ public final class ImportWorkspace implements AutoCloseable {
    *
    * @param name labels the work in the progress display
    */
-  DiskFileRange unpacked(List<DiskFileRange> parts, String name, Compression compression)
+  DiskFileRange unpack(List<DiskFileRange> parts, String name, Compression compression)
       throws IOException, ImageRefusedException {
-    try (InputStream packed = read(parts, name, "unpacking");
-        InputStream plain = decoded(compression, () -> compression.unpack(packed))) {
-      return saved(
-          into -> counted(decoded(compression, () -> plain.readNBytes(into, 0, into.length))));
+    try (InputStream compressed = read(parts, name, "unpacking");
+        InputStream decompressed = runDecoder(compression, () -> compression.unpack(compressed))) {
+      return save(
+          buffer ->
+              countUnpacked(
+                  runDecoder(
+                      compression, () -> decompressed.readNBytes(buffer, 0, buffer.length))));
     }
   }
 
   @SuppressWarnings(
       "checkstyle:IllegalCatch") // Decompressors throw unchecked exceptions on corrupt input.
-  private static <T> T decoded(Compression compression, IOSupplier<T> step)
+  private static <T> T runDecoder(Compression compression, IOSupplier<T> step)
       throws IOException, ImageRefusedException {
     try {
       return step.get();
@@ -128,7 +131,7 @@ public final class ImportWorkspace implements AutoCloseable {
     }
   }
 
-  private int counted(int bytes) throws ImageRefusedException {
+  private int countUnpacked(int bytes) throws ImageRefusedException {
     unpackedBytes += bytes;
     if (unpackedBytes > maxUnpackedBytes) {
       throw new ImageRefusedException(
@@ -139,19 +142,19 @@ public final class ImportWorkspace implements AutoCloseable {
   }
 
   /** Writes all of the reader's bytes to a sparse temporary file. */
-  DiskFileRange saved(ChunkReader pieces) throws IOException, ImageRefusedException {
+  DiskFileRange save(ChunkReader reader) throws IOException, ImageRefusedException {
     Path path = newFile();
-    byte[] piece = new byte[PIECE_BYTES];
+    byte[] chunk = new byte[CHUNK_BYTES];
     long size = 0;
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-      for (int length = pieces.next(piece); length > 0; length = pieces.next(piece)) {
+      for (int length = reader.next(chunk); length > 0; length = reader.next(chunk)) {
         if (Thread.currentThread().isInterrupted()) {
           throw new ClosedByInterruptException();
         }
-        if (!Arrays.equals(piece, 0, length, ZEROS, 0, length)) {
+        if (!Arrays.equals(chunk, 0, length, ZEROS, 0, length)) {
           TemporaryFile.requireSpace(path);
           file.seek(size);
-          file.write(piece, 0, length);
+          file.write(chunk, 0, length);
         }
         size += length;
       }
@@ -166,60 +169,62 @@ public final class ImportWorkspace implements AutoCloseable {
    *
    * @param sizeBytes the size to pad the disk to with zeros; at least the disk's own size
    */
-  Path raw(InspectedImage image, String name, long sizeBytes)
+  Path toRaw(InspectedImage image, String name, long sizeBytes)
       throws IOException, InterruptedException, ImageRefusedException {
     DiskFileRange source = image.source();
     if (image.isVerbatim() && source.offset() == 0 && image.sizeBytes() == sizeBytes) {
       return source.path();
     }
-    Path raw;
+    Path rawFile;
     if (image.isVerbatim()) {
-      raw =
-          joined(
+      rawFile =
+          concatenate(
                   List.of(new DiskFileRange(source.path(), source.offset(), image.sizeBytes())),
                   name)
               .path();
     } else {
-      raw = newFile();
-      ProgressDisplay shown = displayFor(source.sizeBytes());
+      rawFile = newFile();
+      ProgressDisplay display = displayFor(source.sizeBytes());
       AtomicLong written = new AtomicLong();
       converter.convert(
           image,
-          raw,
+          rawFile,
           () -> {
-            written.set(endOfData(raw, written.get(), image.sizeBytes()));
-            shown.report(name, "converting", written.get(), image.sizeBytes());
+            written.set(endOfData(rawFile, written.get(), image.sizeBytes()));
+            display.report(name, "converting", written.get(), image.sizeBytes());
           });
-      shown.report(name, "converting", image.sizeBytes(), image.sizeBytes());
+      display.report(name, "converting", image.sizeBytes(), image.sizeBytes());
     }
     if (source.offset() == 0) {
       release(source.path());
     }
-    return resized(raw, sizeBytes);
+    return resize(rawFile, sizeBytes);
   }
 
   /**
    * Estimates qemu-img's progress as the end of the last data in its sparse output, which it writes
-   * sequentially. The search starts at the offset {@code known}.
+   * sequentially. The search starts at the offset {@code searchStart}.
    */
-  private static long endOfData(Path raw, long known, long sizeBytes) throws IOException {
-    if (Files.size(raw) < sizeBytes) {
-      return known;
+  private static long endOfData(Path rawFile, long searchStart, long sizeBytes) throws IOException {
+    if (Files.size(rawFile) < sizeBytes) {
+      return searchStart;
     }
-    long end = known;
-    try (DiskFile file = DiskFile.open(raw, sizeBytes)) {
-      for (long next = file.nextData(end); next < sizeBytes; next = file.nextData(end)) {
-        end = Math.min(sizeBytes, file.endOfData(next));
+    long end = searchStart;
+    try (DiskFile file = DiskFile.open(rawFile, sizeBytes)) {
+      for (long dataStart = file.nextData(end);
+          dataStart < sizeBytes;
+          dataStart = file.nextData(end)) {
+        end = Math.min(sizeBytes, file.endOfData(dataStart));
       }
     }
     return end;
   }
 
-  Path blank(long sizeBytes) throws IOException, ImageRefusedException {
-    return resized(newFile(), sizeBytes);
+  Path createBlankDisk(long sizeBytes) throws IOException, ImageRefusedException {
+    return resize(newFile(), sizeBytes);
   }
 
-  private static Path resized(Path path, long sizeBytes) throws IOException {
+  private static Path resize(Path path, long sizeBytes) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
       file.setLength(sizeBytes);
     }
@@ -247,8 +252,8 @@ public final class ImportWorkspace implements AutoCloseable {
    * Returns the exception's message for the user. If the temporary directory is full, appends its
    * free space and a hint to use {@code --temp-dir}.
    */
-  String explain(IOException problem) {
-    String reason = String.valueOf(problem.getMessage());
+  String explain(IOException exception) {
+    String reason = String.valueOf(exception.getMessage());
     return reason.contains("No space left") || reason.contains("File too large")
         ? "%s; %s has %s free, --temp-dir names another directory"
             .formatted(reason, directory, QuantityFormat.bytes(directory.toFile().getUsableSpace()))

@@ -51,27 +51,27 @@ final class OvaArchive {
   OvaArchive(DiskFileRange archive, ImportWorkspace workspace)
       throws IOException, ImageRefusedException {
     this.workspace = workspace;
-    files = withoutFolder(TarIndex.read(archive));
+    files = stripCommonFolder(TarIndex.read(archive));
     description =
         new OvfDescription(
-            text(".ovf")
+            readByExtension(".ovf")
                 .orElseThrow(
                     () ->
                         new ImageRefusedException(
                             "it has no OVF file; unpack the archive with tar, and import the disk's"
                                 + " file")));
-    Optional<byte[]> manifest = text(".mf");
+    Optional<byte[]> manifest = readByExtension(".mf");
     hasManifest = manifest.isPresent();
     for (VirtualDisk disk : description.disks()) {
       try {
-        disks.put(disk, disk.file().isEmpty() ? List.of() : members(disk.file().get()));
+        disks.put(disk, disk.file().isEmpty() ? List.of() : resolveMembers(disk.file().get()));
       } catch (ImageRefusedException e) {
-        throw about(disk, e);
+        throw diskFailure(disk, e);
       }
     }
 
     if (manifest.isPresent()) {
-      check(OvaManifest.parse(manifest.get()).sums());
+      verifyChecksums(OvaManifest.parse(manifest.get()).checksums());
     }
   }
 
@@ -79,18 +79,18 @@ final class OvaArchive {
    * Strips the top-level folder that all entry names share, as in an archive created by {@code tar
    * cf vm.ova vm/}.
    */
-  private static Map<String, DiskFileRange> withoutFolder(Map<String, DiskFileRange> all) {
+  private static Map<String, DiskFileRange> stripCommonFolder(Map<String, DiskFileRange> entries) {
     String folder =
-        all.keySet().stream()
+        entries.keySet().stream()
             .findFirst()
             .map(name -> name.substring(0, name.lastIndexOf('/') + 1))
             .orElse("");
-    if (!all.keySet().stream().allMatch(name -> name.startsWith(folder))) {
-      return all;
+    if (!entries.keySet().stream().allMatch(name -> name.startsWith(folder))) {
+      return entries;
     }
-    Map<String, DiskFileRange> inside = new LinkedHashMap<>();
-    all.forEach((name, file) -> inside.put(name.substring(folder.length()), file));
-    return inside;
+    Map<String, DiskFileRange> stripped = new LinkedHashMap<>();
+    entries.forEach((name, file) -> stripped.put(name.substring(folder.length()), file));
+    return stripped;
   }
 
   /** Returns the firmware and operating system that the OVF descriptor declares. */
@@ -104,84 +104,85 @@ final class OvaArchive {
    * Converts all disks to raw format and lists them for the user. Warns about archive members that
    * are not imported.
    */
-  List<RawDisk> disks(ImportFormatResolver rules)
+  List<RawDisk> disks(ImportFormatResolver formatResolver)
       throws IOException, InterruptedException, ImageRefusedException {
-    List<RawDisk> raw = new ArrayList<>();
-    List<String> shown = new ArrayList<>();
-    Set<String> others = new LinkedHashSet<>(files.keySet());
-    for (Map.Entry<VirtualDisk, List<String>> each : disks.entrySet()) {
-      VirtualDisk disk = each.getKey();
+    List<RawDisk> rawDisks = new ArrayList<>();
+    List<String> summaryLines = new ArrayList<>();
+    Set<String> unusedFiles = new LinkedHashSet<>(files.keySet());
+    for (Map.Entry<VirtualDisk, List<String>> entry : disks.entrySet()) {
+      VirtualDisk disk = entry.getKey();
       try {
         Path file =
             disk.file().isEmpty()
-                ? workspace.blank(disk.capacityBytes())
-                : convert(disk, sources(each.getValue()), rules);
-        raw.add(new RawDisk(file, disk.capacityBytes()));
+                ? workspace.createBlankDisk(disk.capacityBytes())
+                : convert(disk, rangesOf(entry.getValue()), formatResolver);
+        rawDisks.add(new RawDisk(file, disk.capacityBytes()));
       } catch (ImageRefusedException | ConversionException e) {
-        throw about(disk, e);
+        throw diskFailure(disk, e);
       }
-      shown.add(
+      summaryLines.add(
           "disk %d: %s, %s"
               .formatted(
-                  shown.size(),
+                  summaryLines.size(),
                   disk.file().isEmpty() ? "blank" : disk.name(),
                   QuantityFormat.bytes(disk.capacityBytes())));
-      each.getValue().forEach(others::remove);
+      entry.getValue().forEach(unusedFiles::remove);
     }
-    shown.forEach(workspace::note);
+    summaryLines.forEach(workspace::info);
     if (!hasManifest) {
       workspace.warn("the OVA has no manifest, so its disks are not checked");
     }
     if (description.isAttachedLater(disks.keySet().iterator().next())) {
       workspace.warn("disk 0 becomes the system disk, but the machine attaches another one first");
     }
-    others.removeIf(name -> name.matches("(?i).*\\.(ovf|mf|cert)"));
-    if (!others.isEmpty()) {
+    unusedFiles.removeIf(name -> name.matches("(?i).*\\.(ovf|mf|cert)"));
+    if (!unusedFiles.isEmpty()) {
       workspace.warn(
           "the OVF file does not list these as disks, so they are not imported: "
-              + String.join(", ", others));
+              + String.join(", ", unusedFiles));
     }
-    return raw;
+    return rawDisks;
   }
 
-  private static ImageRefusedException about(VirtualDisk disk, Exception problem) {
-    return new ImageRefusedException("disk %s: %s".formatted(disk.name(), problem.getMessage()));
+  private static ImageRefusedException diskFailure(VirtualDisk disk, Exception cause) {
+    return new ImageRefusedException("disk %s: %s".formatted(disk.name(), cause.getMessage()));
   }
 
   /**
    * Reads the archive's only file with this extension, ignoring the "._NAME" metadata files that
    * macOS tar adds.
    */
-  private Optional<byte[]> text(String ending) throws IOException, ImageRefusedException {
+  private Optional<byte[]> readByExtension(String extension)
+      throws IOException, ImageRefusedException {
     List<String> names =
         files.keySet().stream()
             .filter(
-                name -> name.toLowerCase(Locale.ROOT).endsWith(ending) && !name.startsWith("._"))
+                name -> name.toLowerCase(Locale.ROOT).endsWith(extension) && !name.startsWith("._"))
             .toList();
-    refuseIf(names.size() > 1, "it has several %s files: %s", ending, String.join(", ", names));
+    refuseIf(names.size() > 1, "it has several %s files: %s", extension, String.join(", ", names));
     if (names.isEmpty()) {
       return Optional.empty();
     }
-    DiskFileRange file = sources(names).get(0);
+    DiskFileRange file = rangesOf(names).get(0);
     refuseIf(
         file.sizeBytes() > MAX_TEXT_BYTES,
         "%s is larger than %s",
         names.get(0),
         QuantityFormat.bytes(MAX_TEXT_BYTES));
-    return Optional.of(ConcatenatedInputStream.bytesOf(file));
+    return Optional.of(ConcatenatedInputStream.readAll(file));
   }
 
-  private List<String> members(FileReference file) throws ImageRefusedException {
+  private List<String> resolveMembers(FileReference file) throws ImageRefusedException {
     // Try the href literally and then URL-decoded, because not all OVF writers percent-encode it.
     String href = file.href().replaceFirst("^\\./", "");
-    List<String> names = stored(href).isEmpty() ? stored(decoded(href)) : stored(href);
+    List<String> names = entriesFor(href).isEmpty() ? entriesFor(decoded(href)) : entriesFor(href);
     refuseIf(
         names.isEmpty(),
         "its file is not in the archive, which may be cut off; get the file again");
     refuseIf(
         file.sizeBytes().isEmpty() && file.isChunked(),
         "the OVF file states no size, so a chunk may be missing");
-    long size = ConcatenatedInputStream.sizeBytes(sources(names));
+    long size = ConcatenatedInputStream.sizeBytes(rangesOf(names));
     // Ignore a wrong declared size if the OVA has checksums, because govc and Packer write wrong
     // sizes. A chunked file must still match, because checksums cannot reveal a missing chunk.
     refuseIf(
@@ -197,7 +198,7 @@ final class OvaArchive {
    * Returns the archive entries that store the named file: the file itself, or its chunks. Empty if
    * the file is missing.
    */
-  private List<String> stored(String name) {
+  private List<String> entriesFor(String name) {
     return files.containsKey(name)
         ? List.of(name)
         : IntStream.range(0, files.size())
@@ -208,13 +209,13 @@ final class OvaArchive {
 
   private static String decoded(String href) {
     try {
-      return Urls.decoded(href);
+      return Urls.decode(href);
     } catch (IllegalArgumentException e) {
       return href;
     }
   }
 
-  private List<DiskFileRange> sources(List<String> names) {
+  private List<DiskFileRange> rangesOf(List<String> names) {
     return names.stream().map(files::get).toList();
   }
 
@@ -222,57 +223,60 @@ final class OvaArchive {
    * Verifies the checksums from the OVA's {@code .mf} file, and refuses a disk that has none. A
    * disk that is split into chunks needs a checksum for each chunk, or one for their concatenation.
    */
-  private void check(Map<String, ChecksumLine> sums) throws IOException, ImageRefusedException {
-    Set<String> checked = new HashSet<>();
-    for (Map.Entry<String, ChecksumLine> sum : sums.entrySet()) {
-      String name = sum.getKey();
-      List<String> members = stored(name);
+  private void verifyChecksums(Map<String, ChecksumLine> checksums)
+      throws IOException, ImageRefusedException {
+    Set<String> verified = new HashSet<>();
+    for (Map.Entry<String, ChecksumLine> checksum : checksums.entrySet()) {
+      String name = checksum.getKey();
+      List<String> members = entriesFor(name);
       refuseIf(
           members.isEmpty(),
           "%s is in the manifest, but not in the archive; get the file again",
           name);
-      try (InputStream file = workspace.read(sources(members), name, "checking")) {
+      try (InputStream file = workspace.read(rangesOf(members), name, "checking")) {
         refuseIf(
-            !sum.getValue().matches(file),
+            !checksum.getValue().matches(file),
             "%s does not have the checksum that the manifest states; get the file again",
             name);
       }
-      checked.addAll(members);
+      verified.addAll(members);
     }
     for (Map.Entry<VirtualDisk, List<String>> disk : disks.entrySet()) {
       refuseIf(
-          !checked.containsAll(disk.getValue()),
+          !verified.containsAll(disk.getValue()),
           "disk %s: the manifest has no checksum for it",
           disk.getKey().name());
     }
   }
 
-  private Path convert(VirtualDisk disk, List<DiskFileRange> parts, ImportFormatResolver rules)
+  private Path convert(
+      VirtualDisk disk, List<DiskFileRange> parts, ImportFormatResolver formatResolver)
       throws IOException, InterruptedException, ImageRefusedException {
     DiskFileRange source = parts.get(0);
     if (disk.file().orElseThrow().isGzip()) {
-      source = workspace.unpacked(parts, disk.name(), Compression.GZIP);
+      source = workspace.unpack(parts, disk.name(), Compression.GZIP);
     } else if (parts.size() > 1) {
-      source = workspace.joined(parts, disk.name());
+      source = workspace.concatenate(parts, disk.name());
     }
-    InspectedImage image = rules.inspect(source, format(disk, source));
+    InspectedImage image = formatResolver.inspect(source, detectFormat(disk, source));
     refuseIf(
         image.sizeBytes() > disk.capacityBytes(),
         "it has %d bytes, but the OVF file states a capacity of %d; unpack the archive with tar,"
             + " and import the disk's file",
         image.sizeBytes(),
         disk.capacityBytes());
-    Path raw = workspace.raw(image, disk.name(), disk.capacityBytes());
+    Path rawFile = workspace.toRaw(image, disk.name(), disk.capacityBytes());
     // Check the disk without its padding, which would hide that it was cut off.
-    var unused = rules.inspect(new DiskFileRange(raw, 0, image.sizeBytes()), ImageFormat.RAW);
-    return raw;
+    var unused =
+        formatResolver.inspect(new DiskFileRange(rawFile, 0, image.sizeBytes()), ImageFormat.RAW);
+    return rawFile;
   }
 
   /**
    * Determines a disk's format from its file name, or else the OVF description, or else its
    * content.
    */
-  private ImageFormat format(VirtualDisk disk, DiskFileRange source)
+  private ImageFormat detectFormat(VirtualDisk disk, DiskFileRange source)
       throws IOException, ImageRefusedException {
     Optional<FileKind> kind = new ImageInspector().detectKind(source);
     Optional<ImageFormat> format =

@@ -13,9 +13,9 @@ import java.util.Optional;
  * The checksums in the {@code .mf} file of an OVA: DMTF DSP0243, section 5.1. Older programs write
  * SHA-1.
  */
-record OvaManifest(Map<String, ChecksumLine> sums) {
+record OvaManifest(Map<String, ChecksumLine> checksums) {
   static OvaManifest parse(byte[] text) throws ImageRefusedException {
-    Map<String, ChecksumLine> sums = new LinkedHashMap<>();
+    Map<String, ChecksumLine> checksums = new LinkedHashMap<>();
     Iterator<String> lines =
         ChecksumLine.textOf(text)
             .lines()
@@ -23,15 +23,16 @@ record OvaManifest(Map<String, ChecksumLine> sums) {
             .filter(line -> !line.isEmpty())
             .iterator();
     while (lines.hasNext()) {
-      Optional<ChecksumLine> line = ChecksumLine.bsd(lines.next());
+      Optional<ChecksumLine> line = ChecksumLine.parseBsd(lines.next());
       refuseIf(
           line.isEmpty(),
           "entry %d of its manifest is no SHA-1, SHA-256 or SHA-512 checksum",
-          sums.size() + 1);
-      ChecksumLine sum = line.orElseThrow();
-      refuseIf(sums.containsKey(sum.name()), "its manifest lists %s twice", sum.name());
-      sums.put(sum.name(), sum);
+          checksums.size() + 1);
+      ChecksumLine checksum = line.orElseThrow();
+      refuseIf(
+          checksums.containsKey(checksum.name()), "its manifest lists %s twice", checksum.name());
+      checksums.put(checksum.name(), checksum);
     }
-    return new OvaManifest(sums);
+    return new OvaManifest(checksums);
   }
 }

@@ -27,11 +27,11 @@ final class OvfDescription {
       Pattern.compile("(|kilo|mega|giga|tera)bytes?(?:\\*(2|10)\\^([0-9]{1,2}))?");
   private static final Pattern LINUX =
       Pattern.compile("linux|debian|ubuntu|rhel|redhat|centos|fedora|sles|suse");
-  private static final List<String> PREFIXES = List.of("", "kilo", "mega", "giga", "tera");
+  private static final List<String> UNIT_PREFIXES = List.of("", "kilo", "mega", "giga", "tera");
   private static final Pattern DISK_RESOURCE = Pattern.compile("(?:ovf:)?/disk/(.+)");
 
   /** The OVF {@code ResourceType} codes for "disk drive" and "logical disk". */
-  private static final Set<String> HARD_DISKS = Set.of("17", "31");
+  private static final Set<String> HARD_DISK_RESOURCE_TYPES = Set.of("17", "31");
 
   private final List<XmlElement> elements;
 
@@ -65,7 +65,7 @@ final class OvfDescription {
   OvfDescription(byte[] xml) throws ImageRefusedException {
     elements = XmlElement.parse(xml);
     refuseIf(
-        named("VirtualSystem").count() > 1,
+        elementsNamed("VirtualSystem").count() > 1,
         "it describes several machines; export each one as its own OVA");
   }
 
@@ -76,20 +76,20 @@ final class OvfDescription {
   List<VirtualDisk> disks() throws ImageRefusedException {
     // Disks are normally listed in <DiskSection>, but oVirt writes <Section> with a type attribute.
     // Accept both.
-    List<XmlElement> listed =
-        Stream.concat(named("Disk"), named("SharedDisk"))
+    List<XmlElement> diskElements =
+        Stream.concat(elementsNamed("Disk"), elementsNamed("SharedDisk"))
             .filter(disk -> disk.parent().endsWith("Section"))
             .toList();
     refuseIf(
-        listed.isEmpty(),
+        diskElements.isEmpty(),
         "its OVF file describes no disk; unpack the archive with tar, and import the disk's file");
     refuseIf(
-        listed.size() > SnapshotGeometry.MAX_DISKS,
+        diskElements.size() > SnapshotGeometry.MAX_DISKS,
         "it has %d disks, and an image can have %d",
-        listed.size(),
+        diskElements.size(),
         SnapshotGeometry.MAX_DISKS);
     Map<String, VirtualDisk> disks = new LinkedHashMap<>();
-    for (XmlElement disk : listed) {
+    for (XmlElement disk : diskElements) {
       String id = disk.attribute("diskId").orElse("number " + disks.size());
       try {
         refuseIf(disks.containsKey(id), "the OVF file describes it twice");
@@ -98,19 +98,21 @@ final class OvfDescription {
             "it contains only changes to another disk; export the machine without snapshots");
         disks.put(
             id,
-            new VirtualDisk(id, capacity(disk), disk.attribute("format").orElse(""), file(disk)));
+            new VirtualDisk(
+                id, capacity(disk), disk.attribute("format").orElse(""), fileReference(disk)));
       } catch (ImageRefusedException e) {
         throw new ImageRefusedException("disk %s: %s".formatted(id, e.getMessage()));
       }
     }
-    for (Map<String, String> item : items()) {
+    for (Map<String, String> item : hardwareItems()) {
       String resource = item.getOrDefault("HostResource", "");
       boolean isFile =
-          HARD_DISKS.contains(item.getOrDefault("ResourceType", "")) && resource.contains("/file/");
+          HARD_DISK_RESOURCE_TYPES.contains(item.getOrDefault("ResourceType", ""))
+              && resource.contains("/file/");
       refuseIf(
-          isFile || diskOf(item).filter(id -> !disks.containsKey(id)).isPresent(),
+          isFile || diskIdOf(item).filter(id -> !disks.containsKey(id)).isPresent(),
           "disk %s: the machine uses it, but the OVF file does not describe it",
-          diskOf(item).orElse(resource));
+          diskIdOf(item).orElse(resource));
     }
     return List.copyOf(disks.values());
   }
@@ -121,23 +123,23 @@ final class OvfDescription {
    */
   boolean isAttachedLater(VirtualDisk disk) {
     List<Map<String, String>> drives =
-        items().stream().filter(item -> diskOf(item).isPresent()).toList();
+        hardwareItems().stream().filter(item -> diskIdOf(item).isPresent()).toList();
     return drives.stream()
-        .filter(own -> diskOf(own).equals(Optional.of(disk.id())))
+        .filter(drive -> diskIdOf(drive).equals(Optional.of(disk.id())))
         .findFirst()
-        .filter(own -> !"0".equals(own.get("AddressOnParent")))
+        .filter(drive -> !"0".equals(drive.get("AddressOnParent")))
         .filter(
-            own ->
+            drive ->
                 drives.stream()
                     .anyMatch(
                         other ->
                             "0".equals(other.get("AddressOnParent"))
-                                && Objects.equals(own.get("Parent"), other.get("Parent"))))
+                                && Objects.equals(drive.get("Parent"), other.get("Parent"))))
         .isPresent();
   }
 
   /** Returns the VM's hardware items, each as a map from child element name to text. */
-  private List<Map<String, String>> items() {
+  private List<Map<String, String>> hardwareItems() {
     List<Map<String, String>> items = new ArrayList<>();
     for (XmlElement element : elements) {
       if (element.name().endsWith("Item")) {
@@ -149,16 +151,17 @@ final class OvfDescription {
     return items;
   }
 
-  private static Optional<String> diskOf(Map<String, String> item) {
-    Matcher found = DISK_RESOURCE.matcher(item.getOrDefault("HostResource", ""));
-    return found.matches() ? Optional.of(found.group(1)) : Optional.empty();
+  private static Optional<String> diskIdOf(Map<String, String> item) {
+    Matcher matcher = DISK_RESOURCE.matcher(item.getOrDefault("HostResource", ""));
+    return matcher.matches() ? Optional.of(matcher.group(1)) : Optional.empty();
   }
 
   /** Returns the firmware, if the extensions of VMware or VirtualBox state it. */
   Optional<Firmware> firmware() {
     return Stream.concat(
-            valuesOf(Stream.concat(named("Config"), named("ExtraConfig")), "firmware"),
-            named("Firmware").flatMap(firmware -> firmware.attribute("type").stream()))
+            valuesOf(
+                Stream.concat(elementsNamed("Config"), elementsNamed("ExtraConfig")), "firmware"),
+            elementsNamed("Firmware").flatMap(firmware -> firmware.attribute("type").stream()))
         .filter(firmware -> firmware.matches("(?i)bios|u?efi.*"))
         .map(firmware -> firmware.equalsIgnoreCase("bios") ? Firmware.BIOS : Firmware.UEFI)
         .findFirst();
@@ -169,8 +172,9 @@ final class OvfDescription {
    */
   Optional<Boolean> isWindows() {
     return Stream.concat(
-            named("OperatingSystemSection").flatMap(system -> system.attribute("osType").stream()),
-            named("OSType").map(type -> type.text().toString().strip()))
+            elementsNamed("OperatingSystemSection")
+                .flatMap(system -> system.attribute("osType").stream()),
+            elementsNamed("OSType").map(type -> type.text().toString().strip()))
         .map(name -> name.toLowerCase(Locale.ROOT))
         .filter(name -> name.startsWith("win") || LINUX.matcher(name).find())
         .map(name -> name.startsWith("win"))
@@ -181,18 +185,20 @@ final class OvfDescription {
     String amount = disk.attribute("capacity").orElse("");
     if (amount.startsWith("${") && amount.endsWith("}")) {
       amount =
-          valuesOf(named("Property"), amount.substring(2, amount.length() - 1))
+          valuesOf(elementsNamed("Property"), amount.substring(2, amount.length() - 1))
               .findFirst()
               .orElse(amount);
     }
     String unit = disk.attribute("capacityAllocationUnits").orElse("byte");
-    Matcher units = UNITS.matcher(unit.replace(" ", "").toLowerCase(Locale.ROOT));
-    refuseIf(!units.matches(), "its capacity has the unknown unit \"%s\"", unit);
+    Matcher unitMatcher = UNITS.matcher(unit.replace(" ", "").toLowerCase(Locale.ROOT));
+    refuseIf(!unitMatcher.matches(), "its capacity has the unknown unit \"%s\"", unit);
     BigInteger bytes =
-        BigInteger.valueOf(number("capacity", amount))
-            .shiftLeft(10 * PREFIXES.indexOf(units.group(1)));
-    if (units.group(2) != null) {
-      bytes = bytes.multiply(new BigInteger(units.group(2)).pow(Integer.parseInt(units.group(3))));
+        BigInteger.valueOf(parseNumber("capacity", amount))
+            .shiftLeft(10 * UNIT_PREFIXES.indexOf(unitMatcher.group(1)));
+    if (unitMatcher.group(2) != null) {
+      bytes =
+          bytes.multiply(
+              new BigInteger(unitMatcher.group(2)).pow(Integer.parseInt(unitMatcher.group(3))));
     }
     refuseIf(
         bytes.compareTo(BigInteger.valueOf(SnapshotGeometry.MAX_SIZE_BYTES)) > 0,
@@ -200,13 +206,13 @@ final class OvfDescription {
     return bytes.longValueExact();
   }
 
-  private Optional<FileReference> file(XmlElement disk) throws ImageRefusedException {
+  private Optional<FileReference> fileReference(XmlElement disk) throws ImageRefusedException {
     Optional<String> id = disk.attribute("fileRef");
     if (id.isEmpty()) {
       return Optional.empty();
     }
     List<XmlElement> files =
-        named("File")
+        elementsNamed("File")
             .filter(file -> file.parent().equals("References") && file.attribute("id").equals(id))
             .toList();
     refuseIf(files.size() != 1, "the OVF file has %d files with the id %s", files.size(), id.get());
@@ -219,22 +225,22 @@ final class OvfDescription {
     return Optional.of(
         new FileReference(
             file.attribute("href").orElse(id.get()),
-            size(file, "size"),
+            parseSize(file, "size"),
             compression.equals("gzip"),
-            size(file, "chunkSize").isPresent()));
+            parseSize(file, "chunkSize").isPresent()));
   }
 
   /**
    * Parses a size attribute. Returns empty for 0 and -1, which some programs write for an unknown
    * size.
    */
-  private static Optional<Long> size(XmlElement file, String attribute)
+  private static Optional<Long> parseSize(XmlElement file, String attribute)
       throws ImageRefusedException {
     Optional<String> text = file.attribute(attribute).filter(value -> !value.matches("0|-1"));
-    return text.isEmpty() ? Optional.empty() : Optional.of(number(attribute, text.get()));
+    return text.isEmpty() ? Optional.empty() : Optional.of(parseNumber(attribute, text.get()));
   }
 
-  private static long number(String attribute, String text) throws ImageRefusedException {
+  private static long parseNumber(String attribute, String text) throws ImageRefusedException {
     refuseIf(
         !text.matches("0*+[0-9]{1,18}"), "its %s \"%s\" is no positive number", attribute, text);
     return Long.parseLong(text);
@@ -246,7 +252,7 @@ final class OvfDescription {
         .flatMap(setting -> setting.attribute("value").stream());
   }
 
-  private Stream<XmlElement> named(String name) {
+  private Stream<XmlElement> elementsNamed(String name) {
     return elements.stream().filter(element -> element.name().equals(name));
   }
 }

@@ -23,7 +23,7 @@ public record StdinDisk(InputStream input, Optional<Long> sizeBytes, Optional<Ch
   /** The file name that means standard input. */
   public static final Path ARGUMENT = Path.of("-");
 
-  static final String SHOWN = "standard input";
+  static final String DISPLAY_NAME = "standard input";
 
   DiskFileRange saveIn(ImportWorkspace workspace)
       throws IOException, ImageRefusedException, CommandFailure {
@@ -31,10 +31,10 @@ public record StdinDisk(InputStream input, Optional<Long> sizeBytes, Optional<Ch
     // Reads through a channel, because only then does Ctrl-C interrupt the read.
     InputStream stream = Channels.newInputStream(Channels.newChannel(input));
     DiskFileRange saved =
-        workspace.saved(
-            into -> {
-              int length = stream.readNBytes(into, 0, into.length);
-              digest.ifPresent(sum -> sum.update(into, 0, length));
+        workspace.save(
+            buffer -> {
+              int length = stream.readNBytes(buffer, 0, buffer.length);
+              digest.ifPresent(hasher -> hasher.update(buffer, 0, length));
               return length;
             });
     if (sizeBytes.isPresent() && sizeBytes.get() != saved.sizeBytes()) {
@@ -43,7 +43,7 @@ public record StdinDisk(InputStream input, Optional<Long> sizeBytes, Optional<Ch
               .formatted(saved.sizeBytes(), sizeBytes.get()));
     }
     if (checksum.isPresent()) {
-      checksum.get().require(Checksum.of(digest.orElseThrow()), SHOWN);
+      checksum.get().require(Checksum.of(digest.orElseThrow()), DISPLAY_NAME);
     }
     return saved;
   }

@@ -42,7 +42,8 @@ final class TarIndex {
   private static final int SAMPLED_FILES = 20;
   private static final int SAMPLED_BYTES = 16 << 20;
   private static final int CHECKED_END_BYTES = 1 << 20;
-  private static final String DAMAGED = "the archive is cut off or damaged; get the file again";
+  private static final String DAMAGED_MESSAGE =
+      "the archive is cut off or damaged; get the file again";
 
   /** A file or folder, and the length of all its headers. */
   private record Header(TarArchiveEntry entry, int lengthBytes) {}
@@ -55,12 +56,12 @@ final class TarIndex {
    */
   @SuppressWarnings("checkstyle:IllegalCatch") // The libraries throw unchecked exceptions.
   static boolean startsWithoutDisk(DiskFileRange archive, Optional<Compression> compression) {
-    try (InputStream file = new ConcatenatedInputStream(List.of(archive), done -> {});
-        InputStream plain = compression.isPresent() ? compression.get().unpack(file) : file;
+    try (InputStream file = new ConcatenatedInputStream(List.of(archive), bytesRead -> {});
+        InputStream decompressed = compression.isPresent() ? compression.get().unpack(file) : file;
         var tar =
             new TarArchiveInputStream(
                 BoundedInputStream.builder()
-                    .setInputStream(plain)
+                    .setInputStream(decompressed)
                     .setMaxCount(SAMPLED_BYTES)
                     .get())) {
       for (int count = 0; count < SAMPLED_FILES; count++) {
@@ -91,16 +92,16 @@ final class TarIndex {
     Map<String, DiskFileRange> files = new LinkedHashMap<>();
     long position = 0;
     for (int count = 0; position < archive.sizeBytes(); count++) {
-      byte[] head = bytes(archive, position, MAX_HEADER_BYTES);
-      if (head[0] == 0) {
+      byte[] headerBytes = readBytes(archive, position, MAX_HEADER_BYTES);
+      if (headerBytes[0] == 0) {
         // Accept the end marker only if zeros follow: a single zeroed header could otherwise hide
         // later files, such as the OVA's checksums.
-        byte[] end = bytes(archive, position, CHECKED_END_BYTES);
-        refuseIf(!Arrays.equals(end, new byte[end.length]), DAMAGED);
+        byte[] trailer = readBytes(archive, position, CHECKED_END_BYTES);
+        refuseIf(!Arrays.equals(trailer, new byte[trailer.length]), DAMAGED_MESSAGE);
         break;
       }
       refuseIf(count == MAX_FILES, "the archive has more than %d files", MAX_FILES);
-      Header header = header(head);
+      Header header = parseHeader(headerBytes);
       String name = header.entry().getName().replaceFirst("^\\./", "");
       long start = position + header.lengthBytes();
       long size = header.entry().getSize();
@@ -111,39 +112,40 @@ final class TarIndex {
       if (header.entry().isDirectory()) {
         refuseIf(size > 0, "the folder %s has a size", name);
       } else {
-        refuseIf(!isPlain(name), "the archive has a file with the unsafe name \"%s\"", name);
+        refuseIf(!isSafeName(name), "the archive has a file with the unsafe name \"%s\"", name);
         refuseIf(files.containsKey(name), "the archive has two files named %s", name);
         files.put(name, new DiskFileRange(archive.path(), archive.offset() + start, size));
       }
-      position = start + padded(size);
+      position = start + roundUpToRecord(size);
     }
     return files;
   }
 
   @SuppressWarnings(
       "checkstyle:IllegalCatch") // The tar library throws unchecked exceptions on corrupt input.
-  private static Header header(byte[] head) throws ImageRefusedException {
+  private static Header parseHeader(byte[] headerBytes) throws ImageRefusedException {
     try (TarArchiveInputStream tar =
-        new TarArchiveInputStream(new ByteArrayInputStream(head), UTF_8.name())) {
-      TarArchiveEntry first = recordAt(head, 0);
-      int own = 0;
+        new TarArchiveInputStream(new ByteArrayInputStream(headerBytes), UTF_8.name())) {
+      TarArchiveEntry first = recordAt(headerBytes, 0);
+      int entryOffset = 0;
       if (first.isPaxHeader() || first.isGNULongNameEntry()) {
         refuseIf(first.getSize() > MAX_HEADER_BYTES / 2, "a header of the archive is too long");
-        own = RECORD_BYTES + (int) padded(first.getSize());
+        entryOffset = RECORD_BYTES + (int) roundUpToRecord(first.getSize());
       }
       if (first.isPaxHeader()) {
-        requireRecords(new String(head, RECORD_BYTES, (int) first.getSize(), ISO_8859_1));
+        requireValidPaxRecords(
+            new String(headerBytes, RECORD_BYTES, (int) first.getSize(), ISO_8859_1));
       }
-      TarArchiveEntry plain = recordAt(head, own);
+      TarArchiveEntry entry = recordAt(headerBytes, entryOffset);
       refuseIf(
           !Set.of(TarConstants.LF_NORMAL, TarConstants.LF_OLDNORM, TarConstants.LF_DIR)
-                  .contains(plain.getLinkFlag())
-              || new String(head, 0, own, ISO_8859_1).contains("GNU.sparse"),
+                  .contains(entry.getLinkFlag())
+              || new String(headerBytes, 0, entryOffset, ISO_8859_1).contains("GNU.sparse"),
           "%s is no plain file; pack the archive without links and without --sparse",
-          plain.getName());
-      return new Header(Objects.requireNonNull(tar.getNextEntry()), own + RECORD_BYTES);
+          entry.getName());
+      return new Header(Objects.requireNonNull(tar.getNextEntry()), entryOffset + RECORD_BYTES);
     } catch (IOException | RuntimeException e) {
-      throw new ImageRefusedException(DAMAGED);
+      throw new ImageRefusedException(DAMAGED_MESSAGE);
     }
   }
 
@@ -151,38 +153,41 @@ final class TarIndex {
    * Validates PAX header records such as {@code 19 size=8589934592}. Commons Compress skips a
    * malformed record, while tar stops at it, so the two could see different files in one archive.
    */
-  private static void requireRecords(String text) throws ImageRefusedException {
-    for (String rest = text; !rest.isEmpty(); ) {
-      int length = Integer.parseInt(rest.substring(0, rest.indexOf(' ')));
-      refuseIf(!rest.substring(0, length).matches("(?s)[0-9]+ [!-<>-~]+=.*\n"), DAMAGED);
-      rest = rest.substring(length);
+  private static void requireValidPaxRecords(String text) throws ImageRefusedException {
+    for (String remaining = text; !remaining.isEmpty(); ) {
+      int length = Integer.parseInt(remaining.substring(0, remaining.indexOf(' ')));
+      refuseIf(
+          !remaining.substring(0, length).matches("(?s)[0-9]+ [!-<>-~]+=.*\n"), DAMAGED_MESSAGE);
+      remaining = remaining.substring(length);
     }
   }
 
-  private static TarArchiveEntry recordAt(byte[] head, int offset) throws ImageRefusedException {
-    refuseIf(head.length < offset + RECORD_BYTES, DAMAGED);
+  private static TarArchiveEntry recordAt(byte[] headerBytes, int offset)
+      throws ImageRefusedException {
+    refuseIf(headerBytes.length < offset + RECORD_BYTES, DAMAGED_MESSAGE);
     TarArchiveEntry entry =
-        new TarArchiveEntry(Arrays.copyOfRange(head, offset, offset + RECORD_BYTES));
-    refuseIf(!entry.isCheckSumOK(), DAMAGED);
+        new TarArchiveEntry(Arrays.copyOfRange(headerBytes, offset, offset + RECORD_BYTES));
+    refuseIf(!entry.isCheckSumOK(), DAMAGED_MESSAGE);
     return entry;
   }
 
   /** Whether a name is a printable, normalized relative path, so that no other name aliases it. */
-  private static boolean isPlain(String name) {
+  private static boolean isSafeName(String name) {
     return TextSanitizer.isPrintable(name)
         && !name.contains("\\")
         && Stream.of(name.split("/", -1)).noneMatch(Set.of("", ".", "..")::contains);
   }
 
-  private static long padded(long size) {
+  private static long roundUpToRecord(long size) {
     return (size + RECORD_BYTES - 1) / RECORD_BYTES * RECORD_BYTES;
   }
 
-  private static byte[] bytes(DiskFileRange archive, long position, int most) throws IOException {
-    return ConcatenatedInputStream.bytesOf(
+  private static byte[] readBytes(DiskFileRange archive, long position, int maxBytes)
+      throws IOException {
+    return ConcatenatedInputStream.readAll(
         new DiskFileRange(
             archive.path(),
             archive.offset() + position,
-            Math.min(most, archive.sizeBytes() - position)));
+            Math.min(maxBytes, archive.sizeBytes() - position)));
   }
 }

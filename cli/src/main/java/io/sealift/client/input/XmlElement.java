@@ -38,10 +38,10 @@ record XmlElement(String parent, String name, Map<String, String> attributes, St
   static List<XmlElement> parse(byte[] xml) throws ImageRefusedException {
     Collector collector = new Collector();
     try {
-      SAXParserFactory parsers = SAXParserFactory.newDefaultNSInstance();
-      parsers.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
-      parsers.newSAXParser().parse(new ByteArrayInputStream(xml), collector);
-      return collector.all;
+      SAXParserFactory factory = SAXParserFactory.newDefaultNSInstance();
+      factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
+      factory.newSAXParser().parse(new ByteArrayInputStream(xml), collector);
+      return collector.elements;
     } catch (SAXException | IOException e) {
       throw new ImageRefusedException("its OVF file cannot be read: " + e.getMessage());
     } catch (ParserConfigurationException e) {
@@ -50,36 +50,41 @@ record XmlElement(String parent, String name, Map<String, String> attributes, St
   }
 
   private static final class Collector extends DefaultHandler {
-    private final List<XmlElement> all = new ArrayList<>();
-    private final Deque<XmlElement> open = new ArrayDeque<>();
+    private final List<XmlElement> elements = new ArrayList<>();
+    private final Deque<XmlElement> openElements = new ArrayDeque<>();
 
     @Override
-    public void startElement(String uri, String name, String qualified, Attributes given)
+    public void startElement(
+        String uri, String name, String qualifiedName, Attributes saxAttributes)
         throws SAXException {
-      if (all.size() == MAX_ELEMENTS) {
+      if (elements.size() == MAX_ELEMENTS) {
         throw new SAXException("it has too many elements");
       }
       Map<String, String> attributes = new HashMap<>();
-      for (int i = 0; i < given.getLength(); i++) {
+      for (int i = 0; i < saxAttributes.getLength(); i++) {
         // If two attributes share a local name, prefer the element's own namespace to a vendor's.
-        if (given.getURI(i).equals(uri) || !attributes.containsKey(given.getLocalName(i))) {
-          attributes.put(given.getLocalName(i), given.getValue(i));
+        if (saxAttributes.getURI(i).equals(uri)
+            || !attributes.containsKey(saxAttributes.getLocalName(i))) {
+          attributes.put(saxAttributes.getLocalName(i), saxAttributes.getValue(i));
         }
       }
-      open.push(
+      openElements.push(
           new XmlElement(
-              open.isEmpty() ? "" : open.element().name(), name, attributes, new StringBuilder()));
-      all.add(open.element());
+              openElements.isEmpty() ? "" : openElements.element().name(),
+              name,
+              attributes,
+              new StringBuilder()));
+      elements.add(openElements.element());
     }
 
     @Override
     public void characters(char[] characters, int start, int length) {
-      open.element().text().append(characters, start, length);
+      openElements.element().text().append(characters, start, length);
     }
 
     @Override
-    public void endElement(String uri, String name, String qualified) {
-      open.pop();
+    public void endElement(String uri, String name, String qualifiedName) {
+      openElements.pop();
     }
   }
 }

@@ -25,7 +25,7 @@ public sealed interface ExportFileLayout permits ExportFileLayout.Raw, Qcow2Layo
    * Writes the format's metadata, which precedes the disk data, to the sink in ascending offset
    * order.
    */
-  <E extends Exception> void writeHead(Sink<E> sink) throws E;
+  <E extends Exception> void writeMetadata(Sink<E> sink) throws E;
 
   /**
    * Writes bytes at a given offset. It must consume the whole buffer, and must not keep the buffer.
@@ -48,6 +48,6 @@ public sealed interface ExportFileLayout permits ExportFileLayout.Raw, Qcow2Layo
     }
 
     @Override
-    public <E extends Exception> void writeHead(Sink<E> sink) {}
+    public <E extends Exception> void writeMetadata(Sink<E> sink) {}
   }
 }

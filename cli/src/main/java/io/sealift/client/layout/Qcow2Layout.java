@@ -28,8 +28,8 @@ public final class Qcow2Layout implements ExportFileLayout {
   private static final int HEADER_BYTES = 104;
   private static final int REFCOUNT_ORDER = 4;
   private static final int SECTOR_BYTES = 512;
-  private static final int ENTRIES = CLUSTER_BYTES / Long.BYTES;
-  private static final int REFCOUNTS = CLUSTER_BYTES / Short.BYTES;
+  private static final int ENTRIES_PER_CLUSTER = CLUSTER_BYTES / Long.BYTES;
+  private static final int REFCOUNTS_PER_CLUSTER = CLUSTER_BYTES / Short.BYTES;
 
   /**
    * The qcow2 flag {@code QCOW_OFLAG_COPIED} of an L1 or L2 table entry: the cluster has a refcount
@@ -46,12 +46,12 @@ public final class Qcow2Layout implements ExportFileLayout {
   private final int[] clustersBefore;
 
   // The fields below hold the cluster number at which each section of the qcow2 file starts.
-  private static final int L1_TABLE = 1;
-  private final int refcountTable;
-  private final int refcountBlocks;
-  private final int l2Tables;
-  private final int data;
-  private final int end;
+  private static final int L1_TABLE_START = 1;
+  private final int refcountTableStart;
+  private final int refcountBlocksStart;
+  private final int l2TablesStart;
+  private final int dataStart;
+  private final int clusterCount;
 
   /**
    * Computes where each table and data cluster goes in the qcow2 file.
@@ -61,62 +61,65 @@ public final class Qcow2Layout implements ExportFileLayout {
    */
   public Qcow2Layout(long diskBytes, Collection<BlockSet> dataBlocks) {
     this.diskBytes = diskBytes;
-    SortedMap<Integer, BitSet> used = usedEntries(dataBlocks);
-    tableIndexes = used.keySet().stream().mapToInt(Integer::intValue).toArray();
-    tables = List.copyOf(used.values());
+    SortedMap<Integer, BitSet> usedEntries = usedEntries(dataBlocks);
+    tableIndexes = usedEntries.keySet().stream().mapToInt(Integer::intValue).toArray();
+    tables = List.copyOf(usedEntries.values());
     clustersBefore = new int[tables.size() + 1];
     for (int table = 0; table < tables.size(); table++) {
       clustersBefore[table + 1] = clustersBefore[table] + tables.get(table).cardinality();
     }
-    refcountTable = L1_TABLE + count(l1Entries(), ENTRIES);
-    int others = refcountTable + tables.size() + clustersBefore[tables.size()];
+    refcountTableStart = L1_TABLE_START + ceilDiv(l1Entries(), ENTRIES_PER_CLUSTER);
+    int otherClusters = refcountTableStart + tables.size() + clustersBefore[tables.size()];
     // Add refcount blocks until they cover all clusters, including themselves and the refcount
     // table.
-    int blocks = count(others, REFCOUNTS);
-    while (blocks * REFCOUNTS < others + blocks + count(blocks, ENTRIES)) {
-      blocks++;
+    int refcountBlockCount = ceilDiv(otherClusters, REFCOUNTS_PER_CLUSTER);
+    while (refcountBlockCount * REFCOUNTS_PER_CLUSTER
+        < otherClusters + refcountBlockCount + ceilDiv(refcountBlockCount, ENTRIES_PER_CLUSTER)) {
+      refcountBlockCount++;
     }
-    refcountBlocks = refcountTable + count(blocks, ENTRIES);
-    l2Tables = refcountBlocks + blocks;
-    data = l2Tables + tables.size();
-    end = data + clustersBefore[tables.size()];
+    refcountBlocksStart = refcountTableStart + ceilDiv(refcountBlockCount, ENTRIES_PER_CLUSTER);
+    l2TablesStart = refcountBlocksStart + refcountBlockCount;
+    dataStart = l2TablesStart + tables.size();
+    clusterCount = dataStart + clustersBefore[tables.size()];
   }
 
   private static SortedMap<Integer, BitSet> usedEntries(Collection<BlockSet> dataBlocks) {
-    SortedMap<Integer, BitSet> used = new TreeMap<>();
+    SortedMap<Integer, BitSet> usedEntries = new TreeMap<>();
     for (BlockSet blocks : dataBlocks) {
       for (int block : blocks.numbers()) {
         // A block never spans two L2 tables, because the block size is a power of two.
         int cluster = cluster(blocks.geometry().blockOffset(blocks.segment(), block));
-        int entry = cluster % ENTRIES;
-        used.computeIfAbsent(cluster / ENTRIES, index -> new BitSet(ENTRIES))
-            .set(entry, entry + count(blocks.length(block), CLUSTER_BYTES));
+        int entry = cluster % ENTRIES_PER_CLUSTER;
+        usedEntries
+            .computeIfAbsent(
+                cluster / ENTRIES_PER_CLUSTER, index -> new BitSet(ENTRIES_PER_CLUSTER))
+            .set(entry, entry + ceilDiv(blocks.length(block), CLUSTER_BYTES));
       }
     }
-    return used;
+    return usedEntries;
   }
 
   @Override
   public long sizeBytes() {
-    return position(end);
+    return position(clusterCount);
   }
 
   @Override
   public long paddingStart() {
-    return data == end
+    return dataStart == clusterCount
         ? sizeBytes()
         : sizeBytes() - Math.max(0, diskPosition(sizeBytes() - 1) + 1 - diskBytes);
   }
 
   @Override
   public long filePosition(long diskPosition) {
-    int table = Arrays.binarySearch(tableIndexes, cluster(diskPosition) / ENTRIES);
-    int entry = cluster(diskPosition) % ENTRIES;
+    int table = Arrays.binarySearch(tableIndexes, cluster(diskPosition) / ENTRIES_PER_CLUSTER);
+    int entry = cluster(diskPosition) % ENTRIES_PER_CLUSTER;
     if (table < 0 || !tables.get(table).get(entry)) {
       throw new IllegalArgumentException("the disk has no data at " + diskPosition);
     }
     int before = clustersBefore[table] + tables.get(table).get(0, entry).cardinality();
-    return position(data + before) + diskPosition % CLUSTER_BYTES;
+    return position(dataStart + before) + diskPosition % CLUSTER_BYTES;
   }
 
   /**
@@ -126,31 +129,35 @@ public final class Qcow2Layout implements ExportFileLayout {
    * @throws IndexOutOfBoundsException if the offset is in the metadata or outside the file
    */
   long diskPosition(long filePosition) {
-    int number = Objects.checkIndex(cluster(filePosition) - data, end - data);
-    int found = Arrays.binarySearch(clustersBefore, number);
-    int table = found >= 0 ? found : -found - 2;
-    int entry = setBit(tables.get(table), number - clustersBefore[table]);
-    return position(tableIndexes[table] * ENTRIES + entry) + filePosition % CLUSTER_BYTES;
+    int dataCluster =
+        Objects.checkIndex(cluster(filePosition) - dataStart, clusterCount - dataStart);
+    int searchResult = Arrays.binarySearch(clustersBefore, dataCluster);
+    int table = searchResult >= 0 ? searchResult : -searchResult - 2;
+    int entry = nthSetBit(tables.get(table), dataCluster - clustersBefore[table]);
+    return position(tableIndexes[table] * ENTRIES_PER_CLUSTER + entry)
+        + filePosition % CLUSTER_BYTES;
   }
 
   /**
    * Returns the index of the 1-bit that has exactly {@code before} 1-bits below it. For example,
    * with the bits 2, 5 and 9 set, {@code before == 1} yields 5.
    */
-  private static int setBit(BitSet bits, int before) {
-    int left = before;
-    int start = bits.nextSetBit(0);
-    for (int end = bits.nextClearBit(start); end - start <= left; end = bits.nextClearBit(start)) {
-      left -= end - start;
-      start = bits.nextSetBit(end);
+  private static int nthSetBit(BitSet bits, int before) {
+    int remaining = before;
+    int runStart = bits.nextSetBit(0);
+    for (int runEnd = bits.nextClearBit(runStart);
+        runEnd - runStart <= remaining;
+        runEnd = bits.nextClearBit(runStart)) {
+      remaining -= runEnd - runStart;
+      runStart = bits.nextSetBit(runEnd);
     }
-    return start + left;
+    return runStart + remaining;
   }
 
   @Override
-  public <E extends Exception> void writeHead(Sink<E> sink) throws E {
-    for (int cluster = 0; cluster < data; cluster++) {
-      sink.write(headCluster(cluster), position(cluster));
+  public <E extends Exception> void writeMetadata(Sink<E> sink) throws E {
+    for (int cluster = 0; cluster < dataStart; cluster++) {
+      sink.write(metadataCluster(cluster), position(cluster));
     }
   }
 
@@ -159,25 +166,30 @@ public final class Qcow2Layout implements ExportFileLayout {
    *
    * @throws IndexOutOfBoundsException if it is not a metadata cluster
    */
-  private ByteBuffer headCluster(int cluster) {
-    Objects.checkIndex(cluster, data);
+  private ByteBuffer metadataCluster(int cluster) {
+    Objects.checkIndex(cluster, dataStart);
     ByteBuffer bytes = ByteBuffer.allocate(CLUSTER_BYTES);
-    if (cluster < L1_TABLE) {
+    if (cluster < L1_TABLE_START) {
       putHeader(bytes);
-    } else if (cluster < refcountTable) {
-      putL1(bytes, cluster - L1_TABLE);
-    } else if (cluster < refcountBlocks) {
-      int first = refcountBlocks + (cluster - refcountTable) * ENTRIES;
-      for (int block = first; block < Math.min(l2Tables, first + ENTRIES); block++) {
+    } else if (cluster < refcountTableStart) {
+      putL1(bytes, cluster - L1_TABLE_START);
+    } else if (cluster < refcountBlocksStart) {
+      int first = refcountBlocksStart + (cluster - refcountTableStart) * ENTRIES_PER_CLUSTER;
+      for (int block = first;
+          block < Math.min(l2TablesStart, first + ENTRIES_PER_CLUSTER);
+          block++) {
         bytes.putLong(position(block));
       }
-    } else if (cluster < l2Tables) {
-      int counted = Math.min(REFCOUNTS, end - (cluster - refcountBlocks) * REFCOUNTS);
-      for (int i = 0; i < counted; i++) {
+    } else if (cluster < l2TablesStart) {
+      int refcountEntries =
+          Math.min(
+              REFCOUNTS_PER_CLUSTER,
+              clusterCount - (cluster - refcountBlocksStart) * REFCOUNTS_PER_CLUSTER);
+      for (int i = 0; i < refcountEntries; i++) {
         bytes.putShort((short) 1);
       }
     } else {
-      putL2(bytes, cluster - l2Tables);
+      putL2(bytes, cluster - l2TablesStart);
     }
     return bytes.clear();
   }
@@ -185,30 +197,35 @@ public final class Qcow2Layout implements ExportFileLayout {
   private void putHeader(ByteBuffer bytes) {
     bytes.putInt(0, MAGIC).putInt(4, VERSION).putInt(20, CLUSTER_BITS);
     bytes.putLong(24, (diskBytes + SECTOR_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES);
-    bytes.putInt(36, l1Entries()).putLong(40, position(L1_TABLE));
-    bytes.putLong(48, position(refcountTable)).putInt(56, refcountBlocks - refcountTable);
+    bytes.putInt(36, l1Entries()).putLong(40, position(L1_TABLE_START));
+    bytes
+        .putLong(48, position(refcountTableStart))
+        .putInt(56, refcountBlocksStart - refcountTableStart);
     bytes.putInt(96, REFCOUNT_ORDER).putInt(100, HEADER_BYTES);
   }
 
-  private void putL1(ByteBuffer bytes, int part) {
+  private void putL1(ByteBuffer bytes, int l1Cluster) {
     for (int table = 0; table < tableIndexes.length; table++) {
-      if (tableIndexes[table] / ENTRIES == part) {
+      if (tableIndexes[table] / ENTRIES_PER_CLUSTER == l1Cluster) {
         bytes.putLong(
-            tableIndexes[table] % ENTRIES * Long.BYTES, COPIED | position(l2Tables + table));
+            tableIndexes[table] % ENTRIES_PER_CLUSTER * Long.BYTES,
+            COPIED | position(l2TablesStart + table));
       }
     }
   }
 
   private void putL2(ByteBuffer bytes, int table) {
-    BitSet used = tables.get(table);
-    int next = data + clustersBefore[table];
-    for (int entry = used.nextSetBit(0); entry >= 0; entry = used.nextSetBit(entry + 1)) {
-      bytes.putLong(entry * Long.BYTES, COPIED | position(next++));
+    BitSet usedEntries = tables.get(table);
+    int nextCluster = dataStart + clustersBefore[table];
+    for (int entry = usedEntries.nextSetBit(0);
+        entry >= 0;
+        entry = usedEntries.nextSetBit(entry + 1)) {
+      bytes.putLong(entry * Long.BYTES, COPIED | position(nextCluster++));
     }
   }
 
   private int l1Entries() {
-    return count(diskBytes, ENTRIES * CLUSTER_BYTES);
+    return ceilDiv(diskBytes, ENTRIES_PER_CLUSTER * CLUSTER_BYTES);
   }
 
   private static int cluster(long position) {
@@ -220,7 +237,7 @@ public final class Qcow2Layout implements ExportFileLayout {
   }
 
   /** Divides, and rounds up. */
-  private static int count(long amount, int unit) {
+  private static int ceilDiv(long amount, int unit) {
     return Math.toIntExact((amount + unit - 1) / unit);
   }
 }

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** An export on a Unix socket, written as {@code nbd+unix:///EXPORT?socket=PATH}. */
 public record NbdAddress(String export, Path socket) {
-  private static final Pattern FORM =
+  private static final Pattern URL_PATTERN =
       Pattern.compile("nbd\\+unix://(?:/([^?#]*))?\\?socket=([^&#]+)");
 
   /** Whether a text is meant as an NBD URL, of any transport. */
@@ -23,7 +23,7 @@ public record NbdAddress(String export, Path socket) {
    * credentials, so it is safe to print.
    */
   public static boolean isSupportedUrl(String text) {
-    return FORM.matcher(text).matches();
+    return URL_PATTERN.matcher(text).matches();
   }
 
   /**
@@ -32,12 +32,13 @@ public record NbdAddress(String export, Path socket) {
    * @throws IllegalArgumentException if the text has another form
    */
   public static NbdAddress parse(String text) {
-    Matcher parts = FORM.matcher(text);
-    if (!parts.matches() || text.matches("(?s).*%(?!\\p{XDigit}{2}).*")) {
+    Matcher matcher = URL_PATTERN.matcher(text);
+    if (!matcher.matches() || text.matches("(?s).*%(?!\\p{XDigit}{2}).*")) {
       throw new IllegalArgumentException("an NBD URL must be nbd+unix:///EXPORT?socket=PATH");
     }
     return new NbdAddress(
-        decoded(Objects.requireNonNullElse(parts.group(1), "")), Path.of(decoded(parts.group(2))));
+        decoded(Objects.requireNonNullElse(matcher.group(1), "")),
+        Path.of(decoded(matcher.group(2))));
   }
 
   private static String decoded(String text) {

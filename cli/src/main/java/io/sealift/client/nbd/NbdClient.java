@@ -17,14 +17,14 @@ import java.util.OptionalInt;
 public final class NbdClient {
   private static final int MAX_STATUS_BYTES = 1 << 30;
   private static final int EXTENT_BYTES = 8;
-  private static final String MALFORMED = "the server sent a malformed reply";
+  private static final String MALFORMED_REPLY = "the server sent a malformed reply";
 
-  private final NbdMessageChannel wire;
+  private final NbdMessageChannel channel;
   private OptionalInt allocationId = OptionalInt.empty();
-  private boolean structured;
+  private boolean structuredReplies;
   private long sizeBytes = -1;
   private boolean readOnly;
-  private String refusal = "";
+  private String refusalReason = "";
   private long cookie;
   private long mappedEnd;
 
@@ -41,7 +41,7 @@ public final class NbdClient {
   }
 
   private NbdClient(ByteChannel channel) {
-    this.wire = new NbdMessageChannel(channel);
+    this.channel = new NbdMessageChannel(channel);
   }
 
   /**
@@ -55,7 +55,7 @@ public final class NbdClient {
     try {
       client.negotiate(export);
     } catch (BufferUnderflowException e) {
-      throw new IOException(MALFORMED, e);
+      throw new IOException(MALFORMED_REPLY, e);
     }
     return client;
   }
@@ -69,52 +69,54 @@ public final class NbdClient {
   }
 
   private void negotiate(String export) throws IOException {
-    ByteBuffer greeting = wire.receive(18);
+    ByteBuffer greeting = channel.receive(18);
     NbdMessageChannel.require(
         greeting.getLong() == NbdProtocol.MAGIC
             && greeting.getLong() == NbdProtocol.OPTION_MAGIC
             && (greeting.getShort() & NbdProtocol.FLAG_FIXED_NEWSTYLE) != 0,
         "the server does not speak the \"fixed newstyle\" form of NBD");
-    wire.send(ByteBuffer.allocate(Integer.BYTES).putInt(NbdProtocol.FLAG_FIXED_NEWSTYLE));
-    structured = ask(NbdProtocol.OPT_STRUCTURED_REPLY, new byte[0]);
-    byte[] query = NbdMessageChannel.counted(NbdProtocol.ALLOCATION, 0).array();
+    channel.send(ByteBuffer.allocate(Integer.BYTES).putInt(NbdProtocol.FLAG_FIXED_NEWSTYLE));
+    structuredReplies = sendOption(NbdProtocol.OPT_STRUCTURED_REPLY, new byte[0]);
+    byte[] query = NbdMessageChannel.lengthPrefixed(NbdProtocol.ALLOCATION_CONTEXT, 0).array();
     byte[] contexts =
-        NbdMessageChannel.counted(export, Integer.BYTES + query.length)
+        NbdMessageChannel.lengthPrefixed(export, Integer.BYTES + query.length)
             .putInt(1)
             .put(query)
             .array();
-    if (!structured || !ask(NbdProtocol.OPT_SET_META_CONTEXT, contexts)) {
+    if (!structuredReplies || !sendOption(NbdProtocol.OPT_SET_META_CONTEXT, contexts)) {
       allocationId = OptionalInt.empty();
     }
-    if (!ask(NbdProtocol.OPT_GO, NbdMessageChannel.counted(export, Short.BYTES).array())) {
-      throw new IOException("the server refuses this export" + refusal);
+    if (!sendOption(
+        NbdProtocol.OPT_GO, NbdMessageChannel.lengthPrefixed(export, Short.BYTES).array())) {
+      throw new IOException("the server refuses this export" + refusalReason);
     }
-    NbdMessageChannel.require(sizeBytes >= 0, MALFORMED);
+    NbdMessageChannel.require(sizeBytes >= 0, MALFORMED_REPLY);
   }
 
   /**
    * Sends an NBD handshake option, processes the replies, and returns whether the server accepted
    * the option.
    */
-  private boolean ask(int option, byte[] data) throws IOException {
+  private boolean sendOption(int option, byte[] data) throws IOException {
     ByteBuffer request = ByteBuffer.allocate(16 + data.length).putLong(NbdProtocol.OPTION_MAGIC);
-    wire.send(request.putInt(option).putInt(data.length).put(data));
+    channel.send(request.putInt(option).putInt(data.length).put(data));
     while (true) {
-      ByteBuffer header = wire.receive(20);
+      ByteBuffer header = channel.receive(20);
       NbdMessageChannel.require(
           header.getLong() == NbdProtocol.OPTION_REPLY_MAGIC && header.getInt() == option,
-          MALFORMED);
+          MALFORMED_REPLY);
       int type = header.getInt();
-      ByteBuffer reply = wire.receiveOption(header.getInt());
+      ByteBuffer reply = channel.receiveOption(header.getInt());
       if (type == NbdProtocol.REP_ACK) {
         return true;
       } else if (type < 0) {
-        refusal = reasonIn(reply);
+        refusalReason = formatReason(reply);
         return false;
       } else if (type == NbdProtocol.REP_META_CONTEXT) {
         allocationId = OptionalInt.of(reply.getInt());
         NbdMessageChannel.require(
-            reply.equals(StandardCharsets.UTF_8.encode(NbdProtocol.ALLOCATION)), MALFORMED);
+            reply.equals(StandardCharsets.UTF_8.encode(NbdProtocol.ALLOCATION_CONTEXT)),
+            MALFORMED_REPLY);
       } else if (type == NbdProtocol.REP_INFO && reply.getShort() == NbdProtocol.INFO_EXPORT) {
         sizeBytes = reply.getLong();
         readOnly = (reply.getShort() & NbdProtocol.FLAG_READ_ONLY) != 0;
@@ -122,21 +124,21 @@ public final class NbdClient {
     }
   }
 
-  private static String reasonIn(ByteBuffer text) {
+  private static String formatReason(ByteBuffer text) {
     return text.hasRemaining()
         ? ": " + NbdMessageChannel.printable(StandardCharsets.UTF_8.decode(text).toString())
         : "";
   }
 
   /**
-   * Passes the ranges that may hold data to {@code data}, starting at {@code position}. Skips a
-   * range only if the server reports that it reads as zeros.
+   * Passes the ranges that may hold data to {@code rangeConsumer}, starting at {@code position}.
+   * Skips a range only if the server reports that it reads as zeros.
    *
    * @return the end of the examined part, which is after the position
    */
-  public long findData(long position, RangeConsumer data) throws IOException {
+  public long findData(long position, RangeConsumer rangeConsumer) throws IOException {
     if (allocationId.isEmpty()) {
-      data.add(position, sizeBytes);
+      rangeConsumer.add(position, sizeBytes);
       return sizeBytes;
     }
     mappedEnd = position;
@@ -144,23 +146,25 @@ public final class NbdClient {
         NbdProtocol.CMD_BLOCK_STATUS,
         position,
         Math.min(MAX_STATUS_BYTES, sizeBytes - position),
-        (type, bytes) -> {
+        (type, payloadBytes) -> {
           NbdMessageChannel.require(
               type == NbdProtocol.REPLY_TYPE_BLOCK_STATUS
                   && mappedEnd == position
-                  && bytes % EXTENT_BYTES == Integer.BYTES
-                  && wire.receive(Integer.BYTES).getInt() == allocationId.orElseThrow(),
-              MALFORMED);
-          for (int left = bytes / EXTENT_BYTES; left > 0; left--) {
-            ByteBuffer extent = wire.receive(EXTENT_BYTES);
+                  && payloadBytes % EXTENT_BYTES == Integer.BYTES
+                  && channel.receive(Integer.BYTES).getInt() == allocationId.orElseThrow(),
+              MALFORMED_REPLY);
+          for (int remainingExtents = payloadBytes / EXTENT_BYTES;
+              remainingExtents > 0;
+              remainingExtents--) {
+            ByteBuffer extent = channel.receive(EXTENT_BYTES);
             long length = Math.min(Integer.toUnsignedLong(extent.getInt()), sizeBytes - mappedEnd);
             if (length > 0 && (extent.getInt() & NbdProtocol.STATE_ZERO) == 0) {
-              data.add(mappedEnd, mappedEnd + length);
+              rangeConsumer.add(mappedEnd, mappedEnd + length);
             }
             mappedEnd += length;
           }
         });
-    NbdMessageChannel.require(mappedEnd > position, MALFORMED);
+    NbdMessageChannel.require(mappedEnd > position, MALFORMED_REPLY);
     return mappedEnd;
   }
 
@@ -170,35 +174,36 @@ public final class NbdClient {
    * @throws IOException if the server reports an error, or its reply does not cover each byte
    *     exactly once
    */
-  public void read(long position, byte[] into, int length) throws IOException {
+  public void read(long position, byte[] target, int length) throws IOException {
     BitSet covered = new BitSet(length);
     exchange(
         NbdProtocol.CMD_READ,
         position,
         length,
-        (type, bytes) -> {
-          boolean hole =
-              type == NbdProtocol.REPLY_TYPE_OFFSET_HOLE && bytes == Long.BYTES + Integer.BYTES;
+        (type, payloadBytes) -> {
+          boolean isHole =
+              type == NbdProtocol.REPLY_TYPE_OFFSET_HOLE
+                  && payloadBytes == Long.BYTES + Integer.BYTES;
           NbdMessageChannel.require(
-              hole || (type == NbdProtocol.REPLY_TYPE_OFFSET_DATA && bytes > Long.BYTES),
-              MALFORMED);
-          long offset = wire.receive(Long.BYTES).getLong() - position;
-          int count = hole ? wire.receive(Integer.BYTES).getInt() : bytes - Long.BYTES;
+              isHole || (type == NbdProtocol.REPLY_TYPE_OFFSET_DATA && payloadBytes > Long.BYTES),
+              MALFORMED_REPLY);
+          long offset = channel.receive(Long.BYTES).getLong() - position;
+          int count = isHole ? channel.receive(Integer.BYTES).getInt() : payloadBytes - Long.BYTES;
           NbdMessageChannel.require(
-              count > 0 && offset >= 0 && offset <= length - count, MALFORMED);
+              count > 0 && offset >= 0 && offset <= length - count, MALFORMED_REPLY);
           int start = (int) offset;
-          NbdMessageChannel.require(covered.get(start, start + count).isEmpty(), MALFORMED);
+          NbdMessageChannel.require(covered.get(start, start + count).isEmpty(), MALFORMED_REPLY);
           covered.set(start, start + count);
-          if (hole) {
-            Arrays.fill(into, start, start + count, (byte) 0);
+          if (isHole) {
+            Arrays.fill(target, start, start + count, (byte) 0);
           } else {
-            wire.fill(ByteBuffer.wrap(into, start, count));
+            channel.readFully(ByteBuffer.wrap(target, start, count));
           }
         });
-    if (structured) {
-      NbdMessageChannel.require(covered.nextClearBit(0) == length, MALFORMED);
+    if (structuredReplies) {
+      NbdMessageChannel.require(covered.nextClearBit(0) == length, MALFORMED_REPLY);
     } else {
-      wire.fill(ByteBuffer.wrap(into, 0, length));
+      channel.readFully(ByteBuffer.wrap(target, 0, length));
     }
   }
 
@@ -206,35 +211,35 @@ public final class NbdClient {
    * Sends a request, and receives its reply. For an NBD simple reply, it reads only the header, and
    * the caller reads the data.
    */
-  private void exchange(short command, long position, long length, ChunkHandler chunks)
+  private void exchange(short command, long position, long length, ChunkHandler chunkHandler)
       throws IOException {
-    new NbdRequest((short) 0, command, ++cookie, position, length).send(wire);
+    new NbdRequest((short) 0, command, ++cookie, position, length).send(channel);
     boolean done = false;
     while (!done) {
-      ByteBuffer header = wire.receive(16);
+      ByteBuffer header = channel.receive(16);
       int magic = header.getInt();
-      NbdMessageChannel.require(header.getLong(Long.BYTES) == cookie, MALFORMED);
+      NbdMessageChannel.require(header.getLong(Long.BYTES) == cookie, MALFORMED_REPLY);
       if (magic == NbdProtocol.SIMPLE_REPLY_MAGIC) {
         int error = header.getInt();
         if (error != 0) {
           throw failure(error, position, "");
         }
-        NbdMessageChannel.require(!structured, MALFORMED);
+        NbdMessageChannel.require(!structuredReplies, MALFORMED_REPLY);
         return;
       }
       NbdMessageChannel.require(
-          structured && magic == NbdProtocol.STRUCTURED_REPLY_MAGIC, MALFORMED);
+          structuredReplies && magic == NbdProtocol.STRUCTURED_REPLY_MAGIC, MALFORMED_REPLY);
       done = (header.getShort() & NbdProtocol.REPLY_FLAG_DONE) != 0;
       short type = header.getShort();
-      int bytes = wire.receive(Integer.BYTES).getInt();
+      int payloadBytes = channel.receive(Integer.BYTES).getInt();
       if (type < 0) {
-        NbdMessageChannel.require(bytes >= Integer.BYTES + Short.BYTES, MALFORMED);
-        ByteBuffer payload = wire.receiveOption(bytes);
+        NbdMessageChannel.require(payloadBytes >= Integer.BYTES + Short.BYTES, MALFORMED_REPLY);
+        ByteBuffer payload = channel.receiveOption(payloadBytes);
         int error = payload.getInt();
         int textBytes = Math.min(Short.toUnsignedInt(payload.getShort()), payload.remaining());
-        throw failure(error, position, reasonIn(payload.slice(payload.position(), textBytes)));
-      } else if (type != NbdProtocol.REPLY_TYPE_NONE || bytes != 0) {
-        chunks.receive(type, bytes);
+        throw failure(error, position, formatReason(payload.slice(payload.position(), textBytes)));
+      } else if (type != NbdProtocol.REPLY_TYPE_NONE || payloadBytes != 0) {
+        chunkHandler.receive(type, payloadBytes);
       }
     }
   }
@@ -246,6 +251,6 @@ public final class NbdClient {
 
   /** Sends {@code NBD_CMD_DISC}, so that the server logs no error when the connection closes. */
   public void disconnect() throws IOException {
-    new NbdRequest((short) 0, NbdProtocol.CMD_DISC, ++cookie, 0, 0).send(wire);
+    new NbdRequest((short) 0, NbdProtocol.CMD_DISC, ++cookie, 0, 0).send(channel);
   }
 }

@@ -25,39 +25,39 @@ final class NbdConnection {
   /** The most worker threads per connection, matching QEMU's number of concurrent requests. */
   private static final int MAX_WORKERS = 16;
 
-  private static final int MAX_WAITING_REQUESTS = 128;
-  private static final int OWN_BUFFER_BYTES = 16 << 10;
+  private static final int MAX_PENDING_REQUESTS = 128;
+  private static final int PRIVATE_BUFFER_BYTES = 16 << 10;
 
-  private final NbdMessageChannel wire;
+  private final NbdMessageChannel channel;
   private final ReplyBufferPool buffers;
   private final Executor executor;
-  private final Deque<NbdRequest> waiting = new ArrayDeque<>();
+  private final Deque<NbdRequest> pendingRequests = new ArrayDeque<>();
   private final Set<Thread> threads = new HashSet<>();
-  private ReplyBufferPool.@Nullable Buffer ownBuffer;
-  private int workers;
+  private ReplyBufferPool.@Nullable Buffer privateBuffer;
+  private int workerCount;
   private boolean closed;
-  private volatile NbdHandshake.@Nullable NegotiatedSession agreement;
+  private volatile NbdHandshake.@Nullable NegotiatedSession session;
 
   NbdConnection(ByteChannel channel, ReplyBufferPool buffers, Executor executor) {
-    this.wire = new NbdMessageChannel(channel);
+    this.channel = new NbdMessageChannel(channel);
     this.buffers = buffers;
     this.executor = executor;
   }
 
   boolean isInHandshake() {
-    return agreement == null;
+    return session == null;
   }
 
   /** Serves the client until the connection ends. */
   void serve(NbdExports exports) {
-    NbdHandshake handshake = new NbdHandshake(wire, exports);
+    NbdHandshake handshake = new NbdHandshake(channel, exports);
     try {
-      enter();
-      agreement = handshake.run().orElse(null);
-      if (agreement != null) {
-        for (NbdRequest request = NbdRequest.receive(wire);
+      registerThread();
+      session = handshake.run().orElse(null);
+      if (session != null) {
+        for (NbdRequest request = NbdRequest.receive(channel);
             request.type() != NbdProtocol.CMD_DISC;
-            request = NbdRequest.receive(wire)) {
+            request = NbdRequest.receive(channel)) {
           submit(request);
         }
         awaitWorkers();
@@ -65,7 +65,7 @@ final class NbdConnection {
     } catch (IOException | InterruptedException e) {
       LOGGER.atDebug().setCause(e).log("an NBD connection ended");
     } finally {
-      leave();
+      unregisterThread();
       close();
       try (handshake) {
         awaitWorkers();
@@ -76,34 +76,34 @@ final class NbdConnection {
   }
 
   private synchronized void submit(NbdRequest request) throws InterruptedException {
-    while (waiting.size() >= MAX_WAITING_REQUESTS) {
+    while (pendingRequests.size() >= MAX_PENDING_REQUESTS) {
       wait();
     }
-    waiting.add(request);
-    if (workers >= MAX_WORKERS) {
+    pendingRequests.add(request);
+    if (workerCount >= MAX_WORKERS) {
       return;
     }
-    Optional<ReplyBufferPool.Buffer> shared = buffers.take(workers == 0);
-    if (shared.isPresent() || workers == 0) {
-      ReplyBufferPool.Buffer buffer = shared.orElseGet(this::ownBuffer);
-      executor.execute(() -> work(buffer, shared.isPresent()));
-      workers++;
+    Optional<ReplyBufferPool.Buffer> pooledBuffer = buffers.tryAcquire(workerCount == 0);
+    if (pooledBuffer.isPresent() || workerCount == 0) {
+      ReplyBufferPool.Buffer buffer = pooledBuffer.orElseGet(this::privateBuffer);
+      executor.execute(() -> runWorker(buffer, pooledBuffer.isPresent()));
+      workerCount++;
     }
   }
 
-  private ReplyBufferPool.Buffer ownBuffer() {
-    if (ownBuffer == null) {
-      ownBuffer = new ReplyBufferPool.Buffer(OWN_BUFFER_BYTES);
+  private ReplyBufferPool.Buffer privateBuffer() {
+    if (privateBuffer == null) {
+      privateBuffer = new ReplyBufferPool.Buffer(PRIVATE_BUFFER_BYTES);
     }
-    return ownBuffer;
+    return privateBuffer;
   }
 
-  private void work(ReplyBufferPool.Buffer buffer, boolean shared) {
+  private void runWorker(ReplyBufferPool.Buffer buffer, boolean isPooled) {
     boolean retired = false;
     try {
-      enter();
+      registerThread();
       for (NbdRequest request = nextOrRetire(); request != null; request = nextOrRetire()) {
-        new NbdReplyWriter(wire, Objects.requireNonNull(agreement), request, buffer).send();
+        new NbdReplyWriter(channel, Objects.requireNonNull(session), request, buffer).send();
       }
       retired = true;
     } catch (IOException e) {
@@ -113,8 +113,8 @@ final class NbdConnection {
         close();
         retire();
       }
-      if (shared) {
-        buffers.giveBack(buffer);
+      if (isPooled) {
+        buffers.release(buffer);
       }
     }
   }
@@ -124,34 +124,34 @@ final class NbdConnection {
    * atomic, so that no request is left waiting for an exiting worker.
    */
   private synchronized @Nullable NbdRequest nextOrRetire() {
-    if (waiting.isEmpty()) {
+    if (pendingRequests.isEmpty()) {
       retire();
     }
     notifyAll();
-    return waiting.poll();
+    return pendingRequests.poll();
   }
 
   private synchronized void retire() {
-    leave();
-    workers--;
+    unregisterThread();
+    workerCount--;
     notifyAll();
   }
 
   private synchronized void awaitWorkers() throws InterruptedException {
-    while (workers > 0) {
+    while (workerCount > 0) {
       wait();
     }
   }
 
   /** Registers the calling thread, so that {@link #close} interrupts it. */
-  private synchronized void enter() throws ClosedChannelException {
+  private synchronized void registerThread() throws ClosedChannelException {
     if (closed) {
       throw new ClosedChannelException();
     }
     threads.add(Thread.currentThread());
   }
 
-  private synchronized void leave() {
+  private synchronized void unregisterThread() {
     threads.remove(Thread.currentThread());
     Thread.interrupted();
   }
@@ -162,7 +162,7 @@ final class NbdConnection {
    */
   void close() {
     try {
-      wire.channel().close();
+      channel.channel().close();
     } catch (IOException e) {
       LOGGER.atDebug().setCause(e).log("an NBD connection did not close");
     }

@@ -17,26 +17,27 @@ final class NbdHandshake implements AutoCloseable {
   private static final short SERVER_FLAGS =
       NbdProtocol.FLAG_FIXED_NEWSTYLE | NbdProtocol.FLAG_NO_ZEROES;
   private static final int PREFERRED_READ_BYTES = 4096;
-  private static final int OLD_PADDING_BYTES = 124;
+  private static final int LEGACY_PADDING_BYTES = 124;
 
-  private final NbdMessageChannel wire;
+  private final NbdMessageChannel channel;
   private final NbdExports exports;
-  private boolean padded;
-  private boolean structured;
+  private boolean needsPadding;
+  private boolean structuredReplies;
   private int option;
-  private Optional<String> nameWithAllocation = Optional.empty();
-  private Optional<NegotiatedSession> agreement = Optional.empty();
+  private Optional<String> allocationExportName = Optional.empty();
+  private Optional<NegotiatedSession> session = Optional.empty();
 
   /**
    * The export and the protocol extensions that the client has negotiated.
    *
-   * @param structured whether the client accepts NBD structured replies
+   * @param structuredReplies whether the client accepts NBD structured replies
    * @param allocation whether the client may ask which ranges of the disk are holes
    */
-  record NegotiatedSession(NbdExports.Export export, boolean structured, boolean allocation) {}
+  record NegotiatedSession(
+      NbdExports.Export export, boolean structuredReplies, boolean allocation) {}
 
-  NbdHandshake(NbdMessageChannel wire, NbdExports exports) {
-    this.wire = wire;
+  NbdHandshake(NbdMessageChannel channel, NbdExports exports) {
+    this.channel = channel;
     this.exports = exports;
   }
 
@@ -45,41 +46,42 @@ final class NbdHandshake implements AutoCloseable {
    * Returns empty if the client aborts.
    */
   Optional<NegotiatedSession> run() throws IOException {
-    wire.send(
+    channel.send(
         ByteBuffer.allocate(18)
             .putLong(NbdProtocol.MAGIC)
             .putLong(NbdProtocol.OPTION_MAGIC)
             .putShort(SERVER_FLAGS));
-    int flags = wire.receive(Integer.BYTES).getInt();
+    int flags = channel.receive(Integer.BYTES).getInt();
     NbdMessageChannel.require((flags & ~SERVER_FLAGS) == 0, "unknown flags of a client");
-    padded = (flags & NbdProtocol.FLAG_NO_ZEROES) == 0;
-    while (agreement.isEmpty() && option != NbdProtocol.OPT_ABORT) {
-      ByteBuffer header = wire.receive(16);
+    needsPadding = (flags & NbdProtocol.FLAG_NO_ZEROES) == 0;
+    while (session.isEmpty() && option != NbdProtocol.OPT_ABORT) {
+      ByteBuffer header = channel.receive(16);
       NbdMessageChannel.require(header.getLong() == NbdProtocol.OPTION_MAGIC, "not an option");
       option = header.getInt();
       try {
-        answer(wire.receiveOption(header.getInt()));
+        handleOption(channel.receiveOption(header.getInt()));
       } catch (BufferUnderflowException e) {
-        refuse(NbdProtocol.REP_ERR_INVALID, "the option has a wrong length");
+        replyError(NbdProtocol.REP_ERR_INVALID, "the option has a wrong length");
       } catch (FailureException e) {
         NbdMessageChannel.require(
             option != NbdProtocol.OPT_EXPORT_NAME, "this option has no reply for errors");
-        refuse(
+        replyError(
             e.code() == FailureCode.TICKET_REFUSED
                 ? NbdProtocol.REP_ERR_POLICY
                 : NbdProtocol.REP_ERR_UNKNOWN,
             e.getMessage());
       }
     }
-    return agreement;
+    return session;
   }
 
-  private void answer(ByteBuffer data) throws IOException, FailureException {
+  private void handleOption(ByteBuffer data) throws IOException, FailureException {
     switch (option) {
       case NbdProtocol.OPT_EXPORT_NAME -> {
-        long sizeBytes = choose(StandardCharsets.UTF_8.decode(data).toString()).disk().sizeBytes();
-        byte[] padding = new byte[padded ? OLD_PADDING_BYTES : 0];
-        wire.send(
+        long sizeBytes =
+            selectExport(StandardCharsets.UTF_8.decode(data).toString()).disk().sizeBytes();
+        byte[] padding = new byte[needsPadding ? LEGACY_PADDING_BYTES : 0];
+        channel.send(
             ByteBuffer.allocate(10 + padding.length)
                 .putLong(sizeBytes)
                 .putShort(EXPORT_FLAGS)
@@ -87,47 +89,47 @@ final class NbdHandshake implements AutoCloseable {
       }
       case NbdProtocol.OPT_ABORT -> acknowledge();
       case NbdProtocol.OPT_LIST -> {
-        requireRest(data, 0);
+        requireRemaining(data, 0);
         for (String name : exports.names()) {
-          reply(NbdProtocol.REP_SERVER, NbdMessageChannel.counted(name, 0).array());
+          reply(NbdProtocol.REP_SERVER, NbdMessageChannel.lengthPrefixed(name, 0).array());
         }
         acknowledge();
       }
       case NbdProtocol.OPT_INFO -> {
         try (NbdExports.Export export = exports.open(requestedName(data))) {
-          describe(export);
+          sendExportInfo(export);
         }
       }
-      case NbdProtocol.OPT_GO -> describe(choose(requestedName(data)));
+      case NbdProtocol.OPT_GO -> sendExportInfo(selectExport(requestedName(data)));
       case NbdProtocol.OPT_STRUCTURED_REPLY -> {
-        requireRest(data, 0);
-        structured = true;
+        requireRemaining(data, 0);
+        structuredReplies = true;
         acknowledge();
       }
       case NbdProtocol.OPT_LIST_META_CONTEXT, NbdProtocol.OPT_SET_META_CONTEXT ->
-          answerContexts(data);
-      default -> refuse(NbdProtocol.REP_ERR_UNSUP, "the option is not supported");
+          handleMetaContextOption(data);
+      default -> replyError(NbdProtocol.REP_ERR_UNSUP, "the option is not supported");
     }
   }
 
-  private NbdExports.Export choose(String name) throws FailureException {
+  private NbdExports.Export selectExport(String name) throws FailureException {
     NbdExports.Export export = exports.open(name);
-    agreement =
+    session =
         Optional.of(
             new NegotiatedSession(
-                export, structured, nameWithAllocation.equals(Optional.of(name))));
+                export, structuredReplies, allocationExportName.equals(Optional.of(name))));
     return export;
   }
 
-  private void describe(NbdExports.Export export) throws IOException {
-    ByteBuffer size = ByteBuffer.allocate(12).putShort(NbdProtocol.INFO_EXPORT);
+  private void sendExportInfo(NbdExports.Export export) throws IOException {
+    ByteBuffer exportInfo = ByteBuffer.allocate(12).putShort(NbdProtocol.INFO_EXPORT);
     reply(
         NbdProtocol.REP_INFO,
-        size.putLong(export.disk().sizeBytes()).putShort(EXPORT_FLAGS).array());
-    ByteBuffer limits = ByteBuffer.allocate(14).putShort(NbdProtocol.INFO_BLOCK_SIZE);
+        exportInfo.putLong(export.disk().sizeBytes()).putShort(EXPORT_FLAGS).array());
+    ByteBuffer blockSizeInfo = ByteBuffer.allocate(14).putShort(NbdProtocol.INFO_BLOCK_SIZE);
     reply(
         NbdProtocol.REP_INFO,
-        limits
+        blockSizeInfo
             .putInt(1)
             .putInt(PREFERRED_READ_BYTES)
             .putInt(NbdProtocol.MAX_PAYLOAD_BYTES)
@@ -135,29 +137,30 @@ final class NbdHandshake implements AutoCloseable {
     acknowledge();
   }
 
-  private void answerContexts(ByteBuffer data) throws IOException {
-    boolean listing = option == NbdProtocol.OPT_LIST_META_CONTEXT;
-    if (!listing && !structured) {
-      refuse(NbdProtocol.REP_ERR_INVALID, "ask for structured replies first");
+  private void handleMetaContextOption(ByteBuffer data) throws IOException {
+    boolean isListRequest = option == NbdProtocol.OPT_LIST_META_CONTEXT;
+    if (!isListRequest && !structuredReplies) {
+      replyError(NbdProtocol.REP_ERR_INVALID, "ask for structured replies first");
       return;
     }
-    String name = text(data);
-    long queries = Integer.toUnsignedLong(data.getInt());
-    boolean matches = listing && queries == 0;
-    for (long i = 0; i < queries; i++) {
-      String query = text(data);
-      matches |= query.equals(NbdProtocol.ALLOCATION) || (listing && query.equals("base:"));
+    String name = readString(data);
+    long queryCount = Integer.toUnsignedLong(data.getInt());
+    boolean matches = isListRequest && queryCount == 0;
+    for (long i = 0; i < queryCount; i++) {
+      String query = readString(data);
+      matches |=
+          query.equals(NbdProtocol.ALLOCATION_CONTEXT) || (isListRequest && query.equals("base:"));
     }
-    requireRest(data, 0);
-    if (!listing) {
-      nameWithAllocation = matches ? Optional.of(name) : Optional.empty();
+    requireRemaining(data, 0);
+    if (!isListRequest) {
+      allocationExportName = matches ? Optional.of(name) : Optional.empty();
     }
     if (matches) {
       // The reply is a 4-byte context id and the name, so the id replaces the length prefix.
       reply(
           NbdProtocol.REP_META_CONTEXT,
-          NbdMessageChannel.counted(NbdProtocol.ALLOCATION, 0)
-              .putInt(0, listing ? 0 : ALLOCATION_ID)
+          NbdMessageChannel.lengthPrefixed(NbdProtocol.ALLOCATION_CONTEXT, 0)
+              .putInt(0, isListRequest ? 0 : ALLOCATION_ID)
               .array());
     }
     acknowledge();
@@ -168,12 +171,12 @@ final class NbdHandshake implements AutoCloseable {
    * requests, because every client gets the same replies.
    */
   private static String requestedName(ByteBuffer data) {
-    String name = text(data);
-    requireRest(data, Short.toUnsignedInt(data.getShort()) * Short.BYTES);
+    String name = readString(data);
+    requireRemaining(data, Short.toUnsignedInt(data.getShort()) * Short.BYTES);
     return name;
   }
 
-  private static String text(ByteBuffer data) {
+  private static String readString(ByteBuffer data) {
     int length = data.getInt();
     if (length < 0 || length > data.remaining()) {
       throw new BufferUnderflowException();
@@ -183,7 +186,7 @@ final class NbdHandshake implements AutoCloseable {
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
-  private static void requireRest(ByteBuffer data, int bytes) {
+  private static void requireRemaining(ByteBuffer data, int bytes) {
     if (data.remaining() != bytes) {
       throw new BufferUnderflowException();
     }
@@ -193,18 +196,18 @@ final class NbdHandshake implements AutoCloseable {
     reply(NbdProtocol.REP_ACK, new byte[0]);
   }
 
-  private void refuse(int type, @Nullable String message) throws IOException {
+  private void replyError(int type, @Nullable String message) throws IOException {
     reply(type, NbdMessageChannel.printable(message).getBytes(StandardCharsets.UTF_8));
   }
 
   private void reply(int type, byte[] data) throws IOException {
     ByteBuffer reply =
         ByteBuffer.allocate(20 + data.length).putLong(NbdProtocol.OPTION_REPLY_MAGIC);
-    wire.send(reply.putInt(option).putInt(type).putInt(data.length).put(data));
+    channel.send(reply.putInt(option).putInt(type).putInt(data.length).put(data));
   }
 
   @Override
   public void close() {
-    agreement.ifPresent(chosen -> chosen.export().close());
+    session.ifPresent(negotiated -> negotiated.export().close());
   }
 }

@@ -18,7 +18,7 @@ record NbdMessageChannel(ByteChannel channel) {
   /** Reads exactly {@code bytes} bytes into a new buffer. The caller must bound that size. */
   ByteBuffer receive(int bytes) throws IOException {
     ByteBuffer buffer = ByteBuffer.allocate(bytes);
-    fill(buffer);
+    readFully(buffer);
     return buffer.flip();
   }
 
@@ -31,7 +31,7 @@ record NbdMessageChannel(ByteChannel channel) {
     return receive(bytes);
   }
 
-  void fill(ByteBuffer buffer) throws IOException {
+  void readFully(ByteBuffer buffer) throws IOException {
     while (buffer.hasRemaining()) {
       if (channel.read(buffer) < 0) {
         throw new EOFException("the connection was closed");
@@ -40,10 +40,10 @@ record NbdMessageChannel(ByteChannel channel) {
   }
 
   /** Flips a buffer that the caller has just filled, and sends all of its content. */
-  void send(ByteBuffer filled) throws IOException {
-    filled.flip();
-    while (filled.hasRemaining()) {
-      channel.write(filled);
+  void send(ByteBuffer buffer) throws IOException {
+    buffer.flip();
+    while (buffer.hasRemaining()) {
+      channel.write(buffer);
     }
   }
 
@@ -54,12 +54,12 @@ record NbdMessageChannel(ByteChannel channel) {
   }
 
   /**
-   * Returns a buffer that holds a length-prefixed UTF-8 string, and has room for {@code moreBytes}
+   * Returns a buffer that holds a length-prefixed UTF-8 string, and has room for {@code extraBytes}
    * after it.
    */
-  static ByteBuffer counted(String text, int moreBytes) {
+  static ByteBuffer lengthPrefixed(String text, int extraBytes) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-    return ByteBuffer.allocate(Integer.BYTES + bytes.length + moreBytes)
+    return ByteBuffer.allocate(Integer.BYTES + bytes.length + extraBytes)
         .putInt(bytes.length)
         .put(bytes);
   }

@@ -60,7 +60,7 @@ final class NbdProtocol {
   static final int EIO = 5;
   static final int EINVAL = 22;
 
-  static final String ALLOCATION = "base:allocation";
+  static final String ALLOCATION_CONTEXT = "base:allocation";
   static final int STATE_HOLE = 1;
   static final int STATE_ZERO = 2;
 

@@ -19,8 +19,8 @@ final class NbdReplyWriter {
   private static final int CHUNK_HEADER_BYTES = 20;
   private static final int EXTENT_BYTES = 8;
 
-  private final NbdMessageChannel wire;
-  private final NbdHandshake.NegotiatedSession agreement;
+  private final NbdMessageChannel channel;
+  private final NbdHandshake.NegotiatedSession session;
   private final FileDisk.SparseFile export;
   private final NbdRequest request;
   private final byte[] data;
@@ -29,13 +29,13 @@ final class NbdReplyWriter {
   private record Extent(long end, boolean hole) {}
 
   NbdReplyWriter(
-      NbdMessageChannel wire,
-      NbdHandshake.NegotiatedSession agreement,
+      NbdMessageChannel channel,
+      NbdHandshake.NegotiatedSession session,
       NbdRequest request,
       ReplyBufferPool.Buffer buffer) {
-    this.wire = wire;
-    this.agreement = agreement;
-    this.export = agreement.export().disk();
+    this.channel = channel;
+    this.session = session;
+    this.export = session.export().disk();
     this.request = request;
     this.data = buffer.data;
     this.message = buffer.message;
@@ -45,20 +45,20 @@ final class NbdReplyWriter {
   @SuppressWarnings("checkstyle:IllegalCatch") // Report bugs as EIO; QEMU retries a disconnect.
   void send() throws IOException {
     try {
-      answer();
+      handleRequest();
     } catch (FailureException e) {
       sendError(
           e.code() == FailureCode.TICKET_REFUSED ? NbdProtocol.EPERM : NbdProtocol.EIO,
           e.getMessage());
     } catch (RuntimeException e) {
-      if (wire.channel().isOpen()) {
+      if (channel.channel().isOpen()) {
         LOGGER.atError().setCause(e).log("an NBD request failed by a defect");
       }
       sendError(NbdProtocol.EIO, "internal error; see the log of the server");
     }
   }
 
-  private void answer() throws IOException, FailureException {
+  private void handleRequest() throws IOException, FailureException {
     short type = request.type();
     if (type == NbdProtocol.CMD_WRITE
         || type == NbdProtocol.CMD_TRIM
@@ -69,17 +69,17 @@ final class NbdReplyWriter {
         || request.position() > export.sizeBytes() - request.length()) {
       sendError(NbdProtocol.EINVAL, "the range is empty or outside the disk");
     } else if (type == NbdProtocol.CMD_BLOCK_STATUS
-        && agreement.allocation()
+        && session.allocation()
         && (request.flags() & ~NbdProtocol.CMD_FLAG_REQ_ONE) == 0) {
       sendExtents();
     } else if (type != NbdProtocol.CMD_READ
         || request.flags() != 0
         || request.length() > NbdProtocol.MAX_PAYLOAD_BYTES) {
       sendError(NbdProtocol.EINVAL, "the command, its flags or its length are not supported");
-    } else if (agreement.structured()) {
-      sendChunks();
+    } else if (session.structuredReplies()) {
+      sendStructuredReply();
     } else {
-      sendSimply();
+      sendSimpleReply();
     }
   }
 
@@ -107,7 +107,7 @@ final class NbdReplyWriter {
     sendChunk();
   }
 
-  private void sendChunks() throws IOException, FailureException {
+  private void sendStructuredReply() throws IOException, FailureException {
     long position = request.position();
     while (position < request.end()) {
       Extent extent = extentAt(position);
@@ -120,7 +120,7 @@ final class NbdReplyWriter {
         position = extent.end();
       }
       while (position < extent.end()) {
-        int length = readPiece(position, extent.end());
+        int length = readChunk(position, extent.end());
         startChunk(NbdProtocol.REPLY_TYPE_OFFSET_DATA, position + length == request.end());
         message.putLong(position).put(data, 0, length);
         sendChunk();
@@ -133,34 +133,34 @@ final class NbdReplyWriter {
    * Sends the data as an NBD simple reply. If a read fails after the header was sent, closes the
    * connection, because the protocol has no other way to report the error.
    */
-  private void sendSimply() throws IOException, FailureException {
+  private void sendSimpleReply() throws IOException, FailureException {
     long position = request.position();
-    int length = readPiece(position, request.end());
-    synchronized (wire) {
+    int length = readChunk(position, request.end());
+    synchronized (channel) {
       try {
-        wire.send(startSimpleReply(0).put(data, 0, length));
+        channel.send(startSimpleReply(0).put(data, 0, length));
         for (position += length; position < request.end(); position += length) {
-          length = readPiece(position, request.end());
-          wire.send(message.clear().put(data, 0, length));
+          length = readChunk(position, request.end());
+          channel.send(message.clear().put(data, 0, length));
         }
       } finally {
         // The reply is incomplete. Close before releasing the lock, or the client would read
         // another thread's reply as the rest of this one.
         if (position < request.end()) {
-          wire.channel().close();
+          channel.channel().close();
         }
       }
     }
   }
 
-  private int readPiece(long position, long end) throws FailureException {
+  private int readChunk(long position, long end) throws FailureException {
     int length = (int) Math.min(data.length, end - position);
     export.read(position, data, 0, length);
     return length;
   }
 
   private void sendError(int error, @Nullable String reason) throws IOException {
-    if (agreement.structured()) {
+    if (session.structuredReplies()) {
       byte[] text = NbdMessageChannel.printable(reason).getBytes(StandardCharsets.UTF_8);
       startChunk(NbdProtocol.REPLY_TYPE_ERROR, true)
           .putInt(error)
@@ -168,8 +168,8 @@ final class NbdReplyWriter {
           .put(text);
       sendChunk();
     } else {
-      synchronized (wire) {
-        wire.send(startSimpleReply(error));
+      synchronized (channel) {
+        channel.send(startSimpleReply(error));
       }
     }
   }
@@ -182,18 +182,18 @@ final class NbdReplyWriter {
         .putLong(request.cookie());
   }
 
-  private ByteBuffer startChunk(short type, boolean last) {
+  private ByteBuffer startChunk(short type, boolean isLast) {
     message
         .clear()
         .putInt(NbdProtocol.STRUCTURED_REPLY_MAGIC)
-        .putShort(last ? NbdProtocol.REPLY_FLAG_DONE : 0);
+        .putShort(isLast ? NbdProtocol.REPLY_FLAG_DONE : 0);
     return message.putShort(type).putLong(request.cookie()).position(CHUNK_HEADER_BYTES);
   }
 
   private void sendChunk() throws IOException {
     message.putInt(CHUNK_HEADER_BYTES - Integer.BYTES, message.position() - CHUNK_HEADER_BYTES);
-    synchronized (wire) {
-      wire.send(message);
+    synchronized (channel) {
+      channel.send(message);
     }
   }
 }

@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
  */
 record NbdRequest(short flags, short type, long cookie, long position, long length) {
   /** Reads the next NBD request. The payload of a write request is discarded. */
-  static NbdRequest receive(NbdMessageChannel wire) throws IOException {
-    ByteBuffer bytes = wire.receive(NbdProtocol.REQUEST_BYTES);
+  static NbdRequest receive(NbdMessageChannel channel) throws IOException {
+    ByteBuffer bytes = channel.receive(NbdProtocol.REQUEST_BYTES);
     NbdMessageChannel.require(bytes.getInt() == NbdProtocol.REQUEST_MAGIC, "not a request");
     NbdRequest request =
         new NbdRequest(
@@ -24,17 +24,19 @@ record NbdRequest(short flags, short type, long cookie, long position, long leng
     if (request.type == NbdProtocol.CMD_WRITE) {
       NbdMessageChannel.require(
           request.length <= NbdProtocol.MAX_PAYLOAD_BYTES, "a write is too long");
-      for (long left = request.length; left > 0; left -= NbdProtocol.MAX_OPTION_BYTES) {
-        wire.receive((int) Math.min(left, NbdProtocol.MAX_OPTION_BYTES));
+      for (long remaining = request.length;
+          remaining > 0;
+          remaining -= NbdProtocol.MAX_OPTION_BYTES) {
+        channel.receive((int) Math.min(remaining, NbdProtocol.MAX_OPTION_BYTES));
       }
     }
     return request;
   }
 
-  void send(NbdMessageChannel wire) throws IOException {
+  void send(NbdMessageChannel channel) throws IOException {
     ByteBuffer bytes =
         ByteBuffer.allocate(NbdProtocol.REQUEST_BYTES).putInt(NbdProtocol.REQUEST_MAGIC);
-    wire.send(
+    channel.send(
         bytes
             .putShort(flags)
             .putShort(type)

@@ -33,7 +33,7 @@ public final class NbdServer implements AutoCloseable {
   private static final long IDLE_THREAD_SECONDS = 5;
 
   private final ServerSocketChannel listener;
-  private final SocketFile file;
+  private final SocketFile socketFile;
   private final NbdExports exports;
   private final ReplyBufferPool buffers = new ReplyBufferPool();
   private final Set<NbdConnection> connections = new LinkedHashSet<>();
@@ -52,11 +52,11 @@ public final class NbdServer implements AutoCloseable {
           new SynchronousQueue<>(),
           NbdServer::newThread);
 
-  private boolean refusing;
+  private boolean isRejecting;
 
-  private NbdServer(ServerSocketChannel listener, SocketFile file, NbdExports exports) {
+  private NbdServer(ServerSocketChannel listener, SocketFile socketFile, NbdExports exports) {
     this.listener = listener;
-    this.file = file;
+    this.socketFile = socketFile;
     this.exports = exports;
   }
 
@@ -72,7 +72,7 @@ public final class NbdServer implements AutoCloseable {
     ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     try {
       NbdServer server = new NbdServer(listener, SocketFile.bind(listener, socket, group), exports);
-      server.acceptor.repeat(Duration.ZERO, Backoff.CONNECTION.longest(), server::accept);
+      server.acceptor.repeat(Duration.ZERO, Backoff.CONNECTION.maxDelay(), server::accept);
       return server;
     } catch (IOException e) {
       listener.close();
@@ -80,8 +80,8 @@ public final class NbdServer implements AutoCloseable {
     }
   }
 
-  private static Thread newThread(Runnable work) {
-    Thread thread = new Thread(work, "nbd");
+  private static Thread newThread(Runnable task) {
+    Thread thread = new Thread(task, "nbd");
     thread.setDaemon(true);
     return thread;
   }
@@ -108,16 +108,16 @@ public final class NbdServer implements AutoCloseable {
       Optional<NbdConnection> oldest =
           connections.stream().filter(NbdConnection::isInHandshake).findFirst();
       if (oldest.isEmpty()) {
-        if (!refusing) {
+        if (!isRejecting) {
           LOGGER.atWarn().log("too many NBD connections; new ones are refused");
         }
-        refusing = true;
+        isRejecting = true;
         return false;
       }
       oldest.get().close();
       connections.remove(oldest.get());
     }
-    refusing = false;
+    isRejecting = false;
     return listener.isOpen() && connections.add(connection);
   }
 
@@ -139,7 +139,7 @@ public final class NbdServer implements AutoCloseable {
   public synchronized void close() {
     try (acceptor;
         listener) {
-      file.delete();
+      socketFile.delete();
     } catch (IOException e) {
       LOGGER.atWarn().setCause(e).log("cannot delete the NBD socket");
     }

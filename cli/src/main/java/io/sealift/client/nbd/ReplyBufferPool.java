@@ -10,17 +10,17 @@ import java.util.Optional;
  * to 24 MiB in total. Thread-safe.
  */
 final class ReplyBufferPool {
-  private static final int COUNT = 96;
+  private static final int MAX_BUFFERS = 96;
   private static final int DATA_BYTES = 128 << 10;
 
   /**
    * The number of buffers reserved for connections with no request in progress, so that a few busy
    * connections cannot exhaust the pool.
    */
-  private static final int RESERVED = 48;
+  private static final int RESERVED_BUFFERS = 48;
 
-  private final Deque<Buffer> free = new ArrayDeque<>();
-  private int taken;
+  private final Deque<Buffer> freeBuffers = new ArrayDeque<>();
+  private int buffersInUse;
 
   /**
    * The reply buffer of one NBD request. A reply larger than the buffer is sent in pieces. Not
@@ -45,20 +45,20 @@ final class ReplyBufferPool {
   /**
    * Takes a buffer from the pool without blocking. Empty if none is available.
    *
-   * @param mayUseReserve whether the last {@link #RESERVED} buffers may be taken; true for a
-   *     connection with no request in progress
+   * @param mayUseReserve whether the last {@link #RESERVED_BUFFERS} buffers may be taken; true for
+   *     a connection with no request in progress
    */
-  synchronized Optional<Buffer> take(boolean mayUseReserve) {
-    if (taken >= (mayUseReserve ? COUNT : COUNT - RESERVED)) {
+  synchronized Optional<Buffer> tryAcquire(boolean mayUseReserve) {
+    if (buffersInUse >= (mayUseReserve ? MAX_BUFFERS : MAX_BUFFERS - RESERVED_BUFFERS)) {
       return Optional.empty();
     }
-    Buffer buffer = free.isEmpty() ? new Buffer(DATA_BYTES) : free.pop();
-    taken++;
+    Buffer buffer = freeBuffers.isEmpty() ? new Buffer(DATA_BYTES) : freeBuffers.pop();
+    buffersInUse++;
     return Optional.of(buffer);
   }
 
-  synchronized void giveBack(Buffer buffer) {
-    taken--;
-    free.push(buffer);
+  synchronized void release(Buffer buffer) {
+    buffersInUse--;
+    freeBuffers.push(buffer);
   }
 }

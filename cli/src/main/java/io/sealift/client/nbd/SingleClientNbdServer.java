@@ -29,8 +29,9 @@ public final class SingleClientNbdServer implements AutoCloseable {
   /** Listens in a new temporary directory. The caller closes the disk. */
   public SingleClientNbdServer(FileDisk.SparseFile disk) throws IOException {
     Path parent = Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
-    boolean fits = parent.toString().getBytes(StandardCharsets.UTF_8).length <= MAX_PARENT_BYTES;
-    directory = Files.createTempDirectory(fits ? parent : Path.of("/tmp"), "sealift-");
+    boolean isShortEnough =
+        parent.toString().getBytes(StandardCharsets.UTF_8).length <= MAX_PARENT_BYTES;
+    directory = Files.createTempDirectory(isShortEnough ? parent : Path.of("/tmp"), "sealift-");
     try {
       server =
           NbdServer.start(

@@ -74,22 +74,23 @@ final class SocketFile {
     Files.createDirectory(
         directory,
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    Path hidden = directory.resolve("s");
+    Path tempSocket = directory.resolve("s");
     try {
-      listener.bind(UnixDomainSocketAddress.of(hidden), BACKLOG);
+      listener.bind(UnixDomainSocketAddress.of(tempSocket), BACKLOG);
       if (group.isPresent()) {
-        setGroup(hidden, group.get());
+        setGroup(tempSocket, group.get());
       }
       Files.setPosixFilePermissions(
-          hidden, PosixFilePermissions.fromString(group.isPresent() ? "rw-rw----" : "rw-------"));
+          tempSocket,
+          PosixFilePermissions.fromString(group.isPresent() ? "rw-rw----" : "rw-------"));
       if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
         deleteStale(path);
       }
       // Publish the socket by hard link: unlike a rename, this fails if another server has taken
       // the path.
-      Files.createLink(path, hidden);
+      Files.createLink(path, tempSocket);
     } finally {
-      Files.deleteIfExists(hidden);
+      Files.deleteIfExists(tempSocket);
       Files.delete(directory);
     }
   }
@@ -108,7 +109,7 @@ final class SocketFile {
   }
 
   private static void deleteStale(Path path) throws IOException {
-    SocketFile old = new SocketFile(path);
+    SocketFile staleSocket = new SocketFile(path);
     int mode = (Integer) Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS);
     if ((mode & TYPE_MASK) != TYPE_SOCKET) {
       throw new IOException("it exists and is not a socket; choose another path");
@@ -117,7 +118,7 @@ final class SocketFile {
       probe.configureBlocking(false);
       probe.connect(UnixDomainSocketAddress.of(path));
     } catch (ConnectException e) {
-      old.delete();
+      staleSocket.delete();
     }
   }
 

@@ -33,31 +33,31 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
    * The number of failed attempts tolerated before warning the user. An expired ticket or an agent
    * restart normally causes a few.
    */
-  private static final int SILENT_TRIES = 3;
+  private static final int SILENT_ATTEMPTS = 3;
 
   /**
    * How long cached blocks are served after an agent's last response. It bounds how long reads
    * continue after the region's Vault token is revoked: agents notice that within a minute, so the
    * total stays below two minutes.
    */
-  private static final long CACHE_TRUSTED_NANOS = TimeUnit.SECONDS.toNanos(45);
+  private static final long CACHE_TTL_NANOS = TimeUnit.SECONDS.toNanos(45);
 
   private record AgentSession(
-      AgentClient agent, AgentTransferPermit.OfferedDisk disk, BlockReadSession session) {}
+      AgentClient agent, AgentTransferPermit.OfferedDisk disk, BlockReadSession readSession) {}
 
-  private final ImageReadLease image;
-  private final int number;
+  private final ImageReadLease lease;
+  private final int diskIndex;
   private final BlockCache cache;
-  private final Lock opening = new ReentrantLock();
-  private final Lock routing = new ReentrantLock();
-  private final AtomicReference<@Nullable AgentSession> route = new AtomicReference<>();
-  private volatile long answeredAtNanos = System.nanoTime();
+  private final Lock hashesLock = new ReentrantLock();
+  private final Lock sessionLock = new ReentrantLock();
+  private final AtomicReference<@Nullable AgentSession> currentSession = new AtomicReference<>();
+  private volatile long lastResponseNanos = System.nanoTime();
   private volatile Optional<DiskHashes> hashes = Optional.empty();
   private volatile Optional<RemoteDisk> disk = Optional.empty();
 
-  AgentBlockSource(ImageReadLease image, int number, BlockCache cache) {
-    this.image = image;
-    this.number = number;
+  AgentBlockSource(ImageReadLease lease, int diskIndex, BlockCache cache) {
+    this.lease = lease;
+    this.diskIndex = diskIndex;
     this.cache = cache;
   }
 
@@ -66,12 +66,12 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
    * access is refused.
    */
   DiskDigest digest() throws FailureException, InterruptedException {
-    for (int tries = 1; ; tries++) {
+    for (int attempt = 1; ; attempt++) {
       awaitPermission();
       try {
-        return open().digest();
+        return loadHashes().digest();
       } catch (IOException e) {
-        recover(e, tries);
+        recover(e, attempt);
       }
     }
   }
@@ -82,145 +82,149 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
    */
   synchronized RemoteDisk disk() {
     if (disk.isEmpty()) {
-      DiskHashes list = hashes.orElseThrow();
-      disk = Optional.of(new RemoteDisk(list.geometry(), list.dataBlocks(), this, cache));
+      DiskHashes diskHashes = hashes.orElseThrow();
+      disk =
+          Optional.of(new RemoteDisk(diskHashes.geometry(), diskHashes.dataBlocks(), this, cache));
     }
     return disk.orElseThrow();
   }
 
-  private DiskHashes open() throws IOException, InterruptedException {
-    opening.lockInterruptibly();
+  private DiskHashes loadHashes() throws IOException, InterruptedException {
+    hashesLock.lockInterruptibly();
     try {
       if (hashes.isEmpty()) {
-        use(way -> hashes = Optional.of(way.agent().hashes(way.disk())));
+        withSession(session -> hashes = Optional.of(session.agent().hashes(session.disk())));
       }
       return hashes.orElseThrow();
     } finally {
-      opening.unlock();
+      hashesLock.unlock();
     }
   }
 
   @Override
   public void awaitPermission() throws FailureException, InterruptedException {
     try {
-      var unused = image.await();
+      var unused = lease.await();
     } catch (FailureException e) {
-      disk.ifPresent(RemoteDisk::forget);
+      disk.ifPresent(RemoteDisk::invalidateCache);
       throw e;
     }
-    if (disk.isPresent() && System.nanoTime() - answeredAtNanos > CACHE_TRUSTED_NANOS) {
-      confirmCache();
+    if (disk.isPresent() && System.nanoTime() - lastResponseNanos > CACHE_TTL_NANOS) {
+      revalidateCache();
     }
   }
 
   /** Checks that an agent can still serve the disk, and drops the disk's cached blocks if not. */
-  private void confirmCache() throws InterruptedException {
+  private void revalidateCache() throws InterruptedException {
     try {
-      use(way -> way.agent().hashes(way.disk()));
+      withSession(session -> session.agent().hashes(session.disk()));
     } catch (IOException e) {
-      disk.ifPresent(RemoteDisk::forget);
-      answeredAtNanos = System.nanoTime();
+      disk.ifPresent(RemoteDisk::invalidateCache);
+      lastResponseNanos = System.nanoTime();
     }
   }
 
   @Override
   public void fetch(BlockSet blocks, SegmentWriter writer)
       throws IOException, InterruptedException {
-    use(way -> way.session().read(hashes.orElseThrow(), blocks, writer));
+    withSession(session -> session.readSession().read(hashes.orElseThrow(), blocks, writer));
   }
 
   private interface SessionAction {
-    void on(AgentSession way) throws IOException, InterruptedException;
+    void run(AgentSession session) throws IOException, InterruptedException;
   }
 
-  private void use(SessionAction work) throws IOException, InterruptedException {
-    AgentSession way = route();
+  private void withSession(SessionAction action) throws IOException, InterruptedException {
+    AgentSession session = ensureSession();
     try {
-      work.on(way);
-      answeredAtNanos = System.nanoTime();
-      image.agentAnswers();
+      action.run(session);
+      lastResponseNanos = System.nanoTime();
+      lease.onAgentResponse();
     } catch (CorruptDataException e) {
-      image.offers().reject(way.disk().snapshotId(), e);
+      lease.sourceSelector().reject(session.disk().snapshotId(), e);
       // Close this session, so that the retry reads another copy of the corrupt snapshot.
-      leave(way);
+      discardSession(session);
 
       throw new IOException(e.getMessage(), e);
     } catch (AgentBusyException | TransferRefusedException e) {
       throw e;
     } catch (IOException e) {
-      leave(way);
+      discardSession(session);
       throw e;
     }
   }
 
-  private void leave(AgentSession way) {
-    route.compareAndSet(way, null);
-    way.session().close();
+  private void discardSession(AgentSession session) {
+    currentSession.compareAndSet(session, null);
+    session.readSession().close();
   }
 
-  private AgentSession route() throws IOException, InterruptedException {
-    routing.lockInterruptibly();
+  private AgentSession ensureSession() throws IOException, InterruptedException {
+    sessionLock.lockInterruptibly();
     try {
-      DownloadJson offer = image.await();
-      SnapshotId wanted = offer.disks().get(number).snapshotId();
-      AgentSession way = route.get();
-      if (way == null || !way.disk().snapshotId().equals(wanted)) {
-        closeRoute();
-        way = connect(offer);
-        route.set(way);
+      DownloadJson offer = lease.await();
+      SnapshotId snapshotId = offer.disks().get(diskIndex).snapshotId();
+      AgentSession session = currentSession.get();
+      if (session == null || !session.disk().snapshotId().equals(snapshotId)) {
+        closeSession();
+        session = connect(offer);
+        currentSession.set(session);
       }
-      return way;
+      return session;
     } catch (FailureException e) {
       throw new IOException(e.getMessage(), e);
     } finally {
-      routing.unlock();
+      sessionLock.unlock();
     }
   }
 
-  private AgentSession connect(DownloadJson answer) throws IOException, InterruptedException {
-    AgentTransferPermit offer = image.offers().offer(answer);
-    AgentClient agent = new AgentClient(offer);
-    AgentTransferPermit.OfferedDisk offered = offer.disks().get(number);
+  private AgentSession connect(DownloadJson offer) throws IOException, InterruptedException {
+    AgentTransferPermit permit = lease.sourceSelector().toPermit(offer);
+    AgentClient agent = new AgentClient(permit);
+    AgentTransferPermit.OfferedDisk offeredDisk = permit.disks().get(diskIndex);
     try {
       return new AgentSession(
-          agent, offered, agent.read(offered, AgentTransferPermit.transferOf(answer.transfer())));
+          agent,
+          offeredDisk,
+          agent.openReadSession(
+              offeredDisk, AgentTransferPermit.parseTransferMode(offer.transfer())));
     } catch (IOException e) {
       throw new IOException(
-          "cannot use the agent at %s: %s".formatted(answer.endpoint(), e.getMessage()), e);
+          "cannot use the agent at %s: %s".formatted(offer.endpoint(), e.getMessage()), e);
     }
   }
 
   @Override
-  public void recover(IOException problem, int tries)
+  public void recover(IOException failure, int attempt)
       throws FailureException, InterruptedException {
     // Request read permission again: access may have been revoked, or a repair may have replaced
     // the snapshot.
-    image.invalidate();
+    lease.invalidate();
     awaitPermission();
-    if (problem instanceof TransferRefusedException && tries > 1) {
-      image.warn("a read failed: " + problem.getMessage());
+    if (failure instanceof TransferRefusedException && attempt > 1) {
+      lease.warn("a read failed: " + failure.getMessage());
       throw new FailureException(
-          FailureCode.SOURCE_CORRUPT, String.valueOf(problem.getMessage()), problem);
+          FailureCode.SOURCE_CORRUPT, String.valueOf(failure.getMessage()), failure);
     }
-    if (tries > SILENT_TRIES) {
-      image.agentFails(problem);
+    if (attempt > SILENT_ATTEMPTS) {
+      lease.onAgentFailure(failure);
     }
-    if (tries > 1) {
+    if (attempt > 1) {
       TimeUnit.NANOSECONDS.sleep(
-          Backoff.CONNECTION.withJitter(tries - 1, ThreadLocalRandom.current()).toNanos());
+          Backoff.CONNECTION.withJitter(attempt - 1, ThreadLocalRandom.current()).toNanos());
     }
   }
 
-  private void closeRoute() {
-    AgentSession old = route.getAndSet(null);
-    if (old != null) {
-      old.session().close();
+  private void closeSession() {
+    AgentSession previous = currentSession.getAndSet(null);
+    if (previous != null) {
+      previous.readSession().close();
     }
   }
 
   @Override
   public void close() {
     disk.ifPresent(RemoteDisk::close);
-    closeRoute();
+    closeSession();
   }
 }

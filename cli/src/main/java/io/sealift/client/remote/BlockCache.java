@@ -20,17 +20,17 @@ final class BlockCache {
   private final Map<Key, Entry> entries = new HashMap<>();
 
   // The entries that hold data, least recently used first.
-  private final Set<Entry> filled = new LinkedHashSet<>();
-  private long bytes;
-  private long aheadBytes;
+  private final Set<Entry> lruEntries = new LinkedHashSet<>();
+  private long usedBytes;
+  private long readAheadBytes;
 
   private record Key(Object disk, int block) {}
 
   static final class Entry {
     private final Key key;
-    private final CompletableFuture<Optional<IOException>> ended = new CompletableFuture<>();
+    private final CompletableFuture<Optional<IOException>> completion = new CompletableFuture<>();
     private byte[] plain = {};
-    private int aheadBytes;
+    private int readAheadBytes;
     private boolean wasRead;
 
     private Entry(Key key) {
@@ -41,21 +41,21 @@ final class BlockCache {
      * Returns a future that completes when this block's fetch ends, with the error if the fetch
      * failed.
      */
-    CompletableFuture<Optional<IOException>> ended() {
-      return ended;
+    CompletableFuture<Optional<IOException>> completion() {
+      return completion;
     }
 
     /** Copies a part of the block. Returns false if it has not arrived, or was dropped. */
-    synchronized boolean copy(int from, byte[] into, int offset, int length) {
+    synchronized boolean copy(int from, byte[] target, int offset, int length) {
       if (plain.length > 0) {
-        System.arraycopy(plain, from, into, offset, length);
+        System.arraycopy(plain, from, target, offset, length);
       }
       return plain.length > 0;
     }
 
-    private synchronized byte[] swap(byte[] other) {
+    private synchronized byte[] swap(byte[] replacement) {
       byte[] old = plain;
-      plain = other;
+      plain = replacement;
       return old;
     }
   }
@@ -70,14 +70,14 @@ final class BlockCache {
 
   /**
    * Adds a placeholder for a block that is being fetched. The caller must {@link #fill} it or
-   * {@link #giveUp}.
+   * {@link #fail}.
    *
-   * @param ahead the block's size in bytes if it is fetched as read-ahead, and otherwise 0
+   * @param prefetchBytes the block's size in bytes if it is fetched as read-ahead, and otherwise 0
    */
-  synchronized Entry expect(Object disk, int block, int ahead) {
+  synchronized Entry addPlaceholder(Object disk, int block, int prefetchBytes) {
     Entry entry = new Entry(new Key(disk, block));
-    entry.aheadBytes = ahead;
-    aheadBytes += ahead;
+    entry.readAheadBytes = prefetchBytes;
+    readAheadBytes += prefetchBytes;
     entries.put(entry.key, entry);
     return entry;
   }
@@ -86,19 +86,19 @@ final class BlockCache {
    * Whether more read-ahead is allowed. It is capped at a quarter of the cache, so that readers do
    * not evict each other's unread blocks.
    */
-  synchronized boolean hasRoomAhead() {
-    return aheadBytes < maxBytes / 4;
+  synchronized boolean canReadAhead() {
+    return readAheadBytes < maxBytes / 4;
   }
 
   /** Marks a block as most recently used. Returns true for the first read of the block. */
-  synchronized boolean use(Entry entry) {
-    if (filled.remove(entry)) {
-      filled.add(entry);
+  synchronized boolean markRead(Entry entry) {
+    if (lruEntries.remove(entry)) {
+      lruEntries.add(entry);
     }
-    endAhead(entry);
-    boolean isFirst = !entry.wasRead;
+    releaseReadAhead(entry);
+    boolean isFirstRead = !entry.wasRead;
     entry.wasRead = true;
-    return isFirst;
+    return isFirstRead;
   }
 
   synchronized boolean wasRead(Object disk, int block) {
@@ -110,54 +110,54 @@ final class BlockCache {
    * bytes.
    */
   void fill(Entry entry, int size, VerifiedBlockBuffer block) {
-    byte[] plain = makeRoom(size);
+    byte[] plain = evictAndAllocate(size);
     System.arraycopy(block.plain(), 0, plain, 0, block.length());
     synchronized (this) {
       if (entries.get(entry.key) == entry) {
-        bytes += size - entry.swap(plain).length;
-        filled.add(entry);
+        usedBytes += size - entry.swap(plain).length;
+        lruEntries.add(entry);
       }
     }
-    entry.ended.complete(Optional.empty());
+    entry.completion.complete(Optional.empty());
   }
 
-  private synchronized byte[] makeRoom(int size) {
-    byte[] free = {};
-    while (bytes > maxBytes && free.length != size) {
-      free = remove(filled.iterator().next());
+  private synchronized byte[] evictAndAllocate(int size) {
+    byte[] evicted = {};
+    while (usedBytes > maxBytes && evicted.length != size) {
+      evicted = remove(lruEntries.iterator().next());
     }
-    return free.length == size ? free : new byte[size];
+    return evicted.length == size ? evicted : new byte[size];
   }
 
   /**
    * Removes the placeholder of a block that could not be fetched, and wakes the threads that wait
    * for it.
    */
-  synchronized void giveUp(Entry entry, Optional<IOException> problem) {
+  synchronized void fail(Entry entry, Optional<IOException> failure) {
     var unused = remove(entry);
-    entry.ended.complete(problem);
+    entry.completion.complete(failure);
   }
 
-  synchronized void drop(Object disk) {
+  synchronized void invalidate(Object disk) {
     for (Entry entry : List.copyOf(entries.values())) {
       if (entry.key.disk() == disk) {
         Arrays.fill(remove(entry), (byte) 0);
-        entry.ended.complete(Optional.empty());
+        entry.completion.complete(Optional.empty());
       }
     }
   }
 
   private byte[] remove(Entry entry) {
     entries.remove(entry.key, entry);
-    filled.remove(entry);
-    endAhead(entry);
+    lruEntries.remove(entry);
+    releaseReadAhead(entry);
     byte[] plain = entry.swap(new byte[0]);
-    bytes -= plain.length;
+    usedBytes -= plain.length;
     return plain;
   }
 
-  private void endAhead(Entry entry) {
-    aheadBytes -= entry.aheadBytes;
-    entry.aheadBytes = 0;
+  private void releaseReadAhead(Entry entry) {
+    readAheadBytes -= entry.readAheadBytes;
+    entry.readAheadBytes = 0;
   }
 }

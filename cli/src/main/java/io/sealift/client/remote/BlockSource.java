@@ -23,9 +23,9 @@ interface BlockSource {
   /**
    * Backs off after a failed fetch, or throws if the failure is permanent.
    *
-   * @param tries how often this reader has failed in a row, from 1
+   * @param attempt how often this reader has failed in a row, from 1
    * @throws FailureException with {@code TICKET_REFUSED} if access was revoked, or {@code
    *     SOURCE_CORRUPT} if the agent keeps refusing the block
    */
-  void recover(IOException problem, int tries) throws FailureException, InterruptedException;
+  void recover(IOException failure, int attempt) throws FailureException, InterruptedException;
 }

@@ -31,40 +31,41 @@ final class ImageReadLease {
    * How long a successful permission check is cached. Chosen so that reads stop within 10 seconds
    * of a revocation.
    */
-  private static final Duration GRANTED = Duration.ofSeconds(5);
+  private static final Duration GRANT_TTL = Duration.ofSeconds(5);
 
-  private static final Duration REFUSED = Duration.ofSeconds(2);
+  private static final Duration REFUSAL_TTL = Duration.ofSeconds(2);
 
-  private final String name;
-  private final UserMessages notes;
-  private final DownloadSourceSelector offers;
+  private final String imageName;
+  private final UserMessages messages;
+  private final DownloadSourceSelector sourceSelector;
   private final AtomicReference<String> lastWarning = new AtomicReference<>("");
   private final AtomicBoolean waitsForAgent = new AtomicBoolean();
   private volatile long validUntilNanos = System.nanoTime();
   private volatile boolean closed;
 
   // Guards the fields below.
-  private final Lock asking = new ReentrantLock();
+  private final Lock lock = new ReentrantLock();
   private Optional<DownloadJson> offer = Optional.empty();
-  private String state = "";
-  private String refusal = "";
+  private String lastStatus = "";
+  private String refusalReason = "";
 
-  ImageReadLease(SiteRequestRouter sites, ImageJson image, UserMessages notes) {
-    this.name = ImageNames.version(image);
-    this.notes = notes;
-    this.offers =
-        new DownloadSourceSelector(sites, image, () -> askOffice(sites, image), this::warn);
+  ImageReadLease(SiteRequestRouter sites, ImageJson image, UserMessages messages) {
+    this.imageName = ImageNames.version(image);
+    this.messages = messages;
+    this.sourceSelector =
+        new DownloadSourceSelector(sites, image, () -> askHeadOffice(sites, image), this::warn);
   }
 
-  static DownloadJson askOffice(SiteRequestRouter sites, ImageJson image)
+  static DownloadJson askHeadOffice(SiteRequestRouter sites, ImageJson image)
       throws IOException, InterruptedException {
     return sites
         .client()
-        .callWithin(RemoteImagePool.OFFICE_LIMIT, TransferApi.READ_IMAGE.of(image.imageId()));
+        .callWithin(
+            RemoteImagePool.HEAD_OFFICE_TIMEOUT, TransferApi.READ_IMAGE.of(image.imageId()));
   }
 
-  DownloadSourceSelector offers() {
-    return offers;
+  DownloadSourceSelector sourceSelector() {
+    return sourceSelector;
   }
 
   /**
@@ -72,44 +73,45 @@ final class ImageReadLease {
    * has expired. Waits indefinitely during an outage, and throws if access is refused.
    */
   DownloadJson await() throws FailureException, InterruptedException {
-    asking.lockInterruptibly();
+    lock.lockInterruptibly();
     try {
       if (validUntilNanos - System.nanoTime() <= 0) {
         for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST);
-            !isDecided(); ) {
+            !tryRenew(); ) {
           retries.pause();
         }
       }
-      return offer.orElseThrow(() -> new FailureException(FailureCode.TICKET_REFUSED, refusal));
+      return offer.orElseThrow(
+          () -> new FailureException(FailureCode.TICKET_REFUSED, refusalReason));
     } finally {
-      asking.unlock();
+      lock.unlock();
     }
   }
 
-  private boolean isDecided() throws InterruptedException {
+  private boolean tryRenew() throws InterruptedException {
     if (closed) {
       throw new InterruptedException("the image was closed");
     }
     try {
-      DownloadJson answer = offers.ask();
-      String notice = answer.notice().orElse("");
-      if (changes(notice)) {
-        note(notice.isEmpty() ? "reading from region " + answer.region() : notice);
+      DownloadJson response = sourceSelector.fetchOffer();
+      String notice = response.notice().orElse("");
+      if (updateStatus(notice)) {
+        info(notice.isEmpty() ? "reading from region " + response.region() : notice);
       }
-      offer = Optional.of(answer);
+      offer = Optional.of(response);
     } catch (IOException e) {
-      boolean isRefused = offers.isFinal(e);
+      boolean isRefused = sourceSelector.isFinal(e);
       String line = (isRefused ? "reads fail: " : "reads wait: ") + reason(e);
-      if (changes(line)) {
-        notes.warn(name + ": " + line);
+      if (updateStatus(line)) {
+        messages.warn(imageName + ": " + line);
       }
       if (!isRefused) {
         return false;
       }
       offer = Optional.empty();
-      refusal = reason(e);
+      refusalReason = reason(e);
     }
-    validUntilNanos = System.nanoTime() + (offer.isPresent() ? GRANTED : REFUSED).toNanos();
+    validUntilNanos = System.nanoTime() + (offer.isPresent() ? GRANT_TTL : REFUSAL_TTL).toNanos();
     return true;
   }
 
@@ -126,39 +128,39 @@ final class ImageReadLease {
     closed = true;
   }
 
-  static String reason(IOException problem) {
-    return problem instanceof FailureWithRemedy advised
-        ? advised.reason()
-        : String.valueOf(problem.getMessage());
+  static String reason(IOException failure) {
+    return failure instanceof FailureWithRemedy withRemedy
+        ? withRemedy.reason()
+        : String.valueOf(failure.getMessage());
   }
 
-  private boolean changes(String now) {
-    boolean isNew = !now.equals(state);
-    state = now;
+  private boolean updateStatus(String status) {
+    boolean isNew = !status.equals(lastStatus);
+    lastStatus = status;
     return isNew;
   }
 
-  void agentFails(IOException problem) {
+  void onAgentFailure(IOException failure) {
     if (!waitsForAgent.getAndSet(true)) {
-      warn("reads wait: " + reason(problem));
+      warn("reads wait: " + reason(failure));
     }
   }
 
-  void agentAnswers() {
+  void onAgentResponse() {
     if (waitsForAgent.getAndSet(false)) {
       lastWarning.set("");
-      note("reads continue");
+      info("reads continue");
     }
   }
 
   /** Prints a warning, unless it repeats the last one. */
   void warn(String line) {
     if (!lastWarning.getAndSet(line).equals(line)) {
-      notes.warn(name + ": " + line);
+      messages.warn(imageName + ": " + line);
     }
   }
 
-  private void note(String line) {
-    notes.accept(name + ": " + line);
+  private void info(String line) {
+    messages.accept(imageName + ": " + line);
   }
 }

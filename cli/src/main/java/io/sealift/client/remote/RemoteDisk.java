@@ -34,47 +34,48 @@ public final class RemoteDisk implements FileDisk.SparseFile {
    * The maximum number of parallel fetches per disk. It is below the agent's limit per access key,
    * so that one stalled host cannot use up that limit.
    */
-  private static final int CONNECTIONS = 4;
+  private static final int MAX_CONNECTIONS = 4;
 
   /** The maximum number of read-ahead requests for a sequential reader. */
-  private static final int REQUESTS_AHEAD = 3;
+  private static final int MAX_READ_AHEAD_REQUESTS = 3;
 
   /**
    * The latency below which the agent counts as nearby. Random reads then fetch single blocks,
    * because batching costs more than it saves.
    */
-  private static final long NEAR_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long LOW_LATENCY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final SnapshotGeometry geometry;
   private final int blockBytes;
-  private final int blocksInRequest;
+  private final int blocksPerRequest;
 
   // The blocks that hold data, numbered across the whole disk rather than within segments.
-  private final BitSet data = new BitSet();
+  private final BitSet dataBlocks = new BitSet();
   private final BlockSource source;
   private final BlockCache cache;
-  private final ThreadPoolExecutor fetching =
+  private final ThreadPoolExecutor fetchExecutor =
       new ThreadPoolExecutor(
-          CONNECTIONS,
-          CONNECTIONS,
+          MAX_CONNECTIONS,
+          MAX_CONNECTIONS,
           1,
           TimeUnit.MINUTES,
           new LinkedBlockingQueue<>(),
           task -> new Thread(task, "block-fetch"));
-  private volatile boolean isNear;
+  private volatile boolean isLowLatency;
 
-  RemoteDisk(SnapshotGeometry geometry, List<BlockSet> map, BlockSource source, BlockCache cache) {
+  RemoteDisk(
+      SnapshotGeometry geometry, List<BlockSet> blockSets, BlockSource source, BlockCache cache) {
     this.geometry = geometry;
     this.blockBytes = geometry.blockSizeBytes();
-    this.blocksInRequest = Math.max(1, BlockReadRequest.MAX_BYTES / blockBytes);
+    this.blocksPerRequest = Math.max(1, BlockReadRequest.MAX_BYTES / blockBytes);
     this.source = source;
     this.cache = cache;
-    for (BlockSet blocks : map) {
+    for (BlockSet blocks : blockSets) {
       for (int block : blocks.numbers()) {
-        data.set(blockAt(geometry.blockOffset(blocks.segment(), block)));
+        dataBlocks.set(blockAt(geometry.blockOffset(blocks.segment(), block)));
       }
     }
-    fetching.allowCoreThreadTimeOut(true);
+    fetchExecutor.allowCoreThreadTimeOut(true);
   }
 
   @Override
@@ -84,30 +85,30 @@ public final class RemoteDisk implements FileDisk.SparseFile {
 
   @Override
   public long nextData(long position) {
-    int block = data.nextSetBit(blockAt(position));
+    int block = dataBlocks.nextSetBit(blockAt(position));
     return Math.max(position, block < 0 ? sizeBytes() : (long) block * blockBytes);
   }
 
   @Override
   public long endOfData(long position) {
-    return Math.min(sizeBytes(), (long) data.nextClearBit(blockAt(position)) * blockBytes);
+    return Math.min(sizeBytes(), (long) dataBlocks.nextClearBit(blockAt(position)) * blockBytes);
   }
 
   @Override
-  public void read(long position, byte[] into, int offset, int length) throws FailureException {
+  public void read(long position, byte[] target, int offset, int length) throws FailureException {
     Objects.checkFromToIndex(position, position + length, sizeBytes());
     try {
       source.awaitPermission();
-      for (int done = 0; done < length; ) {
-        int block = blockAt(position + done);
-        int from = (int) ((position + done) % blockBytes);
-        int count = Math.min(length - done, blockBytes - from);
-        if (data.get(block)) {
-          copy(block, from, into, offset + done, count);
+      for (int bytesRead = 0; bytesRead < length; ) {
+        int block = blockAt(position + bytesRead);
+        int offsetInBlock = (int) ((position + bytesRead) % blockBytes);
+        int count = Math.min(length - bytesRead, blockBytes - offsetInBlock);
+        if (dataBlocks.get(block)) {
+          copyFromBlock(block, offsetInBlock, target, offset + bytesRead, count);
         } else {
-          Arrays.fill(into, offset + done, offset + done + count, (byte) 0);
+          Arrays.fill(target, offset + bytesRead, offset + bytesRead + count, (byte) 0);
         }
-        done += count;
+        bytesRead += count;
       }
     } catch (InterruptedException | RejectedExecutionException e) {
       throw interrupted(e);
@@ -119,15 +120,15 @@ public final class RemoteDisk implements FileDisk.SparseFile {
     return new FailureException(FailureCode.CANCELLED, "the read was interrupted", cause);
   }
 
-  private void copy(int block, int from, byte[] into, int offset, int length)
+  private void copyFromBlock(int block, int offsetInBlock, byte[] target, int offset, int length)
       throws FailureException, InterruptedException {
-    int tries = 0;
-    for (BlockCache.Entry entry = entry(block);
-        !entry.copy(from, into, offset, length);
-        entry = entry(block)) {
-      Optional<IOException> problem = await(entry);
-      if (problem.isPresent()) {
-        source.recover(problem.get(), ++tries);
+    int attempts = 0;
+    for (BlockCache.Entry entry = getOrRequest(block);
+        !entry.copy(offsetInBlock, target, offset, length);
+        entry = getOrRequest(block)) {
+      Optional<IOException> failure = await(entry);
+      if (failure.isPresent()) {
+        source.recover(failure.get(), ++attempts);
       }
       source.awaitPermission();
     }
@@ -139,7 +140,7 @@ public final class RemoteDisk implements FileDisk.SparseFile {
    */
   private static Optional<IOException> await(BlockCache.Entry entry) throws InterruptedException {
     try {
-      return entry.ended().get(1, TimeUnit.SECONDS);
+      return entry.completion().get(1, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       return Optional.empty();
     } catch (ExecutionException e) {
@@ -147,13 +148,17 @@ public final class RemoteDisk implements FileDisk.SparseFile {
     }
   }
 
-  private synchronized BlockCache.Entry entry(int block) {
+  private synchronized BlockCache.Entry getOrRequest(int block) {
     BlockCache.Entry entry =
         cache
             .find(this, block)
             .orElseGet(
-                () -> request(block, isNear && readBefore(block, 2) < 2 ? 1 : blocksInRequest, 0));
-    if (cache.use(entry)) {
+                () ->
+                    request(
+                        block,
+                        isLowLatency && countSequentialReads(block, 2) < 2 ? 1 : blocksPerRequest,
+                        0));
+    if (cache.markRead(entry)) {
       readAhead(block);
     }
     return entry;
@@ -164,27 +169,27 @@ public final class RemoteDisk implements FileDisk.SparseFile {
    * run.
    */
   private void readAhead(int block) {
-    int run = readBefore(block, REQUESTS_AHEAD * blocksInRequest);
-    int next = data.nextSetBit(block + 1);
-    for (int left = run < blocksInRequest ? 0 : run;
-        left > 0 && next >= 0 && cache.hasRoomAhead();
-        left--) {
-      if (cache.find(this, next).isEmpty()) {
-        var unused = request(next, blocksInRequest, blockBytes);
+    int sequentialBlocks = countSequentialReads(block, MAX_READ_AHEAD_REQUESTS * blocksPerRequest);
+    int nextBlock = dataBlocks.nextSetBit(block + 1);
+    for (int remaining = sequentialBlocks < blocksPerRequest ? 0 : sequentialBlocks;
+        remaining > 0 && nextBlock >= 0 && cache.canReadAhead();
+        remaining--) {
+      if (cache.find(this, nextBlock).isEmpty()) {
+        var unused = request(nextBlock, blocksPerRequest, blockBytes);
       }
-      next = data.nextSetBit(next + 1);
+      nextBlock = dataBlocks.nextSetBit(nextBlock + 1);
     }
   }
 
   /**
    * Detects sequential reading: counts the consecutive data blocks before {@code block} that were
-   * recently read, up to {@code most}.
+   * recently read, up to {@code max}.
    */
-  private int readBefore(int block, int most) {
+  private int countSequentialReads(int block, int max) {
     int count = 0;
-    for (int before = data.previousSetBit(block - 1);
-        count < most && cache.wasRead(this, before);
-        before = data.previousSetBit(before - 1)) {
+    for (int previous = dataBlocks.previousSetBit(block - 1);
+        count < max && cache.wasRead(this, previous);
+        previous = dataBlocks.previousSetBit(previous - 1)) {
       count++;
     }
     return count;
@@ -198,43 +203,43 @@ public final class RemoteDisk implements FileDisk.SparseFile {
    */
   private BlockCache.Entry request(int first, int count, int aheadBytes) {
     int segment = (int) ((long) first * blockBytes / geometry.segmentSizeBytes());
-    int start = (int) geometry.firstBlock(segment);
+    int segmentFirstBlock = (int) geometry.firstBlock(segment);
     BitSet numbers = new BitSet();
     Queue<BlockCache.Entry> entries = new ArrayDeque<>();
     for (int block = first;
-        block < Math.min(first + count, start + geometry.blocksIn(segment));
+        block < Math.min(first + count, segmentFirstBlock + geometry.blocksIn(segment));
         block++) {
-      if (data.get(block) && cache.find(this, block).isEmpty()) {
-        numbers.set(block - start);
-        entries.add(cache.expect(this, block, aheadBytes));
+      if (dataBlocks.get(block) && cache.find(this, block).isEmpty()) {
+        numbers.set(block - segmentFirstBlock);
+        entries.add(cache.addPlaceholder(this, block, aheadBytes));
       }
     }
-    BlockCache.Entry wanted = entries.element();
-    fetching.execute(() -> fetch(new BlockSet(geometry, segment, numbers), entries));
-    return wanted;
+    BlockCache.Entry firstEntry = entries.element();
+    fetchExecutor.execute(() -> fetch(new BlockSet(geometry, segment, numbers), entries));
+    return firstEntry;
   }
 
-  private void fetch(BlockSet blocks, Queue<BlockCache.Entry> missing) {
-    long began = System.nanoTime();
-    IOException problem = new IOException("the request for blocks has ended early");
+  private void fetch(BlockSet blocks, Queue<BlockCache.Entry> pendingEntries) {
+    long startNanos = System.nanoTime();
+    IOException failure = new IOException("the request for blocks has ended early");
     try {
       source.fetch(
           blocks,
           block -> {
-            if (System.nanoTime() - began < NEAR_NANOS) {
-              isNear = true;
+            if (System.nanoTime() - startNanos < LOW_LATENCY_NANOS) {
+              isLowLatency = true;
             }
-            cache.fill(missing.element(), blockBytes, block);
-            missing.remove();
+            cache.fill(pendingEntries.element(), blockBytes, block);
+            pendingEntries.remove();
           });
     } catch (IOException e) {
-      problem = e;
+      failure = e;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
       // Fail only the first missing block. Threads waiting for later blocks request them again.
-      for (BlockCache.Entry entry : missing) {
-        cache.giveUp(entry, entry == missing.peek() ? Optional.of(problem) : Optional.empty());
+      for (BlockCache.Entry entry : pendingEntries) {
+        cache.fail(entry, entry == pendingEntries.peek() ? Optional.of(failure) : Optional.empty());
       }
     }
   }
@@ -243,12 +248,12 @@ public final class RemoteDisk implements FileDisk.SparseFile {
     return Math.toIntExact(position / blockBytes);
   }
 
-  void forget() {
-    cache.drop(this);
+  void invalidateCache() {
+    cache.invalidate(this);
   }
 
   void close() {
-    fetching.shutdownNow();
-    forget();
+    fetchExecutor.shutdownNow();
+    invalidateCache();
   }
 }

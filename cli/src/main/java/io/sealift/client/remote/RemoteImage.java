@@ -14,13 +14,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * the handle is closed. Thread-safe.
  */
 public final class RemoteImage implements AutoCloseable {
-  private final ImageJson description;
+  private final ImageJson image;
   private final List<AgentBlockSource> disks;
   private final Runnable release;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  RemoteImage(ImageJson description, List<AgentBlockSource> disks, Runnable release) {
-    this.description = description;
+  RemoteImage(ImageJson image, List<AgentBlockSource> disks, Runnable release) {
+    this.image = image;
     this.disks = disks;
     this.release = release;
   }
@@ -28,28 +28,30 @@ public final class RemoteImage implements AutoCloseable {
   /**
    * Opens one of the image's disks. Waits during an outage, like {@link RemoteDisk#read}.
    *
-   * @param number 0 is the system disk
-   * @param digest the expected digest, if known. It pins the content, because the cluster could map
-   *     the image's id to other bytes
+   * @param diskIndex 0 is the system disk
+   * @param expectedDigest the expected digest, if known. It pins the content, because the cluster
+   *     could map the image's id to other bytes
    * @throws FailureException with {@code SOURCE_GONE} for an unknown number or another digest,
    *     {@code TICKET_REFUSED} if access is denied, {@code SOURCE_CORRUPT} for damaged data, or
    *     {@code CANCELLED} on an interrupt
    */
-  public RemoteDisk disk(int number, Optional<DiskDigest> digest) throws FailureException {
-    String version = ImageNames.version(description);
-    if (number >= disks.size()) {
+  public RemoteDisk disk(int diskIndex, Optional<DiskDigest> expectedDigest)
+      throws FailureException {
+    String version = ImageNames.version(image);
+    if (diskIndex >= disks.size()) {
       throw new FailureException(
-          FailureCode.SOURCE_GONE, "%s has no disk %d".formatted(version, number));
+          FailureCode.SOURCE_GONE, "%s has no disk %d".formatted(version, diskIndex));
     }
     try {
       // Check the digest before building the disk, because a forged size could exhaust the memory.
-      DiskDigest found = disks.get(number).digest();
-      if (!digest.orElse(found).equals(found)) {
+      DiskDigest actualDigest = disks.get(diskIndex).digest();
+      if (!expectedDigest.orElse(actualDigest).equals(actualDigest)) {
         throw new FailureException(
             FailureCode.SOURCE_GONE,
-            "disk %d of %s does not have the digest %s".formatted(number, version, digest.get()));
+            "disk %d of %s does not have the digest %s"
+                .formatted(diskIndex, version, expectedDigest.get()));
       }
-      return disks.get(number).disk();
+      return disks.get(diskIndex).disk();
     } catch (InterruptedException e) {
       throw RemoteDisk.interrupted(e);
     }

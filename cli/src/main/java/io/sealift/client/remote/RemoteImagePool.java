@@ -45,60 +45,63 @@ public final class RemoteImagePool implements AutoCloseable {
    * The interval of the sweep that closes unused images. An image is closed one to two intervals
    * after its last reader leaves.
    */
-  private static final Duration IDLE = Duration.ofMinutes(1);
+  private static final Duration IDLE_SWEEP_INTERVAL = Duration.ofMinutes(1);
 
   /**
    * The timeout for requests to a coordinator, which is asked when the site does not know an image.
    * It is short, so that such a lookup fails within 5 seconds even if the head office is
    * unreachable.
    */
-  static final Duration OFFICE_LIMIT = Duration.ofSeconds(4);
+  static final Duration HEAD_OFFICE_TIMEOUT = Duration.ofSeconds(4);
 
   private static final class OpenImage {
-    final ImageJson description;
-    final ImageReadLease access;
+    final ImageJson image;
+    final ImageReadLease lease;
     final List<AgentBlockSource> disks = new ArrayList<>();
-    int readers;
+    int readerCount;
     boolean wasUsed;
 
-    OpenImage(ImageJson description, ImageReadLease access) {
-      this.description = description;
-      this.access = access;
+    OpenImage(ImageJson image, ImageReadLease lease) {
+      this.image = image;
+      this.lease = lease;
     }
 
     void close() {
       disks.forEach(AgentBlockSource::close);
-      access.close();
+      lease.close();
     }
   }
 
   private final SiteRequestRouter sites;
   private final ApiClient client;
   private final String region;
-  private final Predicate<ImageJson> chosen;
-  private final UserMessages notes;
+  private final Predicate<ImageJson> imageFilter;
+  private final UserMessages messages;
   private final BlockCache cache =
       new BlockCache(Math.min(CACHE_BYTES, Runtime.getRuntime().maxMemory() * 2 / 3));
-  private final Map<ImageId, OpenImage> opened = new HashMap<>();
+  private final Map<ImageId, OpenImage> openImages = new HashMap<>();
 
   private final AtomicReference<String> lastRefusal = new AtomicReference<>("");
-  private final Worker sweep = SystemRuntime.INSTANCE.worker("idle-images");
+  private final Worker idleSweeper = SystemRuntime.INSTANCE.worker("idle-images");
 
   /**
    * Creates a pool that opens images on demand.
    *
-   * @param chosen selects the images to offer; rejected images are reported as not found
-   * @param notes receives a message when reads stall, fail or switch to another region; may be
+   * @param imageFilter selects the images to offer; rejected images are reported as not found
+   * @param messages receives a message when reads stall, fail or switch to another region; may be
    *     called on any thread
    */
   public RemoteImagePool(
-      SiteRequestRouter sites, String region, Predicate<ImageJson> chosen, UserMessages notes) {
+      SiteRequestRouter sites,
+      String region,
+      Predicate<ImageJson> imageFilter,
+      UserMessages messages) {
     this.sites = sites;
     this.client = sites.client();
     this.region = region;
-    this.chosen = chosen.and(image -> image.region().value().equals(region));
-    this.notes = notes;
-    sweep.repeat(IDLE, IDLE, this::closeIdle);
+    this.imageFilter = imageFilter.and(image -> image.region().value().equals(region));
+    this.messages = messages;
+    idleSweeper.repeat(IDLE_SWEEP_INTERVAL, IDLE_SWEEP_INTERVAL, this::closeIdle);
   }
 
   /**
@@ -125,24 +128,26 @@ public final class RemoteImagePool implements AutoCloseable {
    *     on an interrupt
    */
   public List<ImageJson> list() throws FailureException {
-    return ask(this::listAtSite, this::listAtOffice).orElseThrow(this::unknown).stream()
-        .filter(chosen)
+    return askWithRetries(this::listAtSite, this::listAtHeadOffice)
+        .orElseThrow(this::notFound)
+        .stream()
+        .filter(imageFilter)
         .filter(RemoteImagePool::isReadable)
         .toList();
   }
 
   private List<ImageJson> listAtSite(SiteClient site) throws IOException, InterruptedException {
-    SiteImageCatalog all = site.list(Optional.empty());
-    return all.images().stream()
+    SiteImageCatalog catalog = site.list(Optional.empty());
+    return catalog.images().stream()
         .map(SiteImage::image)
-        .sorted(Comparator.comparing(image -> !image.owner().equals(all.account())))
+        .sorted(Comparator.comparing(image -> !image.owner().equals(catalog.account())))
         .toList();
   }
 
-  private List<ImageJson> listAtOffice() throws IOException, InterruptedException {
+  private List<ImageJson> listAtHeadOffice() throws IOException, InterruptedException {
     List<ImageJson> images = new ArrayList<>();
-    ListFilter own = ListFilter.NONE.region(region);
-    for (ListFilter filter : List.of(own, own.shared())) {
+    ListFilter regionFilter = ListFilter.NONE.region(region);
+    for (ListFilter filter : List.of(regionFilter, regionFilter.shared())) {
       images.addAll(client.call(ImageApi.LIST_IMAGES, filter).images());
     }
     return images;
@@ -164,56 +169,56 @@ public final class RemoteImagePool implements AutoCloseable {
    */
   public RemoteImage open(ImageId id) throws FailureException {
     synchronized (this) {
-      OpenImage known = opened.get(id);
-      if (known != null) {
-        return share(known);
+      OpenImage openImage = openImages.get(id);
+      if (openImage != null) {
+        return newHandle(openImage);
       }
     }
-    ImageJson description =
-        ask(
+    ImageJson image =
+        askWithRetries(
                 site -> site.describe(id),
-                () -> client.callWithin(OFFICE_LIMIT, ImageApi.GET_IMAGE.of(id)))
-            .filter(chosen)
-            .orElseThrow(this::unknown);
-    int disks = description.disks().size();
-    if (disks == 0) {
+                () -> client.callWithin(HEAD_OFFICE_TIMEOUT, ImageApi.GET_IMAGE.of(id)))
+            .filter(imageFilter)
+            .orElseThrow(this::notFound);
+    int diskCount = image.disks().size();
+    if (diskCount == 0) {
       // An image whose copy has failed lists no disks, but may still be readable from the source
       // region. Request a download to learn the number of disks.
-      disks =
-          ask(site -> site.offer(id), () -> ImageReadLease.askOffice(sites, description))
-              .orElseThrow(this::unknown)
+      diskCount =
+          askWithRetries(site -> site.offer(id), () -> ImageReadLease.askHeadOffice(sites, image))
+              .orElseThrow(this::notFound)
               .disks()
               .size();
     }
-    return add(id, description, disks);
+    return add(id, image, diskCount);
   }
 
-  private synchronized RemoteImage add(ImageId id, ImageJson description, int disks) {
+  private synchronized RemoteImage add(ImageId id, ImageJson imageJson, int diskCount) {
     OpenImage image =
-        opened.computeIfAbsent(
-            id, any -> new OpenImage(description, new ImageReadLease(sites, description, notes)));
-    while (image.disks.size() < disks) {
-      image.disks.add(new AgentBlockSource(image.access, image.disks.size(), cache));
+        openImages.computeIfAbsent(
+            id, key -> new OpenImage(imageJson, new ImageReadLease(sites, imageJson, messages)));
+    while (image.disks.size() < diskCount) {
+      image.disks.add(new AgentBlockSource(image.lease, image.disks.size(), cache));
     }
-    return share(image);
+    return newHandle(image);
   }
 
-  private RemoteImage share(OpenImage image) {
-    image.readers++;
-    return new RemoteImage(image.description, List.copyOf(image.disks), () -> release(image));
+  private RemoteImage newHandle(OpenImage image) {
+    image.readerCount++;
+    return new RemoteImage(image.image, List.copyOf(image.disks), () -> release(image));
   }
 
   private synchronized void release(OpenImage image) {
-    image.readers--;
+    image.readerCount--;
     image.wasUsed = true;
   }
 
   private synchronized void closeIdle() {
-    for (Iterator<OpenImage> all = opened.values().iterator(); all.hasNext(); ) {
-      OpenImage image = all.next();
-      if (image.readers == 0 && !image.wasUsed) {
+    for (Iterator<OpenImage> iterator = openImages.values().iterator(); iterator.hasNext(); ) {
+      OpenImage image = iterator.next();
+      if (image.readerCount == 0 && !image.wasUsed) {
         image.close();
-        all.remove();
+        iterator.remove();
       }
       image.wasUsed = false;
     }
@@ -221,7 +226,7 @@ public final class RemoteImagePool implements AutoCloseable {
 
   // Returns a generic "no such image" error, because the coordinator's message may name images that
   // this server does not offer.
-  private FailureException unknown() {
+  private FailureException notFound() {
     return new FailureException(
         FailureCode.SOURCE_GONE, "this server has no such image in region " + region);
   }
@@ -230,23 +235,25 @@ public final class RemoteImagePool implements AutoCloseable {
    * Asks the site or the coordinator, retrying during outages. Empty if the image is not found.
    * Takes no lock, so callers do not block each other.
    */
-  private <A> Optional<A> ask(
+  private <A> Optional<A> askWithRetries(
       SiteRequestRouter.SiteCall<A> atSite,
-      SiteRequestRouter.HeadOfficeCall<A, IOException> atOffice)
+      SiteRequestRouter.HeadOfficeCall<A, IOException> atHeadOffice)
       throws FailureException {
     try {
       for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
           ;
           retries.pause()) {
         try {
-          return Optional.of(sites.ask(Optional.of(region), atSite, atOffice));
+          return Optional.of(sites.ask(Optional.of(region), atSite, atHeadOffice));
         } catch (IOException e) {
-          if (e instanceof RestFailure no && no.isFinalRefusal() && no.isNotFound()) {
+          if (e instanceof RestFailure refusal
+              && refusal.isFinalRefusal()
+              && refusal.isNotFound()) {
             return Optional.empty();
           }
           String reason = ImageReadLease.reason(e);
           if (!lastRefusal.getAndSet(reason).equals(reason)) {
-            notes.warn(reason);
+            messages.warn(reason);
           }
           if (RestFailure.isFinalRefusal(e)) {
             throw new FailureException(FailureCode.TICKET_REFUSED, reason, e);
@@ -260,10 +267,10 @@ public final class RemoteImagePool implements AutoCloseable {
 
   @Override
   public void close() {
-    sweep.close();
+    idleSweeper.close();
     synchronized (this) {
-      opened.values().forEach(OpenImage::close);
-      opened.clear();
+      openImages.values().forEach(OpenImage::close);
+      openImages.clear();
     }
   }
 }

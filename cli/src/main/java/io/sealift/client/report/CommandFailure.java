@@ -76,7 +76,7 @@ public final class CommandFailure extends Exception implements FailureWithRemedy
 
   @Override
   public String getMessage() {
-    return remedy.map(command -> command.after(reason())).orElse(reason());
+    return remedy.map(command -> command.appendTo(reason())).orElse(reason());
   }
 
   public ExitCode exitCode() {

@@ -29,7 +29,7 @@ public interface FailureWithRemedy {
     }
 
     protected IoFailure(String text, Optional<Remedy> remedy, @Nullable Throwable cause) {
-      super(remedy.map(command -> command.after(text)).orElse(text), cause);
+      super(remedy.map(command -> command.appendTo(text)).orElse(text), cause);
       this.text = text;
       this.remedy = remedy;
     }

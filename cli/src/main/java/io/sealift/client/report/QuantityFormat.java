@@ -7,14 +7,14 @@ import java.util.Locale;
 
 /** Formats sizes, rates and durations in human-readable form. */
 public final class QuantityFormat {
-  private static final long[] TIME_UNITS = {86_400, 3_600, 60, 1};
-  private static final String[] TIME_NAMES = {"d", "h", "min", "s"};
+  private static final long[] SECONDS_PER_UNIT = {86_400, 3_600, 60, 1};
+  private static final String[] UNIT_NAMES = {"d", "h", "min", "s"};
 
   private QuantityFormat() {}
 
   /** Formats a byte count, such as {@code 1.5 GiB}. */
   public static String bytes(long count) {
-    return ByteSize.rounded(count);
+    return ByteSize.formatRounded(count);
   }
 
   /** Formats a transfer rate, such as {@code 350.0 MiB/s}. */
@@ -35,7 +35,7 @@ public final class QuantityFormat {
    * Formats a transferred amount with its rate, such as {@code 1.5 GiB at 350.0 MiB/s}, or {@code 0
    * B}.
    */
-  public static String moved(long bytes, Duration elapsed) {
+  public static String bytesAtRate(long bytes, Duration elapsed) {
     return bytes == 0 ? bytes(0) : bytes(bytes) + " at " + rate(bytes, elapsed);
   }
 
@@ -43,17 +43,20 @@ public final class QuantityFormat {
   public static String sent(long sentBytes, long totalBytes) {
     // Cap at the total, because encryption adds a few bytes to each sent block.
     long sent = Math.min(sentBytes, totalBytes);
-    long saved = 100 * (totalBytes - sent) / Math.max(1, totalBytes);
+    long savedPercent = 100 * (totalBytes - sent) / Math.max(1, totalBytes);
     return "%s of %s sent%s"
-        .formatted(bytes(sent), bytes(totalBytes), saved == 0 ? "" : ", " + saved + " % saved");
+        .formatted(
+            bytes(sent),
+            bytes(totalBytes),
+            savedPercent == 0 ? "" : ", " + savedPercent + " % saved");
   }
 
   /** Formats a duration, such as {@code 50 s}, {@code 3 min 20 s} or {@code 1 h 5 min}. */
   public static String duration(long seconds) {
-    int unit = unit(seconds);
-    long rest = unit + 1 < TIME_UNITS.length ? seconds % TIME_UNITS[unit] : 0;
-    long next = rest == 0 ? 0 : rest / TIME_UNITS[unit + 1];
-    return inUnit(seconds, unit) + (next == 0 ? "" : " " + inUnit(rest, unit + 1));
+    int unit = largestUnit(seconds);
+    long remainder = unit + 1 < SECONDS_PER_UNIT.length ? seconds % SECONDS_PER_UNIT[unit] : 0;
+    long nextUnitCount = remainder == 0 ? 0 : remainder / SECONDS_PER_UNIT[unit + 1];
+    return inUnit(seconds, unit) + (nextUnitCount == 0 ? "" : " " + inUnit(remainder, unit + 1));
   }
 
   /**
@@ -62,19 +65,19 @@ public final class QuantityFormat {
    */
   public static String age(Instant time, Instant now) {
     long seconds = Duration.between(time, now).toSeconds();
-    String length = inUnit(Math.abs(seconds), unit(Math.abs(seconds)));
+    String length = inUnit(Math.abs(seconds), largestUnit(Math.abs(seconds)));
     return seconds < 0 ? "in " + length : length + " ago";
   }
 
-  private static int unit(long seconds) {
+  private static int largestUnit(long seconds) {
     int unit = 0;
-    while (unit < TIME_UNITS.length - 1 && seconds < TIME_UNITS[unit]) {
+    while (unit < SECONDS_PER_UNIT.length - 1 && seconds < SECONDS_PER_UNIT[unit]) {
       unit++;
     }
     return unit;
   }
 
   private static String inUnit(long seconds, int unit) {
-    return seconds / TIME_UNITS[unit] + " " + TIME_NAMES[unit];
+    return seconds / SECONDS_PER_UNIT[unit] + " " + UNIT_NAMES[unit];
   }
 }

@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 public record UserMessages(Consumer<String> lines, Consumer<String> warnings)
     implements Consumer<String> {
 
-  /** Creates an instance that sends both ordinary messages and warnings to {@code all}. */
-  public static UserMessages to(Consumer<String> all) {
-    return new UserMessages(all, all);
+  /** Creates an instance that sends both ordinary messages and warnings to {@code consumer}. */
+  public static UserMessages to(Consumer<String> consumer) {
+    return new UserMessages(consumer, consumer);
   }
 
   @Override

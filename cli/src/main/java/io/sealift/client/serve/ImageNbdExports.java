@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * against a compromised head office. Safe for use by many threads.
  */
 public record ImageNbdExports(RemoteImagePool images) implements NbdExports {
-  private static final Pattern NAME =
+  private static final Pattern EXPORT_NAME =
       Pattern.compile("(m-[a-z0-9]{1,32})/(\\d{1,2})(?:/(sld1-[0-9a-f]{64}))?");
 
   /** The names of an image's exports; the system disk is first. */
@@ -45,17 +45,17 @@ public record ImageNbdExports(RemoteImagePool images) implements NbdExports {
 
   @Override
   public Export open(String name) throws FailureException {
-    Matcher parts = NAME.matcher(name);
-    if (!parts.matches()) {
+    Matcher matcher = EXPORT_NAME.matcher(name);
+    if (!matcher.matches()) {
       throw new FailureException(
           FailureCode.SOURCE_GONE, "name an export as IMAGE_ID/DISK; 'nbdinfo --list' shows them");
     }
-    RemoteImage image = images.open(new ImageId(parts.group(1)));
+    RemoteImage image = images.open(new ImageId(matcher.group(1)));
     try {
       return new Export(
           image.disk(
-              Integer.parseInt(parts.group(2)),
-              Optional.ofNullable(parts.group(3)).map(DiskDigest::new)),
+              Integer.parseInt(matcher.group(2)),
+              Optional.ofNullable(matcher.group(3)).map(DiskDigest::new)),
           image::close);
     } catch (FailureException e) {
       image.close();

@@ -34,11 +34,11 @@ import java.util.Set;
  * be written, the cache is kept only in memory. Safe for use by many threads.
  */
 public final class KnownSitesCache {
-  private static final Duration STALE = Duration.ofDays(1);
+  private static final Duration REFRESH_INTERVAL = Duration.ofDays(1);
 
   private final ApiClient client;
   private final Optional<Path> file;
-  private volatile Optional<CachedSites> known;
+  private volatile Optional<CachedSites> cached;
   private volatile boolean isWritten;
 
   /**
@@ -69,13 +69,14 @@ public final class KnownSitesCache {
   public KnownSitesCache(ApiClient client, Map<String, String> environment) {
     this.client = client;
     file = file(environment, client.endpoint().toString(), client.accessKey().id());
-    known = file.flatMap(KnownSitesCache::read);
+    cached = file.flatMap(KnownSitesCache::read);
   }
 
   private static Optional<Path> file(
       Map<String, String> environment, String endpoint, String accessKeyId) {
     String name = fileName(endpoint + accessKeyId) + ".json";
-    return SavedContexts.directory(environment).map(own -> own.resolve("sites").resolve(name));
+    return SavedContexts.directory(environment)
+        .map(configDirectory -> configDirectory.resolve("sites").resolve(name));
   }
 
   private static Optional<CachedSites> read(Path file) {
@@ -103,20 +104,21 @@ public final class KnownSitesCache {
    * Falls back to the sites cached for another access key of this cluster, when a new key is first
    * used during an outage. Returns false if there are none.
    */
-  synchronized boolean borrow() {
+  synchronized boolean loadFromOtherKey() {
     try {
-      if (known.isEmpty() && file.isPresent()) {
-        String cluster = fileName(client.endpoint().toString());
-        known =
-            Directories.list(Directories.of(file.get())).stream()
-                .filter(other -> String.valueOf(other.getFileName()).startsWith(cluster))
-                .max(Comparator.comparing(other -> other.toFile().lastModified()))
+      if (cached.isEmpty() && file.isPresent()) {
+        String clusterPrefix = fileName(client.endpoint().toString());
+        cached =
+            Directories.list(Directories.parentOf(file.get())).stream()
+                .filter(
+                    candidate -> String.valueOf(candidate.getFileName()).startsWith(clusterPrefix))
+                .max(Comparator.comparing(candidate -> candidate.toFile().lastModified()))
                 .flatMap(KnownSitesCache::read);
       }
     } catch (IOException e) {
       return false;
     }
-    return known.isPresent();
+    return cached.isPresent();
   }
 
   /** Throws if the cache file exists but needs a newer release of Sealift. */
@@ -130,8 +132,8 @@ public final class KnownSitesCache {
     return text.replaceAll("[^A-Za-z0-9.-]+", "_");
   }
 
-  public Optional<CachedSites> known() {
-    return known;
+  public Optional<CachedSites> cached() {
+    return cached;
   }
 
   /**
@@ -139,9 +141,9 @@ public final class KnownSitesCache {
    * waits some seconds until the online sites have applied all changes.
    */
   public SitesJson refresh() throws IOException, InterruptedException {
-    SitesJson answer = client.call(RegionApi.LIST_SITES);
-    save(answer);
-    return answer;
+    SitesJson sites = client.call(RegionApi.LIST_SITES);
+    save(sites);
+    return sites;
   }
 
   /**
@@ -149,20 +151,20 @@ public final class KnownSitesCache {
    *
    * @throws IOException if the answer moves the access key to another account
    */
-  synchronized void save(SitesJson answer) throws IOException {
+  synchronized void save(SitesJson sites) throws IOException {
     // Read the file again, because another process may have saved further agents.
     Optional<CachedSites> saved = file.flatMap(KnownSitesCache::read);
-    requireSameAccount(saved, answer.session().accountId());
-    CachedSites merged = merge(saved.or(() -> known), answer);
-    known = Optional.of(merged);
+    requireSameAccount(saved, sites.session().accountId());
+    CachedSites merged = merge(saved.or(() -> cached), sites);
+    cached = Optional.of(merged);
     try {
       if (file.isPresent()) {
-        Directories.createPrivate(Directories.of(file.get()));
-        var shared = ClientStateFileCodec.file(file.get(), CachedSites.class).asShared();
+        Directories.createPrivate(Directories.parentOf(file.get()));
+        var stateFile = ClientStateFileCodec.file(file.get(), CachedSites.class).asShared();
         if (Files.isReadable(file.get())) {
-          shared.update(merged);
+          stateFile.update(merged);
         } else {
-          shared.write(merged);
+          stateFile.write(merged);
         }
         isWritten = true;
       }
@@ -175,18 +177,18 @@ public final class KnownSitesCache {
    * An access key never changes its account. If its secret names none, the first answer on this
    * host counts, as with SSH's known hosts.
    */
-  private void requireSameAccount(Optional<CachedSites> saved, AccountId claimed)
+  private void requireSameAccount(Optional<CachedSites> saved, AccountId claimedAccount)
       throws IOException {
-    AccountId own =
+    AccountId expectedAccount =
         client
             .accessKey()
             .account()
             .or(() -> saved.map(sites -> sites.session().accountId()))
-            .orElse(claimed);
-    if (!own.equals(claimed)) {
+            .orElse(claimedAccount);
+    if (!expectedAccount.equals(claimedAccount)) {
       throw new UntrustedImageException(
           "the cluster says that access key %s belongs to account %s, but it belongs to %s; tell your administrator, because the head office may be compromised"
-              .formatted(client.accessKey().id(), claimed, own));
+              .formatted(client.accessKey().id(), claimedAccount, expectedAccount));
     }
   }
 
@@ -205,7 +207,7 @@ public final class KnownSitesCache {
       if (file.isEmpty()
           || Duration.between(Files.getLastModifiedTime(file.get()).toInstant(), now)
                   .abs()
-                  .compareTo(STALE)
+                  .compareTo(REFRESH_INTERVAL)
               < 0) {
         return false;
       }
@@ -221,24 +223,24 @@ public final class KnownSitesCache {
    * Merges a coordinator's site list into the cache. Agents of removed regions are kept, so that
    * VMs there can still start. Old signing keys are kept for sites that have not caught up yet.
    */
-  public static CachedSites merge(Optional<CachedSites> old, SitesJson answer) {
+  public static CachedSites merge(Optional<CachedSites> previous, SitesJson response) {
     Map<RegionId, SavedSite> sites = new LinkedHashMap<>();
-    for (SavedSite site : old.map(CachedSites::sites).orElse(List.of())) {
+    for (SavedSite site : previous.map(CachedSites::sites).orElse(List.of())) {
       if (!site.agents().isEmpty()) {
         sites.put(
             site.region(), new SavedSite(site.region(), site.agents(), site.signingKeys(), false));
       }
     }
-    for (SiteJson site : answer.sites()) {
-      SavedSite before = sites.get(site.region());
-      Set<String> keys = new LinkedHashSet<>(answer.signingKeys());
-      if (before != null && (site.agents().isEmpty() || site.behind().isPresent())) {
-        keys.addAll(before.signingKeys());
+    for (SiteJson site : response.sites()) {
+      SavedSite previousSite = sites.get(site.region());
+      Set<String> keys = new LinkedHashSet<>(response.signingKeys());
+      if (previousSite != null && (site.agents().isEmpty() || site.behind().isPresent())) {
+        keys.addAll(previousSite.signingKeys());
       }
       List<SiteAgentJson> agents =
-          before != null && site.agents().isEmpty() ? before.agents() : site.agents();
+          previousSite != null && site.agents().isEmpty() ? previousSite.agents() : site.agents();
       sites.put(site.region(), new SavedSite(site.region(), agents, List.copyOf(keys), true));
     }
-    return new CachedSites(answer.session(), List.copyOf(sites.values()));
+    return new CachedSites(response.session(), List.copyOf(sites.values()));
   }
 }

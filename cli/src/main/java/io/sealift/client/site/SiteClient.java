@@ -40,20 +40,20 @@ import javax.net.ssl.SSLException;
  * other exception means that no trustworthy response arrived. Thread-safe.
  */
 public final class SiteClient {
-  private final SavedSite saved;
+  private final SavedSite site;
   private final AccountId account;
-  private final ClientTunnels login;
-  private final UserMessages notes;
-  private final AtomicBoolean isAlone = new AtomicBoolean();
+  private final ClientTunnels tunnels;
+  private final UserMessages messages;
+  private final AtomicBoolean isOffline = new AtomicBoolean();
   private volatile Optional<SiteConnection> connection = Optional.empty();
 
-  private record Reply<A>(SiteConnection from, A answer) {}
+  private record Reply<A>(SiteConnection connection, A response) {}
 
-  SiteClient(SavedSite saved, AccountId account, ClientTunnels login, UserMessages notes) {
-    this.saved = saved;
+  SiteClient(SavedSite site, AccountId account, ClientTunnels tunnels, UserMessages messages) {
+    this.site = site;
     this.account = account;
-    this.login = login;
-    this.notes = notes;
+    this.tunnels = tunnels;
+    this.messages = messages;
   }
 
   /** Authenticates an agent as a member of the region, and returns its handshake response. */
@@ -63,20 +63,20 @@ public final class SiteClient {
   }
 
   public String region() {
-    return saved.region().value();
+    return site.region().value();
   }
 
   /** Whether the site last reported that it has no contact with a coordinator. */
-  boolean isAlone() {
-    return isAlone.get();
+  boolean isOffline() {
+    return isOffline.get();
   }
 
   /**
    * Whether any agent of the site is reachable and authentic. Prints nothing, and sends no
    * credentials.
    */
-  boolean answers() throws InterruptedException {
-    for (SiteAgentJson agent : saved.agents()) {
+  boolean isReachable() throws InterruptedException {
+    for (SiteAgentJson agent : site.agents()) {
       try {
         // This is asked while no coordinator answers, so a tunnel would only cost time.
         var direct =
@@ -86,7 +86,7 @@ public final class SiteClient {
                 agent.others(),
                 Optional.empty(),
                 Optional.empty());
-        var unused = SiteConnection.greet(saved.region(), direct, login);
+        var unused = SiteConnection.greet(site.region(), direct, tunnels);
         return true;
       } catch (IOException e) {
         // Ignore this agent's failure, and try the next agent.
@@ -101,13 +101,13 @@ public final class SiteClient {
    * @throws RestFailure if the site refuses the access key
    */
   public String check() throws IOException, InterruptedException {
-    var unused = images(SiteImageCatalog.choiceFor("none"));
+    var unused = findImages(SiteImageCatalog.selectorFor("none"));
     return region();
   }
 
   /** Returns the images that the access key may see, or only those with this name. */
   public SiteImageCatalog list(Optional<String> name) throws IOException, InterruptedException {
-    return catalog(images(new ImageSelector(name, Optional.empty())));
+    return catalog(findImages(new ImageSelector(name, Optional.empty())));
   }
 
   /**
@@ -116,7 +116,7 @@ public final class SiteClient {
    * @throws RestFailure with status 404 unless exactly one image matches
    */
   public ImageFound show(String text) throws IOException, InterruptedException {
-    return SiteImageCatalog.found(text, find(text));
+    return SiteImageCatalog.toLookupResult(text, find(text));
   }
 
   /**
@@ -125,12 +125,12 @@ public final class SiteClient {
    * @throws RestFailure with status 404 unless exactly one image matches, or with the reason why
    *     the image cannot be read
    */
-  public ImageFound readable(String text) throws IOException, InterruptedException {
-    return SiteImageCatalog.found(text, granted(find(text)));
+  public ImageFound findReadable(String text) throws IOException, InterruptedException {
+    return SiteImageCatalog.toLookupResult(text, requireReadable(find(text)));
   }
 
   private SiteImage find(String text) throws IOException, InterruptedException {
-    return catalog(images(SiteImageCatalog.choiceFor(text))).find(text);
+    return catalog(findImages(SiteImageCatalog.selectorFor(text))).find(text);
   }
 
   /**
@@ -138,7 +138,9 @@ public final class SiteClient {
    * describes the image that has replaced it.
    */
   public ImageJson describe(ImageId id) throws IOException, InterruptedException {
-    return catalog(images(new ImageSelector(Optional.empty(), Optional.of(id)))).find(id).image();
+    return catalog(findImages(new ImageSelector(Optional.empty(), Optional.of(id))))
+        .find(id)
+        .image();
   }
 
   /**
@@ -149,94 +151,96 @@ public final class SiteClient {
    *     cannot be read
    */
   public DownloadJson offer(ImageId id) throws IOException, InterruptedException {
-    Reply<SiteImages> reply = images(new ImageSelector(Optional.empty(), Optional.of(id)));
-    SiteImage entry = granted(catalog(reply).find(id));
+    Reply<SiteImages> reply = findImages(new ImageSelector(Optional.empty(), Optional.of(id)));
+    SiteImage siteImage = requireReadable(catalog(reply).find(id));
     List<DownloadDiskJson> disks = new ArrayList<>();
-    for (ImageJson.ImageDisk disk : entry.image().disks()) {
+    for (ImageJson.ImageDisk disk : siteImage.image().disks()) {
       disks.add(
           new DownloadDiskJson(
               disk.snapshotId(),
-              entry.geometries().get(disks.size()),
+              siteImage.geometries().get(disks.size()),
               disk.digest(),
-              reply.from().proof().text()));
+              reply.connection().proof().text()));
     }
     return new DownloadJson(
-        reply.from().agent().endpoint(),
-        reply.from().greeting().certificateSha256(),
-        saved.region(),
-        reply.answer().transfer(),
+        reply.connection().agent().endpoint(),
+        reply.connection().greeting().certificateSha256(),
+        site.region(),
+        reply.response().transfer(),
         disks,
         Optional.empty(),
-        reply.from().agent().others(),
-        reply.from().agent().tunnel(),
-        reply.from().agent().tunnelAgent());
+        reply.connection().agent().others(),
+        reply.connection().agent().tunnel(),
+        reply.connection().agent().tunnelAgent());
   }
 
-  private static SiteImage granted(SiteImage entry) throws RestFailure {
-    if (entry.refusal().isPresent()) {
-      throw RestFailure.of(entry.refusal().get());
+  private static SiteImage requireReadable(SiteImage siteImage) throws RestFailure {
+    if (siteImage.refusal().isPresent()) {
+      throw RestFailure.of(siteImage.refusal().get());
     }
-    return entry;
+    return siteImage;
   }
 
-  private Reply<SiteImages> images(ImageSelector choice) throws IOException, InterruptedException {
-    Reply<SiteImages> reply = send(HostApi.FIND_IMAGES, choice);
-    note(reply.answer().alone());
+  private Reply<SiteImages> findImages(ImageSelector selector)
+      throws IOException, InterruptedException {
+    Reply<SiteImages> reply = send(HostApi.FIND_IMAGES, selector);
+    updateOfflineStatus(reply.response().alone());
     return reply;
   }
 
   private SiteImageCatalog catalog(Reply<SiteImages> reply) throws IOException {
-    return SiteImageCatalog.verify(saved, account, reply.answer().images());
+    return SiteImageCatalog.verify(site, account, reply.response().images());
   }
 
   <Q, A> A call(ApiRoute<Q, A> route, Q request) throws IOException, InterruptedException {
-    return send(route, request).answer();
+    return send(route, request).response();
   }
 
   /** Sends a request to the last working agent, and fails over to the others in random order. */
   private <Q, A> Reply<A> send(ApiRoute<Q, A> route, Q request)
       throws IOException, InterruptedException {
-    Optional<SiteConnection> last = connection;
+    Optional<SiteConnection> cachedConnection = connection;
     try {
-      if (last.isPresent()) {
-        return new Reply<>(last.get(), last.get().call(route, request));
+      if (cachedConnection.isPresent()) {
+        return new Reply<>(cachedConnection.get(), cachedConnection.get().call(route, request));
       }
     } catch (IOException e) {
       // Authenticate again below: this host's challenge response may have expired, or the agent may
       // have restarted.
       connection = Optional.empty();
     }
-    IOException problem =
+    IOException failure =
         new IOException(
             "no agent of region %s is known; log in again when the link is up".formatted(region()));
-    List<SiteAgentJson> agents = new ArrayList<>(saved.agents());
+    List<SiteAgentJson> agents = new ArrayList<>(site.agents());
     // Try the agents in random order, so that the site's hosts do not all load the same one.
     Collections.shuffle(agents);
     for (SiteAgentJson agent : agents) {
       try {
-        SiteConnection greeted = SiteConnection.greet(saved.region(), agent, login);
-        note(greeted.greeting().alone());
-        connection = Optional.of(greeted);
-        return new Reply<>(greeted, greeted.call(route, request));
+        SiteConnection newConnection = SiteConnection.greet(site.region(), agent, tunnels);
+        updateOfflineStatus(newConnection.greeting().alone());
+        connection = Optional.of(newConnection);
+        return new Reply<>(newConnection, newConnection.call(route, request));
       } catch (RestFailure e) {
         if (e.isFinalRefusal()) {
           throw e;
         }
-        problem = e;
+        failure = e;
       } catch (IOException e) {
-        problem = problem instanceof RestFailure ? problem : unusable(agent, e);
+        failure = failure instanceof RestFailure ? failure : agentFailure(agent, e);
       }
     }
-    throw problem;
+    throw failure;
   }
 
-  private IOException unusable(SiteAgentJson agent, IOException cause) {
+  private IOException agentFailure(SiteAgentJson agent, IOException cause) {
     String reason =
         cause instanceof UnknownHostException ? "unknown host" : String.valueOf(cause.getMessage());
     if (cause instanceof SSLException) {
-      var anybody = Optional.of(LeafCertificateChecker.context(any -> {}).getSocketFactory());
+      var trustAllFactory =
+          Optional.of(LeafCertificateChecker.context(certificate -> {}).getSocketFactory());
       reason =
-          PathFaultDetector.of(Dialer.of(agent.endpoint()), PortKind.CONTROL, anybody)
+          PathFaultDetector.detect(Dialer.of(agent.endpoint()), PortKind.CONTROL, trustAllFactory)
               .map(NetworkPathFault::toString)
               .orElse(reason);
     }
@@ -246,16 +250,16 @@ public final class SiteClient {
         cause);
   }
 
-  private void note(Optional<OfflineStatus> alone) {
-    if (isAlone.getAndSet(alone.isPresent()) == alone.isPresent()) {
+  private void updateOfflineStatus(Optional<OfflineStatus> offlineStatus) {
+    if (isOffline.getAndSet(offlineStatus.isPresent()) == offlineStatus.isPresent()) {
       return;
     }
-    if (alone.isPresent()) {
-      notes.warn(
+    if (offlineStatus.isPresent()) {
+      messages.warn(
           "region %s has been without the head office since %s, and does not know later changes"
-              .formatted(region(), ReadableTime.utc(alone.get().since())));
+              .formatted(region(), ReadableTime.utc(offlineStatus.get().since())));
     } else {
-      notes.accept("region %s hears the head office again".formatted(region()));
+      messages.accept("region %s hears the head office again".formatted(region()));
     }
   }
 }

@@ -33,58 +33,60 @@ import java.util.Map;
  * Thread-safe.
  */
 record SiteConnection(
-    SiteAgentJson agent, HttpTarget server, Greeting greeting, HostAccessKeyProof proof) {
+    SiteAgentJson agent, HttpTarget target, Greeting greeting, HostAccessKeyProof proof) {
   /**
    * The TCP connect timeout. It is short, because the agent is at the same site, but long enough
    * for TCP to resend one lost packet after a second.
    */
-  private static final Duration REACH = Duration.ofMillis(1500);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(1500);
 
   /** The response timeout. It is generous, because many VMs start at once after a power cut. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final int MAX_ANSWER_BYTES = 8 << 10;
+  private static final int MAX_RESPONSE_BYTES = 8 << 10;
   private static final int MAX_LIST_BYTES = 128 << 20;
 
   /**
    * Performs mutual authentication with an agent. First verifies the agent's TLS certificate with
    * the cached agent key, and only then answers the agent's challenge.
    */
-  static SiteConnection greet(RegionId region, SiteAgentJson agent, ClientTunnels login)
+  static SiteConnection greet(RegionId region, SiteAgentJson agent, ClientTunnels tunnels)
       throws IOException, InterruptedException {
-    List<DialRoute> left =
+    List<DialRoute> remainingRoutes =
         new ArrayList<>(
-            login
-                .agent(agent.endpoint(), agent.others(), agent.tunnel(), agent.tunnelAgent())
+            tunnels
+                .agentDialers(agent.endpoint(), agent.others(), agent.tunnel(), agent.tunnelAgent())
                 .control()
-                .orThrough(login.proxies())
-                .ways());
-    List<IOException> problems = new ArrayList<>();
+                .withFallback(tunnels.proxies())
+                .routes());
+    List<IOException> failures = new ArrayList<>();
     while (true) {
       // Try each address until the peer proves that it is the agent. An address from another of the
       // agent's networks may lead to a different machine in this host's network.
-      Dialer rest = new Dialer(left);
-      var anybody =
-          new HttpTarget(rest, LeafCertificateChecker.context(any -> {}).getSocketFactory());
-      HttpCall call = prepare(anybody, HostApi.GREET, Map.of());
+      Dialer dialer = new Dialer(remainingRoutes);
+      var unverifiedTarget =
+          new HttpTarget(
+              dialer, LeafCertificateChecker.context(certificate -> {}).getSocketFactory());
+      HttpCall call = newCall(unverifiedTarget, HostApi.GREET, Map.of());
       try {
         Greeting greeting = greeting(call, region, agent);
         // Reuse the connection on which the agent has just proved its identity, to save a TLS
         // handshake.
-        HttpTarget server =
-            anybody.pinnedTo(
+        HttpTarget target =
+            unverifiedTarget.pinnedTo(
                 LeafCertificateChecker.pinned(greeting.certificateSha256()).getSocketFactory());
-        HostAccessKeyProof proof = HostAccessKeyProof.of(login.key(), region, greeting.challenge());
+        HostAccessKeyProof proof =
+            HostAccessKeyProof.of(tunnels.key(), region, greeting.challenge());
         if (HostAccessKeyProof.parse(proof.text()).isEmpty()) {
           throw new IOException("its greeting is malformed");
         }
-        return new SiteConnection(agent, server, greeting, proof);
+        return new SiteConnection(agent, target, greeting, proof);
       } catch (IOException e) {
-        problems.add(e);
+        failures.add(e);
         if (!call.isConnected()
-            || !left.remove(call.connection().way().withoutAddress())
-            || left.isEmpty()) {
-          throw problems.get(0);
+            || !remainingRoutes.remove(call.connection().route().withoutAddress())
+            || remainingRoutes.isEmpty()) {
+          throw failures.get(0);
         }
       }
     }
@@ -100,10 +102,10 @@ record SiteConnection(
       // trusted as a refusal by the site.
       throw new IOException("it does not greet: " + e.reason(), e);
     }
-    String shown = LeafCertificateChecker.sha256(call.connection().certificate());
-    if (!greeting.certificateSha256().equals(shown)
-        || !greeting.challenge().startsWith(shown)
-        || !greeting.isOf(region, agent.publicKey())) {
+    String certificateSha256 = LeafCertificateChecker.sha256(call.connection().certificate());
+    if (!greeting.certificateSha256().equals(certificateSha256)
+        || !greeting.challenge().startsWith(certificateSha256)
+        || !greeting.isSignedBy(region, agent.publicKey())) {
       throw new IOException(
           "it cannot prove that it belongs to the region; if it is new, log in again when the link"
               + " is up");
@@ -115,23 +117,24 @@ record SiteConnection(
     Map<String, String> headers =
         Map.of(
             "Authorization", "Sealift-Ticket " + proof.text(), "Content-Type", "application/json");
-    return send(prepare(server, route, headers), route, ApiJson.encode(request));
+    return send(newCall(target, route, headers), route, ApiJson.encode(request));
   }
 
-  private static HttpCall prepare(
+  private static HttpCall newCall(
       HttpTarget agent, ApiRoute<?, ?> route, Map<String, String> headers) {
     URI uri = URI.create("https://" + agent.dialer().endpoint() + route.path());
-    return new HttpCall(route.method(), uri, ReleaseHeader.addedTo(headers), agent, TIMEOUT)
-        .reachingWithin(REACH);
+    return new HttpCall(
+            route.method(), uri, ReleaseHeader.addedTo(headers), agent, RESPONSE_TIMEOUT)
+        .withTcpConnectTimeout(CONNECT_TIMEOUT);
   }
 
   private static <A> A send(HttpCall call, ApiRoute<?, A> route, byte[] body)
       throws IOException, InterruptedException {
-    BufferedResponse answer =
-        call.send(body, route.equals(HostApi.FIND_IMAGES) ? MAX_LIST_BYTES : MAX_ANSWER_BYTES);
-    if (answer.status() == HttpURLConnection.HTTP_OK) {
+    BufferedResponse response =
+        call.send(body, route.equals(HostApi.FIND_IMAGES) ? MAX_LIST_BYTES : MAX_RESPONSE_BYTES);
+    if (response.status() == HttpURLConnection.HTTP_OK) {
       try {
-        return ApiJson.decode(answer, route.answer());
+        return ApiJson.decode(response, route.responseType());
       } catch (NewerReleaseException e) {
         throw UpgradeNeededException.toRead("its answer", e);
       } catch (IOException e) {
@@ -142,10 +145,10 @@ record SiteConnection(
     }
     ErrorJson error;
     try {
-      error = ApiJson.decode(answer.body(), ErrorJson.class);
+      error = ApiJson.decode(response.body(), ErrorJson.class);
     } catch (IOException e) {
-      throw new IOException("it answered with status " + answer.status(), e);
+      throw new IOException("it answered with status " + response.status(), e);
     }
-    throw RestFailure.ofAgent(answer.status(), error);
+    throw RestFailure.ofAgent(response.status(), error);
   }
 }

@@ -38,28 +38,29 @@ import java.util.stream.Stream;
  * @param images the newest first
  */
 public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImage> images) {
-  private static final Pattern WHOLE_ID = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{20}");
-  private static final Pattern PART_OF_ID = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{8,19}");
+  private static final Pattern FULL_ID = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{20}");
+  private static final Pattern PARTIAL_ID = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{8,19}");
 
   /**
    * Verifies the coordinator's signature on each image in an agent's response. One invalid image
    * fails the whole response.
    */
-  public static SiteImageCatalog verify(SavedSite site, AccountId account, List<SignedImage> answer)
-      throws IOException {
-    TextVerifier coordinators = TextVerifier.of(site.signingKeys());
+  public static SiteImageCatalog verify(
+      SavedSite site, AccountId account, List<SignedImage> signedImages) throws IOException {
+    TextVerifier verifier = TextVerifier.of(site.signingKeys());
     List<SiteImage> images = new ArrayList<>();
-    for (SignedImage signed : answer) {
-      if (!signed.isSignedBy(coordinators)) {
+    for (SignedImage signed : signedImages) {
+      if (!signed.isSignedBy(verifier)) {
         throw new ForgedImageException(site.region());
       }
-      SiteImage entry = decode(signed, site.region());
-      if (!entry.image().region().equals(site.region())) {
+      SiteImage siteImage = decode(signed, site.region());
+      if (!siteImage.image().region().equals(site.region())) {
         throw new ForgedImageException(site.region());
       }
-      images.add(entry);
+      images.add(siteImage);
     }
-    images.sort(Comparator.comparing((SiteImage entry) -> entry.image().createdAt()).reversed());
+    images.sort(
+        Comparator.comparing((SiteImage siteImage) -> siteImage.image().createdAt()).reversed());
     return new SiteImageCatalog(site.region(), account, images);
   }
 
@@ -80,13 +81,13 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
    * resolve {@code text}. It selects by id for a full id, by name for a name such as {@code web:7},
    * and all images for an id prefix.
    */
-  static HostApi.ImageSelector choiceFor(String text) {
-    if (WHOLE_ID.matcher(text).matches()) {
+  static HostApi.ImageSelector selectorFor(String text) {
+    if (FULL_ID.matcher(text).matches()) {
       return new HostApi.ImageSelector(Optional.empty(), Optional.of(new ImageId(text)));
     }
     Optional<String> name = ImageName.parse(text).map(ImageName::name);
     return new HostApi.ImageSelector(
-        PART_OF_ID.matcher(text).matches() ? Optional.empty() : name, Optional.empty());
+        PARTIAL_ID.matcher(text).matches() ? Optional.empty() : name, Optional.empty());
   }
 
   /**
@@ -97,46 +98,49 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
   public SiteImage find(String text) throws RestFailure {
     // Never treat a full image id as a name, or a deleted image's id could match another image that
     // is named like it.
-    Optional<SiteImage> named =
-        WHOLE_ID.matcher(text).matches()
+    Optional<SiteImage> byName =
+        FULL_ID.matcher(text).matches()
             ? Optional.empty()
-            : ImageName.parse(text).flatMap(this::named);
-    boolean mayBeId = WHOLE_ID.matcher(text).matches() || PART_OF_ID.matcher(text).matches();
-    List<SiteImage> found =
+            : ImageName.parse(text).flatMap(this::findByName);
+    boolean mayBeId = FULL_ID.matcher(text).matches() || PARTIAL_ID.matcher(text).matches();
+    List<SiteImage> matches =
         Stream.concat(
-                named.stream(),
+                byName.stream(),
                 images.stream()
-                    .filter(entry -> mayBeId && entry.image().imageId().value().startsWith(text)))
+                    .filter(
+                        siteImage ->
+                            mayBeId && siteImage.image().imageId().value().startsWith(text)))
             .toList();
-    if (found.size() > 1) {
+    if (matches.size() > 1) {
       throw RestFailure.of(
           Refusal.of(RefusalReason.NOT_FOUND, "", "\"%s\" means several images".formatted(text)));
     }
-    return found.stream().findFirst().orElseThrow(() -> missing(text));
+    return matches.stream().findFirst().orElseThrow(() -> notFound(text));
   }
 
-  private Optional<SiteImage> named(ImageName name) {
+  private Optional<SiteImage> findByName(ImageName name) {
     String owner = name.account().orElse(account.value());
     return images.stream()
-        .filter(entry -> entry.image().owner().value().equals(owner))
+        .filter(siteImage -> siteImage.image().owner().value().equals(owner))
         // A name without "ACCOUNT/" means the caller's own image. The cached account id may be
         // wrong, so also require keyName, a field that only an image's owner receives.
-        .filter(entry -> name.account().isPresent() || entry.image().keyName().isPresent())
-        .filter(entry -> entry.image().name().equals(name.name()))
-        .filter(entry -> isVersion(name, entry))
+        .filter(siteImage -> name.account().isPresent() || siteImage.image().keyName().isPresent())
+        .filter(siteImage -> siteImage.image().name().equals(name.name()))
+        .filter(siteImage -> matchesVersion(name, siteImage))
         .max(
             Comparator.comparing(
-                    (SiteImage entry) -> !entry.state().is(VersionJson.VersionState.UNSIGNED))
-                .thenComparing(entry -> entry.image().version()));
+                    (SiteImage siteImage) ->
+                        !siteImage.state().is(VersionJson.VersionState.UNSIGNED))
+                .thenComparing(siteImage -> siteImage.image().version()));
   }
 
-  private static boolean isVersion(ImageName name, SiteImage entry) {
+  private static boolean matchesVersion(ImageName name, SiteImage siteImage) {
     if (name.digest().isPresent()) {
-      return entry.image().digest().map(ImageDigest::value).equals(name.digest());
+      return siteImage.image().digest().map(ImageDigest::value).equals(name.digest());
     }
     return meansLatest(name)
-        ? entry.latest()
-        : name.version().orElseThrow().matches("0*" + entry.image().version());
+        ? siteImage.latest()
+        : name.version().orElseThrow().matches("0*" + siteImage.image().version());
   }
 
   private static boolean meansLatest(ImageName name) {
@@ -149,14 +153,14 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
    *
    * @param text the name or id that was looked up
    */
-  static ImageFound found(String text, SiteImage entry) {
-    ImageJson image = entry.image();
+  static ImageFound toLookupResult(String text, SiteImage siteImage) {
+    ImageJson image = siteImage.image();
     Optional<String> notice = Optional.empty();
     if (image.withdrawn().orElse(false)) {
       notice = Optional.of(ImageNames.version(image) + " is withdrawn");
     } else if (!text.equals(image.imageId().value())
         && ImageName.parse(text).filter(SiteImageCatalog::meansLatest).isPresent()) {
-      notice = entry.notice();
+      notice = siteImage.notice();
     }
     return new ImageFound(image, List.of(image), notice);
   }
@@ -167,19 +171,19 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
    */
   SiteImage find(ImageId id) throws RestFailure {
     return images.stream()
-        .filter(entry -> entry.hasId(id))
+        .filter(siteImage -> siteImage.hasId(id))
         .findFirst()
-        .orElseThrow(() -> missing(id.value()));
+        .orElseThrow(() -> notFound(id.value()));
   }
 
-  private RestFailure missing(String text) {
-    Optional<NewerReleaseException> newer =
+  private RestFailure notFound(String text) {
+    Optional<NewerReleaseException> newerRelease =
         ImageName.parse(text)
             .flatMap(ImageName::digest)
-            .flatMap(digest -> NewerFormatDetector.of(digest, ImageDigest.PREFIX));
-    if (newer.isPresent()) {
+            .flatMap(digest -> NewerFormatDetector.detect(digest, ImageDigest.PREFIX));
+    if (newerRelease.isPresent()) {
       return RestFailure.of(
-          Refusal.of(RefusalReason.INVALID, "", "this digest " + newer.get().getMessage()));
+          Refusal.of(RefusalReason.INVALID, "", "this digest " + newerRelease.get().getMessage()));
     }
     return RestFailure.of(
         Refusal.of(

@@ -37,19 +37,19 @@ public final class SiteRequestRouter {
    * The timeout for listing the sites. It allows for the coordinator waiting up to 3 seconds for
    * lagging sites before it responds.
    */
-  private static final Duration REFRESH_LIMIT = Duration.ofSeconds(8);
+  private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(8);
 
-  private static final long REFRESH_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long MIN_REFRESH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final ApiClient client;
-  private final KnownSitesCache saved;
-  private final UserMessages notes;
-  private final Map<SavedSite, SiteClient> sites = new ConcurrentHashMap<>();
-  private final AtomicBoolean hasAnswered = new AtomicBoolean();
+  private final KnownSitesCache cache;
+  private final UserMessages messages;
+  private final Map<SavedSite, SiteClient> siteClients = new ConcurrentHashMap<>();
+  private final AtomicBoolean hasSiteResponded = new AtomicBoolean();
   private volatile long nextRefreshNanos = System.nanoTime();
-  private volatile Optional<CachedOutage> silence = Optional.empty();
+  private volatile Optional<CachedOutage> headOfficeOutage = Optional.empty();
 
-  private record CachedOutage(NoCoordinatorException problem, long endNanos) {}
+  private record CachedOutage(NoCoordinatorException failure, long endNanos) {}
 
   /** A request to a site's agents that returns a result of type {@code A}. */
   @FunctionalInterface
@@ -66,13 +66,14 @@ public final class SiteRequestRouter {
   /**
    * Reads the saved sites, and sends nothing yet.
    *
-   * @param notes receives a message when a responding site is cut off from the head office; may be
-   *     called on any thread
+   * @param messages receives a message when a responding site is cut off from the head office; may
+   *     be called on any thread
    */
-  public SiteRequestRouter(ApiClient client, Map<String, String> environment, UserMessages notes) {
+  public SiteRequestRouter(
+      ApiClient client, Map<String, String> environment, UserMessages messages) {
     this.client = client;
-    this.saved = new KnownSitesCache(client, environment);
-    this.notes = notes;
+    this.cache = new KnownSitesCache(client, environment);
+    this.messages = messages;
   }
 
   public ApiClient client() {
@@ -86,7 +87,7 @@ public final class SiteRequestRouter {
    * @throws NoCoordinatorException if nothing is cached, and no coordinator is reachable
    */
   public SessionJson session() throws IOException, InterruptedException {
-    return known().session();
+    return cachedSites().session();
   }
 
   /**
@@ -96,8 +97,8 @@ public final class SiteRequestRouter {
    * @throws NoCoordinatorException if the account is unknown, and no coordinator is reachable
    */
   public AccountId account() throws IOException, InterruptedException {
-    Optional<AccountId> ofSecret = client.accessKey().account();
-    return ofSecret.isPresent() ? ofSecret.get() : session().accountId();
+    Optional<AccountId> accountFromSecret = client.accessKey().account();
+    return accountFromSecret.isPresent() ? accountFromSecret.get() : session().accountId();
   }
 
   /**
@@ -107,24 +108,25 @@ public final class SiteRequestRouter {
    * @throws NoCoordinatorException if nothing is cached, and no coordinator is reachable
    */
   public List<String> regions() throws IOException, InterruptedException {
-    List<SavedSite> all = known().sites();
-    List<SavedSite> listed = all.stream().filter(SavedSite::isListed).toList();
-    return (listed.isEmpty() ? all : listed).stream().map(site -> site.region().value()).toList();
+    List<SavedSite> savedSites = cachedSites().sites();
+    List<SavedSite> listedSites = savedSites.stream().filter(SavedSite::isListed).toList();
+    return (listedSites.isEmpty() ? savedSites : listedSites)
+        .stream().map(site -> site.region().value()).toList();
   }
 
-  private CachedSites known() throws IOException, InterruptedException {
-    if (saved.known().isEmpty()) {
+  private CachedSites cachedSites() throws IOException, InterruptedException {
+    if (cache.cached().isEmpty()) {
       try {
-        var unused = atOffice(saved::refresh);
+        var unused = callHeadOffice(cache::refresh);
       } catch (NoCoordinatorException e) {
-        saved.requireUsable();
-        if (!saved.borrow()) {
+        cache.requireUsable();
+        if (!cache.loadFromOtherKey()) {
           throw e;
         }
       }
-      nextRefreshNanos = System.nanoTime() + REFRESH_PAUSE_NANOS;
+      nextRefreshNanos = System.nanoTime() + MIN_REFRESH_INTERVAL_NANOS;
     }
-    return saved.known().orElseThrow();
+    return cache.cached().orElseThrow();
   }
 
   /**
@@ -133,16 +135,16 @@ public final class SiteRequestRouter {
    * @param region defaults to this machine's region; if that is unknown, the head office is tried
    *     first
    * @throws RestFailure if the request is refused
-   * @throws E if {@code atOffice} throws it
+   * @throws E if {@code atHeadOffice} throws it
    */
   public <A, E extends Exception> A ask(
-      Optional<String> region, SiteCall<A> atSite, HeadOfficeCall<A, E> atOffice)
+      Optional<String> region, SiteCall<A> atSite, HeadOfficeCall<A, E> atHeadOffice)
       throws IOException, InterruptedException, E {
-    List<String> usable = regions();
-    Optional<String> chosen = region.or(() -> LocalRegionFinder.among(usable, client));
-    return chosen.isPresent()
-        ? ask(chosen.get(), false, atSite, atOffice)
-        : askOfficeFirst(region, atSite, atOffice);
+    List<String> usableRegions = regions();
+    Optional<String> targetRegion = region.or(() -> LocalRegionFinder.among(usableRegions, client));
+    return targetRegion.isPresent()
+        ? ask(targetRegion.get(), false, atSite, atHeadOffice)
+        : askHeadOfficeFirst(region, atSite, atHeadOffice);
   }
 
   /**
@@ -154,25 +156,25 @@ public final class SiteRequestRouter {
    * @throws RestFailure if the request is refused
    * @throws ForgedImageException if the site's response is forged; the head office is then not
    *     asked
-   * @throws E if {@code atOffice} throws it
+   * @throws E if {@code atHeadOffice} throws it
    */
   public <A, E extends Exception> A ask(
-      String region, boolean wasGranted, SiteCall<A> atSite, HeadOfficeCall<A, E> atOffice)
+      String region, boolean wasGranted, SiteCall<A> atSite, HeadOfficeCall<A, E> atHeadOffice)
       throws IOException, InterruptedException, E {
-    var unused = known();
+    var unused = cachedSites();
     try {
-      return atSite(region, atSite);
+      return callSite(region, atSite);
     } catch (ForgedImageException e) {
       throw e;
     } catch (IOException refusal) {
-      boolean isRemoved = known().site(region).filter(site -> !site.isListed()).isPresent();
+      boolean isRemoved = cachedSites().site(region).filter(site -> !site.isListed()).isPresent();
       if (isRemoved || (wasGranted && !(refusal instanceof RestFailure))) {
         throw refusal;
       }
       try {
-        return atOffice(atOffice);
+        return callHeadOffice(atHeadOffice);
       } catch (NoCoordinatorException e) {
-        throw standing(refusal, e);
+        throw withHeadOfficeFailure(refusal, e);
       }
     }
   }
@@ -184,44 +186,46 @@ public final class SiteRequestRouter {
    * @param region the fallback site; by default the local site, or the only reachable one
    * @throws RestFailure if the request is refused; with {@code SUSPENDED} only if no site grants it
    *     instead
-   * @throws E if {@code atOffice} throws it
+   * @throws E if {@code atHeadOffice} throws it
    */
-  public <A, E extends Exception> A askOfficeFirst(
-      Optional<String> region, SiteCall<A> atSite, HeadOfficeCall<A, E> atOffice)
+  public <A, E extends Exception> A askHeadOfficeFirst(
+      Optional<String> region, SiteCall<A> atSite, HeadOfficeCall<A, E> atHeadOffice)
       throws IOException, InterruptedException, E {
     try {
-      return atOffice(atOffice);
+      return callHeadOffice(atHeadOffice);
     } catch (RestFailure e) {
       if (!e.code().equals(Refusal.Code.SUSPENDED.name())) {
         throw e;
       }
       try {
-        return instead(region, atSite, e, "the head office waits for confirm-restore");
-      } catch (IOException noSite) {
-        e.addSuppressed(noSite);
+        return fallBackToSite(region, atSite, e, "the head office waits for confirm-restore");
+      } catch (IOException siteFailure) {
+        e.addSuppressed(siteFailure);
         throw e;
       }
     } catch (NoCoordinatorException e) {
-      var unused = saved.borrow();
-      return instead(region, atSite, e, "no coordinator answers");
+      var unused = cache.loadFromOtherKey();
+      return fallBackToSite(region, atSite, e, "no coordinator answers");
     }
   }
 
-  private <A> A instead(
-      Optional<String> region, SiteCall<A> atSite, IOException problem, String why)
+  private <A> A fallBackToSite(
+      Optional<String> region, SiteCall<A> atSite, IOException failure, String reason)
       throws IOException, InterruptedException {
     SiteClient site =
-        region.isPresent() ? site(region.get()).orElseThrow(() -> problem) : nearby(problem);
-    A answer;
+        region.isPresent()
+            ? site(region.get()).orElseThrow(() -> failure)
+            : findNearbySite(failure);
+    A response;
     try {
-      answer = atSite.ask(site);
+      response = atSite.ask(site);
     } catch (IOException refusal) {
-      throw standing(refusal, problem);
+      throw withHeadOfficeFailure(refusal, failure);
     }
-    if (!site.isAlone()) {
-      notes.warn("%s; this is from region %s".formatted(why, site.region()));
+    if (!site.isOffline()) {
+      messages.warn("%s; this is from region %s".formatted(reason, site.region()));
     }
-    return answer;
+    return response;
   }
 
   /** Calls a route that only agents serve, such as the one for a disk's passphrase. */
@@ -234,11 +238,11 @@ public final class SiteRequestRouter {
    * Sends a request to the site, without falling back to the head office. Retries once after
    * refreshing the cached sites.
    */
-  public <A> A askOnlySite(String region, SiteCall<A> question)
+  public <A> A askOnlySite(String region, SiteCall<A> request)
       throws IOException, InterruptedException {
-    var unused = known();
+    var unused = cachedSites();
     try {
-      return question.ask(require(region));
+      return request.ask(requireSite(region));
     } catch (IOException refusal) {
       // Refresh the cached sites and retry: the site may not have known a new access key yet, or
       // this host may not know a new agent.
@@ -247,7 +251,7 @@ public final class SiteRequestRouter {
       } catch (IOException e) {
         throw RestFailure.isFinalRefusal(e) ? e : refusal;
       }
-      return question.ask(require(region));
+      return request.ask(requireSite(region));
     }
   }
 
@@ -257,40 +261,41 @@ public final class SiteRequestRouter {
    *
    * @throws NoCoordinatorException if no coordinator is reachable, or the breaker is open
    */
-  public <A, E extends Exception> A atOffice(HeadOfficeCall<A, E> question)
+  public <A, E extends Exception> A callHeadOffice(HeadOfficeCall<A, E> request)
       throws IOException, InterruptedException, E {
-    long began = System.nanoTime();
-    Optional<CachedOutage> last = silence.filter(known -> known.endNanos() - began > 0);
-    if (last.isPresent()) {
-      throw last.get().problem();
+    long startNanos = System.nanoTime();
+    Optional<CachedOutage> activeOutage =
+        headOfficeOutage.filter(outage -> outage.endNanos() - startNanos > 0);
+    if (activeOutage.isPresent()) {
+      throw activeOutage.get().failure();
     }
     try {
-      return question.ask();
+      return request.ask();
     } catch (NoCoordinatorException e) {
       long now = System.nanoTime();
-      long pause = Math.min(now - began, REFRESH_PAUSE_NANOS);
-      silence = Optional.of(new CachedOutage(e, now + pause));
+      long openNanos = Math.min(now - startNanos, MIN_REFRESH_INTERVAL_NANOS);
+      headOfficeOutage = Optional.of(new CachedOutage(e, now + openNanos));
       throw e;
     }
   }
 
-  private <A> A atSite(String region, SiteCall<A> question)
+  private <A> A callSite(String region, SiteCall<A> request)
       throws IOException, InterruptedException {
     try {
-      SiteClient site = require(region);
-      A answer = question.ask(site);
+      SiteClient site = requireSite(region);
+      A response = request.ask(site);
       // Do the daily refresh of the site cache only on this process's first request, so that later
       // requests never wait for the head office.
-      if (!hasAnswered.getAndSet(true) && !site.isAlone() && saved.claimRefresh()) {
-        var unused = learnsOf(region);
+      if (!hasSiteResponded.getAndSet(true) && !site.isOffline() && cache.claimRefresh()) {
+        var unused = refreshAndDetectChange(region);
       }
-      return answer;
+      return response;
     } catch (IOException e) {
       boolean hasRefused = e instanceof RestFailure && site(region).isPresent();
-      if (hasRefused || !learnsOf(region)) {
+      if (hasRefused || !refreshAndDetectChange(region)) {
         throw e;
       }
-      return question.ask(require(region));
+      return request.ask(requireSite(region));
     }
   }
 
@@ -298,7 +303,7 @@ public final class SiteRequestRouter {
    * Refreshes the cached sites, with a rate limit. Returns whether the region's agents or signing
    * keys have changed.
    */
-  private boolean learnsOf(String region) throws InterruptedException {
+  private boolean refreshAndDetectChange(String region) throws InterruptedException {
     if (nextRefreshNanos - System.nanoTime() > 0) {
       return false;
     }
@@ -312,11 +317,11 @@ public final class SiteRequestRouter {
   }
 
   private void refresh() throws IOException, InterruptedException {
-    nextRefreshNanos = System.nanoTime() + REFRESH_PAUSE_NANOS;
-    saved.save(atOffice(() -> client.callWithin(REFRESH_LIMIT, RegionApi.LIST_SITES)));
+    nextRefreshNanos = System.nanoTime() + MIN_REFRESH_INTERVAL_NANOS;
+    cache.save(callHeadOffice(() -> client.callWithin(REFRESH_TIMEOUT, RegionApi.LIST_SITES)));
   }
 
-  private SiteClient require(String region) throws IOException {
+  private SiteClient requireSite(String region) throws IOException {
     return site(region)
         .orElseThrow(
             () ->
@@ -328,7 +333,7 @@ public final class SiteRequestRouter {
   }
 
   private Optional<SiteClient> site(String region) {
-    return saved.known().flatMap(known -> known.site(region)).map(this::site);
+    return cache.cached().flatMap(cached -> cached.site(region)).map(this::site);
   }
 
   private SiteClient site(SavedSite site) {
@@ -336,46 +341,46 @@ public final class SiteRequestRouter {
         client
             .accessKey()
             .account()
-            .orElseGet(() -> saved.known().orElseThrow().session().accountId());
-    return sites.computeIfAbsent(
-        site, any -> new SiteClient(site, account, client.tunnels(), notes));
+            .orElseGet(() -> cache.cached().orElseThrow().session().accountId());
+    return siteClients.computeIfAbsent(
+        site, key -> new SiteClient(site, account, client.tunnels(), messages));
   }
 
-  private SiteClient nearby(IOException problem) throws IOException, InterruptedException {
-    List<SiteClient> all =
-        saved.known().map(CachedSites::sites).orElse(List.of()).stream().map(this::site).toList();
-    Optional<SiteClient> own =
-        LocalRegionFinder.among(all.stream().map(SiteClient::region).toList(), client)
+  private SiteClient findNearbySite(IOException failure) throws IOException, InterruptedException {
+    List<SiteClient> clients =
+        cache.cached().map(CachedSites::sites).orElse(List.of()).stream().map(this::site).toList();
+    Optional<SiteClient> localSite =
+        LocalRegionFinder.among(clients.stream().map(SiteClient::region).toList(), client)
             .flatMap(this::site);
-    if (all.size() > 1 && own.isPresent()) {
-      return own.get();
+    if (clients.size() > 1 && localSite.isPresent()) {
+      return localSite.get();
     }
-    List<SiteClient> answering = Collections.synchronizedList(new ArrayList<>());
-    ExecutorService threads = Executors.newCachedThreadPool();
+    List<SiteClient> reachable = Collections.synchronizedList(new ArrayList<>());
+    ExecutorService executor = Executors.newCachedThreadPool();
     try {
-      threads.invokeAll(
-          all.stream()
-              .<Callable<Boolean>>map(site -> () -> site.answers() && answering.add(site))
+      executor.invokeAll(
+          clients.stream()
+              .<Callable<Boolean>>map(site -> () -> site.isReachable() && reachable.add(site))
               .toList());
     } finally {
-      threads.shutdownNow();
+      executor.shutdownNow();
     }
-    if (answering.size() > 1) {
+    if (reachable.size() > 1) {
       throw new IOException(
           "no cluster answers at %s; to ask a site, add --region with one of: %s"
               .formatted(
                   client.endpoint(),
-                  ShortList.of(answering.stream().map(SiteClient::region).sorted().toList())),
-          problem);
+                  ShortList.of(reachable.stream().map(SiteClient::region).sorted().toList())),
+          failure);
     }
-    return answering.stream().findFirst().orElseThrow(() -> problem);
+    return reachable.stream().findFirst().orElseThrow(() -> failure);
   }
 
   /** Appends a note to the site's error, saying that the head office could not be reached. */
-  private IOException standing(IOException refusal, IOException problem) {
-    String more = "; and no cluster answers at " + client.endpoint();
-    return refusal instanceof RestFailure answer
-        ? answer.withAppendedReason(more, problem)
-        : new IOException(refusal.getMessage() + more, problem);
+  private IOException withHeadOfficeFailure(IOException refusal, IOException failure) {
+    String suffix = "; and no cluster answers at " + client.endpoint();
+    return refusal instanceof RestFailure restFailure
+        ? restFailure.withAppendedReason(suffix, failure)
+        : new IOException(refusal.getMessage() + suffix, failure);
   }
 }

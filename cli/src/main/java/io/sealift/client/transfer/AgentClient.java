@@ -54,35 +54,35 @@ import javax.net.ssl.SSLException;
  */
 public final class AgentClient {
   /** A connection without progress for this time counts as broken. */
-  private static final Duration STALL_LIMIT = Duration.ofSeconds(60);
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   private static final int MAX_REASON_BYTES = 1000;
-  private static final int MAX_ANSWER_BYTES = 256 << 10;
-  private static final int MAX_LIST_BYTES = DiskHashes.MAX_BYTES / 3 * 4 + MAX_ANSWER_BYTES;
+  private static final int MAX_RESPONSE_BYTES = 256 << 10;
+  private static final int MAX_LIST_BYTES = DiskHashes.MAX_BYTES / 3 * 4 + MAX_RESPONSE_BYTES;
   private static final int OK = 200;
   private static final int UNAUTHORIZED = 401;
   private static final int REQUEST_TIMEOUT = 408;
   private static final int CONFLICT = 409;
-  private static final int TOO_MANY = 429;
+  private static final int TOO_MANY_REQUESTS = 429;
   private static final int FIRST_SERVER_ERROR = 500;
-  private static final int NO_SPACE = 507;
+  private static final int INSUFFICIENT_STORAGE = 507;
 
   private final SecureRandom random = new SecureRandom();
 
-  private final HttpTarget server;
-  private final AgentDialers ports;
+  private final HttpTarget target;
+  private final AgentDialers dialers;
   private final Endpoint endpoint;
-  private final Duration stallLimit;
+  private final Duration stallTimeout;
 
   /**
    * A transfer that was registered with the agent over TLS: its id, and the data port to connect
    * to.
    */
-  record AnnouncedTransfer(Dialer port, String transferId) {
+  record AnnouncedTransfer(Dialer dialer, String transferId) {
     Endpoint endpoint() {
-      return port.endpoint();
+      return dialer.endpoint();
     }
   }
 
@@ -101,49 +101,49 @@ public final class AgentClient {
       return Arrays.stream(FailureCode.values()).filter(code::is).findFirst();
     }
 
-    String words() {
+    String describe() {
       return "%s (%s)".formatted(quoted(message), UntrustedText.value(code.text()));
     }
   }
 
-  public AgentClient(AgentTransferPermit offer) {
-    this(offer, STALL_LIMIT);
+  public AgentClient(AgentTransferPermit permit) {
+    this(permit, STALL_TIMEOUT);
   }
 
-  AgentClient(AgentTransferPermit offer, Duration stallLimit) {
-    ports = offer.agent();
-    endpoint = ports.first();
-    this.stallLimit = stallLimit;
-    server =
+  AgentClient(AgentTransferPermit permit, Duration stallTimeout) {
+    dialers = permit.agent();
+    endpoint = dialers.primaryEndpoint();
+    this.stallTimeout = stallTimeout;
+    target =
         new HttpTarget(
-            ports.control().orThrough(offer.proxies()),
-            LeafCertificateChecker.pinned(offer.certificateSha256()).getSocketFactory());
+            dialers.control().withFallback(permit.proxies()),
+            LeafCertificateChecker.pinned(permit.certificateSha256()).getSocketFactory());
   }
 
   @FunctionalInterface
   interface ChannelAction {
-    void on(SealedChannel channel) throws FailureException;
+    void run(SealedChannel channel) throws FailureException;
   }
 
   /**
    * Uploads one segment, sending only the blocks that the agent requests. Returns once the agent
    * has stored the segment durably.
    *
-   * @param stored receives the number of plain bytes of the segment that the agent has written
+   * @param onStored receives the number of plain bytes of the segment that the agent has written
    */
   void upload(
       AgentTransferPermit.OfferedDisk disk,
       SegmentSender sender,
       TransferMode transfer,
       SegmentSender.Meter meter,
-      LongConsumer stored)
+      LongConsumer onStored)
       throws IOException, InterruptedException, FailureException {
     transfer(
         disk,
         path("uploads", disk, Integer.toString(sender.hashes().blocks().segment())),
         transfer,
         channel -> {
-          channel.onStored(stored);
+          channel.onStored(onStored);
           var unused = sender.serve(channel, transfer, meter);
         });
   }
@@ -159,27 +159,30 @@ public final class AgentClient {
   }
 
   /**
-   * Registers one segment's transfer with the agent under a new key, and runs {@code work} on the
+   * Registers one segment's transfer with the agent under a new key, and runs {@code action} on the
    * encrypted channel.
    */
   private void transfer(
-      AgentTransferPermit.OfferedDisk disk, String path, TransferMode transfer, ChannelAction work)
+      AgentTransferPermit.OfferedDisk disk,
+      String path,
+      TransferMode transfer,
+      ChannelAction action)
       throws IOException, InterruptedException, FailureException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
-    AnnouncedTransfer ready = announce(disk, path, transfer, key);
-    try (AgentDataStream wire = AgentDataStream.open(ready, path, timeouts());
+    AnnouncedTransfer announced = announce(disk, path, transfer, key);
+    try (AgentDataStream stream = AgentDataStream.open(announced, path, timeouts());
         SealedChannel channel =
             new SealedChannel(
                 SystemRuntime.INSTANCE,
-                wire,
+                stream,
                 TransferCipher.ofClient(key),
                 AgentClient::requireNoInterrupt)) {
-      work.on(channel);
+      action.run(channel);
     } catch (RefusedByPeerException e) {
       throw refusal(e);
     } catch (FailureException e) {
       if (e.code() == FailureCode.SOURCE_UNREACHABLE) {
-        PathFaultDetector.requireNone(e, ready.port(), PortKind.BLOCK, Optional.empty());
+        PathFaultDetector.throwIfFaulty(e, announced.dialer(), PortKind.BLOCK, Optional.empty());
       }
       throw e;
     }
@@ -191,7 +194,8 @@ public final class AgentClient {
    * @throws AgentBusyException if the agent has no free slot
    * @throws TransferRefusedException if the agent refuses permanently
    */
-  public BlockReadSession read(AgentTransferPermit.OfferedDisk disk, TransferMode transfer)
+  public BlockReadSession openReadSession(
+      AgentTransferPermit.OfferedDisk disk, TransferMode transfer)
       throws IOException, InterruptedException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
     return new BlockReadSession(
@@ -209,24 +213,26 @@ public final class AgentClient {
     SegmentTransferHandshake.Start start =
         new SegmentTransferHandshake.Start(
             Base64.getEncoder().encodeToString(key), Optional.of(transfer));
-    HttpCall call = prepare("POST", path, disk);
-    BufferedResponse answer = send(call, ApiJson.encode(start), MAX_ANSWER_BYTES);
-    return ready(answer, call.connection().way());
+    HttpCall call = newCall("POST", path, disk);
+    BufferedResponse response = send(call, ApiJson.encode(start), MAX_RESPONSE_BYTES);
+    return parseAnnouncement(response, call.connection().route());
   }
 
   private BlockConnection.Timeouts timeouts() {
-    return new BlockConnection.Timeouts(CONNECT_TIMEOUT, stallLimit);
+    return new BlockConnection.Timeouts(CONNECT_TIMEOUT, stallTimeout);
   }
 
   /**
    * Parses the agent's response to a transfer request. Uses only the port of the returned address,
    * so that an agent cannot send the client to another machine.
    *
-   * @param proved the route on which the agent was reached and authenticated
+   * @param authenticatedRoute the route on which the agent was reached and authenticated
    */
-  AnnouncedTransfer ready(BufferedResponse answer, DialRoute proved) throws IOException {
-    SegmentTransferHandshake.Ready ready = decode(answer, SegmentTransferHandshake.Ready.class);
-    return new AnnouncedTransfer(ports.block(proved, ready.endpoint().port()), ready.transferId());
+  AnnouncedTransfer parseAnnouncement(BufferedResponse response, DialRoute authenticatedRoute)
+      throws IOException {
+    SegmentTransferHandshake.Ready ready = decode(response, SegmentTransferHandshake.Ready.class);
+    return new AnnouncedTransfer(
+        dialers.block(authenticatedRoute, ready.endpoint().port()), ready.transferId());
   }
 
   static void requireNoInterrupt() throws FailureException {
@@ -242,11 +248,11 @@ public final class AgentClient {
    */
   public DiskHashes hashes(AgentTransferPermit.OfferedDisk disk)
       throws IOException, InterruptedException {
-    BufferedResponse answer =
-        send(prepare("GET", path("downloads", disk, "hashes"), disk), new byte[0], MAX_LIST_BYTES);
+    BufferedResponse response =
+        send(newCall("GET", path("downloads", disk, "hashes"), disk), new byte[0], MAX_LIST_BYTES);
     DiskHashes hashes;
     try {
-      String encoded = decode(answer, SegmentTransferHandshake.SegmentList.class).hashes();
+      String encoded = decode(response, SegmentTransferHandshake.SegmentList.class).hashes();
       hashes = DiskHashes.decode(disk.geometry(), Base64.getDecoder().decode(encoded));
     } catch (UpgradeNeededException e) {
       throw e;
@@ -275,9 +281,9 @@ public final class AgentClient {
         : LocalFileException.of(e);
   }
 
-  private static <T> T decode(BufferedResponse answer, Class<T> type) throws IOException {
+  private static <T> T decode(BufferedResponse response, Class<T> type) throws IOException {
     try {
-      return ApiJson.decode(answer, type);
+      return ApiJson.decode(response, type);
     } catch (NewerReleaseException e) {
       throw UpgradeNeededException.toRead("the agent's answer", e);
     } catch (IOException e) {
@@ -285,7 +291,7 @@ public final class AgentClient {
     }
   }
 
-  private HttpCall prepare(String method, String path, AgentTransferPermit.OfferedDisk disk) {
+  private HttpCall newCall(String method, String path, AgentTransferPermit.OfferedDisk disk) {
     Map<String, String> headers =
         Map.of(
             "Authorization", "Sealift-Ticket " + disk.ticket(), "Content-Type", "application/json");
@@ -293,18 +299,18 @@ public final class AgentClient {
         method,
         URI.create("https://" + endpoint + path),
         ReleaseHeader.addedTo(headers),
-        server,
-        stallLimit);
+        target,
+        stallTimeout);
   }
 
   private BufferedResponse send(HttpCall call, byte[] body, int maxBytes)
       throws IOException, InterruptedException {
-    BufferedResponse answer;
+    BufferedResponse response;
     try {
-      answer = call.send(body, maxBytes);
+      response = call.send(body, maxBytes);
     } catch (IOException e) {
       if (!(e instanceof ProxyException || e instanceof SocketTimeoutException)) {
-        PathFaultDetector.requireNone(e, server.dialer(), PortKind.CONTROL, server.trust());
+        PathFaultDetector.throwIfFaulty(e, target.dialer(), PortKind.CONTROL, target.tlsFactory());
       }
       if (call.isConnected()
           || e instanceof SSLException
@@ -318,14 +324,14 @@ public final class AgentClient {
                   endpoint, e instanceof UnknownHostException ? "unknown host" : e.getMessage()),
           e);
     }
-    if (answer.status() != OK) {
-      throw refusal(answer.status(), answer.body());
+    if (response.status() != OK) {
+      throw refusal(response.status(), response.body());
     }
-    return answer;
+    return response;
   }
 
-  private static String path(String kind, AgentTransferPermit.OfferedDisk disk, String which) {
-    return "/v1/%s/%s/%s".formatted(kind, disk.snapshotId(), which);
+  private static String path(String kind, AgentTransferPermit.OfferedDisk disk, String resource) {
+    return "/v1/%s/%s/%s".formatted(kind, disk.snapshotId(), resource);
   }
 
   static IOException refusal(RefusedByPeerException refused) {
@@ -334,36 +340,36 @@ public final class AgentClient {
 
   private static IOException refusal(int status, byte[] body) {
     String reason = new String(body, 0, Math.min(body.length, MAX_REASON_BYTES), UTF_8).strip();
-    Optional<AgentError> coded = AgentError.of(reason);
-    Optional<FailureCode> code = coded.flatMap(AgentError::knownCode);
-    String words =
-        coded
-            .map(AgentError::words)
+    Optional<AgentError> agentError = AgentError.of(reason);
+    Optional<FailureCode> code = agentError.flatMap(AgentError::knownCode);
+    String message =
+        agentError
+            .map(AgentError::describe)
             .orElse(reason.isEmpty() ? "the agent answered with status " + status : quoted(reason));
-    if (status == NO_SPACE) {
-      return new RegionFullException(words);
+    if (status == INSUFFICIENT_STORAGE) {
+      return new RegionFullException(message);
     }
     if (code.filter(FailureCode::blamesSource).isPresent()) {
-      return new CorruptDataException(words);
+      return new CorruptDataException(message);
     }
-    if (status == TOO_MANY) {
-      return new AgentBusyException(words);
+    if (status == TOO_MANY_REQUESTS) {
+      return new AgentBusyException(message);
     }
     if (code.filter(FailureCode::isServiceOutage).isPresent()) {
-      return new ServiceOutageException(words);
+      return new ServiceOutageException(message);
     }
     // Treat HTTP 409 as retryable: the retry asks the coordinator for new tickets, which reveals
     // whether the job was paused or cancelled.
-    boolean passing =
+    boolean isTransient =
         status == UNAUTHORIZED
             || status == REQUEST_TIMEOUT
             || status == CONFLICT
             || status == NewerReleaseException.HTTP_STATUS
             || status >= FIRST_SERVER_ERROR;
-    return passing ? new IOException(words) : new TransferRefusedException(words);
+    return isTransient ? new IOException(message) : new TransferRefusedException(message);
   }
 
   private static String quoted(String reason) {
-    return new UntrustedText(reason).by("the agent");
+    return new UntrustedText(reason).attributedTo("the agent");
   }
 }

@@ -15,7 +15,7 @@ final class AgentDataStream implements SealedChannel.ByteTransport, AutoCloseabl
   private static final int OK = 200;
 
   private final BlockConnection connection;
-  private boolean isAnswered;
+  private boolean hasReadResponseHead;
 
   /**
    * Wraps an open connection. The caller sends the HTTP request's headers itself, and then reads
@@ -30,17 +30,17 @@ final class AgentDataStream implements SealedChannel.ByteTransport, AutoCloseabl
    * registered over TLS.
    */
   static AgentDataStream open(
-      AgentClient.AnnouncedTransfer ready, String path, BlockConnection.Timeouts timeouts)
+      AgentClient.AnnouncedTransfer transfer, String path, BlockConnection.Timeouts timeouts)
       throws FailureException {
-    BlockConnection connection = BlockConnection.open(ready.port(), timeouts, StopSignal.NONE);
+    BlockConnection connection = BlockConnection.open(transfer.dialer(), timeouts, StopSignal.NONE);
     try {
       connection.send(
-          BlockConnection.head(
+          BlockConnection.formatHead(
               "POST",
               path,
-              ready.endpoint(),
+              transfer.endpoint(),
               "Authorization",
-              SegmentTransferHandshake.SCHEME + ready.transferId(),
+              SegmentTransferHandshake.SCHEME + transfer.transferId(),
               "Transfer-Encoding",
               "chunked"),
           StopSignal.NONE);
@@ -57,13 +57,13 @@ final class AgentDataStream implements SealedChannel.ByteTransport, AutoCloseabl
   }
 
   @Override
-  public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
+  public void read(byte[] target, int length, StopSignal stop) throws FailureException {
     // Report a generic error, because the response headers are not authenticated.
-    if (!isAnswered && connection.readHead(StopSignal.NONE).status() != OK) {
+    if (!hasReadResponseHead && connection.readHead(StopSignal.NONE).status() != OK) {
       throw connection.failure("it did not start the transfer");
     }
-    isAnswered = true;
-    connection.readFully(ByteBuffer.wrap(into, 0, length), waiting);
+    hasReadResponseHead = true;
+    connection.readFully(ByteBuffer.wrap(target, 0, length), stop);
   }
 
   @Override

@@ -47,11 +47,11 @@ public record AgentTransferPermit(
     AgentTransferPermit fetch() throws IOException, InterruptedException;
 
     /**
-     * Returns the transfer mode to use: {@code wanted} if the settings of the snapshot's region
-     * allow it, and otherwise the region's mode.
+     * Returns the transfer mode to use: {@code requestedMode} if the settings of the snapshot's
+     * region allow it, and otherwise the region's mode.
      */
-    default TransferMode limit(SnapshotId snapshot, TransferMode wanted) {
-      return wanted;
+    default TransferMode allowedMode(SnapshotId snapshot, TransferMode requestedMode) {
+      return requestedMode;
     }
 
     /**
@@ -59,9 +59,9 @@ public record AgentTransferPermit(
      *
      * @throws CorruptDataException if no other copy is available
      */
-    default void reject(SnapshotId snapshot, CorruptDataException problem)
+    default void reject(SnapshotId snapshot, CorruptDataException cause)
         throws IOException, InterruptedException {
-      throw problem;
+      throw cause;
     }
   }
 
@@ -83,13 +83,14 @@ public record AgentTransferPermit(
     return () -> of(client.call(TransferApi.UPLOAD_IMPORT.of(jobId)), client.tunnels());
   }
 
-  public static AgentTransferPermit of(DownloadJson answer, ClientTunnels tunnels)
+  public static AgentTransferPermit of(DownloadJson response, ClientTunnels tunnels)
       throws IOException {
     return of(
-        tunnels.agent(answer.endpoint(), answer.others(), answer.tunnel(), answer.tunnelAgent()),
+        tunnels.agentDialers(
+            response.endpoint(), response.others(), response.tunnel(), response.tunnelAgent()),
         tunnels.proxies(),
-        answer.certificateSha256(),
-        answer.disks().stream()
+        response.certificateSha256(),
+        response.disks().stream()
             .map(
                 disk ->
                     new OfferedDisk(
@@ -100,13 +101,14 @@ public record AgentTransferPermit(
                         Set.of())));
   }
 
-  private static AgentTransferPermit of(UploadJson answer, ClientTunnels tunnels)
+  private static AgentTransferPermit of(UploadJson response, ClientTunnels tunnels)
       throws IOException {
     return of(
-        tunnels.agent(answer.endpoint(), answer.others(), answer.tunnel(), answer.tunnelAgent()),
+        tunnels.agentDialers(
+            response.endpoint(), response.others(), response.tunnel(), response.tunnelAgent()),
         tunnels.proxies(),
-        answer.certificateSha256(),
-        answer.disks().stream()
+        response.certificateSha256(),
+        response.disks().stream()
             .map(
                 disk ->
                     new OfferedDisk(
@@ -133,9 +135,9 @@ public record AgentTransferPermit(
    * Parses a transfer mode from the API. An unknown mode falls back to {@code FULL}, which is
    * always allowed.
    */
-  public static TransferMode transferOf(String word) {
+  public static TransferMode parseTransferMode(String word) {
     return Stream.of(TransferMode.values())
-        .filter(mode -> mode.word().equals(word))
+        .filter(mode -> mode.lowerCaseName().equals(word))
         .findAny()
         .orElse(TransferMode.FULL);
   }

@@ -27,20 +27,20 @@ public final class BlockReadSession implements AutoCloseable {
    * How long an idle connection is reused. Agents close one after a minute, and firewalls may drop
    * it.
    */
-  private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(45);
+  private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(45);
 
   private record IdleConnection(BlockConnection connection, long sinceNanos) {}
 
-  private final AgentClient.AnnouncedTransfer ready;
+  private final AgentClient.AnnouncedTransfer transfer;
   private final byte[] key;
-  private final AtomicLong requests = new AtomicLong();
+  private final AtomicLong requestCounter = new AtomicLong();
 
   // The newest connection is reused first, because its TCP window is the widest.
-  private final Deque<IdleConnection> idle = new ArrayDeque<>();
+  private final Deque<IdleConnection> idleConnections = new ArrayDeque<>();
   private boolean closed;
 
-  BlockReadSession(AgentClient.AnnouncedTransfer ready, byte[] key) {
-    this.ready = ready;
+  BlockReadSession(AgentClient.AnnouncedTransfer transfer, byte[] key) {
+    this.transfer = transfer;
     this.key = key;
   }
 
@@ -56,21 +56,24 @@ public final class BlockReadSession implements AutoCloseable {
   public void read(DiskHashes disk, BlockSet blocks, SegmentWriter writer) throws IOException {
     BlockReadRequest request =
         new BlockReadRequest(
-            ready.transferId(), requests.incrementAndGet(), blocks.segment(), blocks.bitmap());
+            transfer.transferId(),
+            requestCounter.incrementAndGet(),
+            blocks.segment(),
+            blocks.bitmap());
     try {
-      BlockConnection connection = connection();
+      BlockConnection connection = acquireConnection();
       boolean isReusable = false;
       try (SealedChannel channel =
           new SealedChannel(
               SystemRuntime.INSTANCE,
               new AgentDataStream(connection),
-              TransferCipher.ofClient(request.answerKey(key)),
+              TransferCipher.ofClient(request.responseKey(key)),
               AgentClient::requireNoInterrupt)) {
         connection.send(
-            BlockConnection.head(
+            BlockConnection.formatHead(
                 "GET",
                 request.path(),
-                ready.endpoint(),
+                transfer.endpoint(),
                 "Authorization",
                 request.authorization(key),
                 BlockBitmap.HEADER,
@@ -89,21 +92,23 @@ public final class BlockReadSession implements AutoCloseable {
     }
   }
 
-  private BlockConnection connection() throws FailureException {
+  private BlockConnection acquireConnection() throws FailureException {
     synchronized (this) {
-      while (!idle.isEmpty() && System.nanoTime() - idle.getLast().sinceNanos() > KEPT_NANOS) {
-        idle.removeLast().connection().close();
+      while (!idleConnections.isEmpty()
+          && System.nanoTime() - idleConnections.getLast().sinceNanos() > MAX_IDLE_NANOS) {
+        idleConnections.removeLast().connection().close();
       }
-      if (!idle.isEmpty()) {
-        return idle.removeFirst().connection();
+      if (!idleConnections.isEmpty()) {
+        return idleConnections.removeFirst().connection();
       }
     }
-    return BlockConnection.open(ready.port(), BlockConnection.Timeouts.DEFAULT, StopSignal.NONE);
+    return BlockConnection.open(
+        transfer.dialer(), BlockConnection.Timeouts.DEFAULT, StopSignal.NONE);
   }
 
   private synchronized void release(BlockConnection connection, boolean isReusable) {
     if (isReusable && !closed) {
-      idle.addFirst(new IdleConnection(connection, System.nanoTime()));
+      idleConnections.addFirst(new IdleConnection(connection, System.nanoTime()));
     } else {
       connection.close();
     }
@@ -113,7 +118,7 @@ public final class BlockReadSession implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    idle.forEach(each -> each.connection().close());
-    idle.clear();
+    idleConnections.forEach(entry -> entry.connection().close());
+    idleConnections.clear();
   }
 }

@@ -38,47 +38,50 @@ import java.util.stream.IntStream;
  * progress is reported on the calling thread.
  */
 public final class DiskDownload {
-  private final int number;
+  private final int diskIndex;
 
   private final SnapshotGeometry geometry;
-  private final DownloadSettings route;
-  private final SegmentTransferRunner transfers;
+  private final DownloadSettings settings;
+  private final SegmentTransferRunner runner;
 
-  private final AtomicLong done = new AtomicLong();
-  private final AtomicLong received = new AtomicLong();
+  private final AtomicLong bytesDone = new AtomicLong();
+  private final AtomicLong bytesReceived = new AtomicLong();
 
-  private volatile Optional<DiskHashes> list = Optional.empty();
+  private volatile Optional<DiskHashes> diskHashes = Optional.empty();
 
-  private Supplier<DeltaBase> older = DeltaBase::none;
-  private boolean continues;
+  private Supplier<DeltaBase> baseSupplier = DeltaBase::none;
+  private boolean isResumed;
   private boolean isErasing;
-  private volatile boolean damaged;
+  private volatile boolean foundDamage;
 
   /**
    * The tickets and transfer settings that the downloads of one image's disks share.
    *
-   * @param first the permit to start with
-   * @param offers supplies a new permit when a segment is retried
+   * @param initialPermit the permit to start with
+   * @param permitSource supplies a new permit when a segment is retried
    * @param timeout a download fails if no block arrives for this long
    */
   public record DownloadSettings(
-      AgentTransferPermit first,
-      AgentTransferPermit.Source offers,
+      AgentTransferPermit initialPermit,
+      AgentTransferPermit.Source permitSource,
       int connections,
       Duration timeout,
       TransferMode transfer) {}
 
-  public DiskDownload(DownloadSettings route, int number) {
-    this.route = route;
-    this.number = number;
-    this.geometry = route.first().disks().get(number).geometry();
-    this.transfers =
+  public DiskDownload(DownloadSettings settings, int diskIndex) {
+    this.settings = settings;
+    this.diskIndex = diskIndex;
+    this.geometry = settings.initialPermit().disks().get(diskIndex).geometry();
+    this.runner =
         new SegmentTransferRunner(
-            route.first(), route.offers(), route.connections(), route.timeout());
+            settings.initialPermit(),
+            settings.permitSource(),
+            settings.connections(),
+            settings.timeout());
   }
 
-  public int number() {
-    return number;
+  public int diskIndex() {
+    return diskIndex;
   }
 
   public long sizeBytes() {
@@ -90,27 +93,29 @@ public final class DiskDownload {
    * record of which parts of the disk are empty.
    */
   public DiskHashes hashes(TransferProgress progress) throws IOException, InterruptedException {
-    if (list.isEmpty()) {
-      transfers.run(
-          List.of(new SegmentTransferRunner.SegmentRef(number, 0)),
-          (agent, offered, piece) -> list = Optional.of(withSameGeometry(agent.hashes(offered))),
-          done::get,
+    if (diskHashes.isEmpty()) {
+      runner.run(
+          List.of(new SegmentTransferRunner.SegmentRef(diskIndex, 0)),
+          (agent, offeredDisk, segmentRef) ->
+              diskHashes = Optional.of(requireSameGeometry(agent.hashes(offeredDisk))),
+          bytesDone::get,
           progress::retrying);
     }
-    return list.orElseThrow();
+    return diskHashes.orElseThrow();
   }
 
   /**
    * Checks that the disk geometry announced by the cluster matches the geometry in the verified
    * hashes.
    */
-  private DiskHashes withSameGeometry(DiskHashes checked) throws TransferRefusedException {
-    if (!checked.geometry().equals(geometry)) {
+  private DiskHashes requireSameGeometry(DiskHashes verifiedHashes)
+      throws TransferRefusedException {
+    if (!verifiedHashes.geometry().equals(geometry)) {
       throw new TransferRefusedException(
           "the cluster has stated another size than the disk's digest has; tell your administrator,"
               + " because it may be compromised");
     }
-    return checked;
+    return verifiedHashes;
   }
 
   /** Returns the layout of a raw or qcow2 file. */
@@ -130,36 +135,40 @@ public final class DiskDownload {
    * @throws LocalFileException if the file cannot be written
    * @throws CorruptDataException if no reachable copy matches the digest
    */
-  public void toFile(PartialExportFile part, Path replaced, TransferProgress progress)
+  public void toFile(PartialExportFile partialFile, Path replaced, TransferProgress progress)
       throws IOException, InterruptedException {
-    continues = !part.isEmpty();
-    part.writeFrame();
+    isResumed = !partialFile.isEmpty();
+    partialFile.writeMetadataAndPadding();
     // Open the partial file for reading only when resuming, because opening loads a native library,
     // which is slow.
-    try (DiskFile earlier = continues ? DiskFile.open(part.file(), Files.size(part.file())) : null;
-        DiskFile old =
+    try (DiskFile resumedFile =
+            isResumed ? DiskFile.open(partialFile.file(), Files.size(partialFile.file())) : null;
+        DiskFile baseFile =
             Files.isReadable(replaced) ? DiskFile.open(replaced, Files.size(replaced)) : null) {
-      if (old != null) {
-        compareWith(part.diskIn(old));
+      if (baseFile != null) {
+        setBase(partialFile.diskIn(baseFile));
       }
-      Disk present = earlier == null ? null : new FileDisk(part.diskIn(earlier), geometry);
+      Disk resumedDisk =
+          resumedFile == null ? null : new FileDisk(partialFile.diskIn(resumedFile), geometry);
       // A resumed export checks all segments, because the file may also be damaged where the
       // image is empty.
       run(
-          continues ? allSegments() : dataSegments(progress),
+          isResumed ? allSegments() : dataSegments(progress),
           progress,
-          (agent, offered, piece) -> {
-            int segment = piece.segment();
-            boolean kept = present != null && keepOrErase(part, present, segment);
-            if (!kept && !dataBlocks(segment).isEmpty()) {
-              part.add(segment, fetch(agent, offered, segment, part::write));
+          (agent, offeredDisk, segmentRef) -> {
+            int segment = segmentRef.segment();
+            boolean isIntact =
+                resumedDisk != null && keepOrErase(partialFile, resumedDisk, segment);
+            if (!isIntact && !dataBlocks(segment).isEmpty()) {
+              partialFile.commitSegment(
+                  segment, fetch(agent, offeredDisk, segment, partialFile::write));
             }
           });
     } finally {
       // Stop reusing blocks of the old output file, because it is closed now.
-      older = DeltaBase::none;
+      baseSupplier = DeltaBase::none;
     }
-    part.sync();
+    partialFile.sync();
   }
 
   /**
@@ -171,31 +180,35 @@ public final class DiskDownload {
    */
   public void toDevice(BlockDeviceWriter device, TransferProgress progress)
       throws IOException, InterruptedException {
-    try (DiskFile old = DiskFile.open(device.path(), geometry.sizeBytes())) {
-      compareWith(old);
+    try (DiskFile baseFile = DiskFile.open(device.path(), geometry.sizeBytes())) {
+      setBase(baseFile);
       run(
           dataSegments(progress),
           progress,
-          (agent, offered, piece) -> fetch(agent, offered, piece.segment(), device::update));
+          (agent, offeredDisk, segmentRef) ->
+              fetch(agent, offeredDisk, segmentRef.segment(), device::update));
     }
 
     isErasing = true;
-    done.set(0);
-    run(allSegments(), progress, (agent, offered, piece) -> eraseGaps(device, piece.segment()));
+    bytesDone.set(0);
+    run(
+        allSegments(),
+        progress,
+        (agent, offeredDisk, segmentRef) -> eraseGaps(device, segmentRef.segment()));
     device.sync();
   }
 
   private void eraseGaps(BlockDeviceWriter device, int segment) throws LocalFileException {
-    BitSet data = dataBlocks(segment).toBitSet();
+    BitSet dataBlocks = dataBlocks(segment).toBitSet();
     int count = geometry.blocksIn(segment);
-    data.set(count);
-    for (int block = data.nextClearBit(0); block < count; ) {
-      int next = data.nextSetBit(block);
+    dataBlocks.set(count);
+    for (int block = dataBlocks.nextClearBit(0); block < count; ) {
+      int next = dataBlocks.nextSetBit(block);
       long start = geometry.blockOffset(segment, block);
       long end = Math.min(geometry.sizeBytes(), geometry.blockOffset(segment, next));
       device.erase(start, end);
-      done.addAndGet(end - start);
-      block = data.nextClearBit(next);
+      bytesDone.addAndGet(end - start);
+      block = dataBlocks.nextClearBit(next);
     }
   }
 
@@ -208,22 +221,22 @@ public final class DiskDownload {
    */
   public void toStream(WritableByteChannel stream, ImageFormat format, TransferProgress progress)
       throws IOException, InterruptedException {
-    if (route.connections() != 1) {
+    if (settings.connections() != 1) {
       throw new IllegalStateException("a stream needs its segments in order");
     }
     SequentialDiskWriter output = new SequentialDiskWriter(stream, layout(format, progress));
     run(
         dataSegments(progress),
         progress,
-        (agent, offered, piece) -> {
-          output.expect(dataBlocks(piece.segment()));
-          fetch(agent, offered, piece.segment(), output::write);
+        (agent, offeredDisk, segmentRef) -> {
+          output.expect(dataBlocks(segmentRef.segment()));
+          fetch(agent, offeredDisk, segmentRef.segment(), output::write);
         });
     output.finish();
   }
 
   private BlockSet dataBlocks(int segment) {
-    return list.orElseThrow().dataBlocks(segment);
+    return diskHashes.orElseThrow().dataBlocks(segment);
   }
 
   private List<Integer> dataSegments(TransferProgress progress)
@@ -238,18 +251,18 @@ public final class DiskDownload {
   private void run(
       Collection<Integer> segments,
       TransferProgress progress,
-      SegmentTransferRunner.TransferAction mover)
+      SegmentTransferRunner.TransferAction action)
       throws IOException, InterruptedException {
     long dataBytes = hashes(progress).dataBytes();
     long total = isErasing ? geometry.sizeBytes() - dataBytes : dataBytes;
-    transfers.run(
+    runner.run(
         segments.stream()
-            .map(segment -> new SegmentTransferRunner.SegmentRef(number, segment))
+            .map(segment -> new SegmentTransferRunner.SegmentRef(diskIndex, segment))
             .toList(),
-        mover,
+        action,
         () -> {
-          progress.report(done.get(), total);
-          return done.get();
+          progress.report(bytesDone.get(), total);
+          return bytesDone.get();
         },
         progress::retrying);
   }
@@ -258,18 +271,19 @@ public final class DiskDownload {
    * Verifies a segment of the partial file. Returns true if it is intact; otherwise zeroes the
    * segment and returns false.
    */
-  private boolean keepOrErase(PartialExportFile part, Disk present, int segment)
+  private boolean keepOrErase(PartialExportFile partialFile, Disk resumedDisk, int segment)
       throws IOException, FailureException {
-    if (part.contains(segment)) {
-      if (list.orElseThrow().contains(present.hashes(segment))) {
-        done.addAndGet(dataBlocks(segment).bytes());
+    if (partialFile.contains(segment)) {
+      if (diskHashes.orElseThrow().contains(resumedDisk.hashes(segment))) {
+        bytesDone.addAndGet(dataBlocks(segment).bytes());
         return true;
       }
-      damaged = true;
+      foundDamage = true;
     }
-    BlockSet blocks = present.dataBlocks(segment);
+    BlockSet blocks = resumedDisk.dataBlocks(segment);
     for (int block : blocks.numbers()) {
-      part.write(ByteBuffer.allocate(blocks.length(block)), geometry.blockOffset(segment, block));
+      partialFile.write(
+          ByteBuffer.allocate(blocks.length(block)), geometry.blockOffset(segment, block));
     }
     return false;
   }
@@ -282,18 +296,18 @@ public final class DiskDownload {
     if (isErasing) {
       return "zeroing";
     }
-    return continues && received.get() == 0 ? "checking" : "receiving";
+    return isResumed && bytesReceived.get() == 0 ? "checking" : "receiving";
   }
 
   /**
    * Whether a resumed export found a damaged segment in its partial file, and downloaded it again.
    */
   public boolean foundDamage() {
-    return damaged;
+    return foundDamage;
   }
 
   public long receivedBytes() {
-    return received.get();
+    return bytesReceived.get();
   }
 
   /**
@@ -302,11 +316,11 @@ public final class DiskDownload {
    */
   private long fetch(
       AgentClient agent,
-      AgentTransferPermit.OfferedDisk offered,
+      AgentTransferPermit.OfferedDisk offeredDisk,
       int segment,
       ExportFileLayout.Sink<LocalFileException> sink)
       throws IOException, InterruptedException, FailureException {
-    AtomicLong shown = new AtomicLong();
+    AtomicLong segmentBytes = new AtomicLong();
     SegmentWriter writer =
         block -> {
           try {
@@ -316,21 +330,22 @@ public final class DiskDownload {
           } catch (LocalFileException e) {
             throw e.asFailure();
           }
-          shown.addAndGet(block.length());
-          done.addAndGet(block.length());
+          segmentBytes.addAndGet(block.length());
+          bytesDone.addAndGet(block.length());
         };
-    TransferMode transfer = route.offers().limit(offered.snapshotId(), route.transfer());
+    TransferMode transfer =
+        settings.permitSource().allowedMode(offeredDisk.snapshotId(), settings.transfer());
     boolean complete = false;
-    try (DeltaBase version = older.get()) {
+    try (DeltaBase base = baseSupplier.get()) {
 
       agent.download(
-          offered,
+          offeredDisk,
           segment,
           transfer,
           channel -> {
             ChannelSegmentSource source =
-                new ChannelSegmentSource(channel, geometry, segment, received::addAndGet);
-            list.orElseThrow().require(source.hashes());
+                new ChannelSegmentSource(channel, geometry, segment, bytesReceived::addAndGet);
+            diskHashes.orElseThrow().require(source.hashes());
             try (VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(geometry.blockSizeBytes())) {
               SegmentReceiver receiver =
                   new SegmentReceiver(
@@ -338,17 +353,17 @@ public final class DiskDownload {
                       source.hashes(),
                       writer,
                       buffer,
-                      channel.whileWorking());
-              receiver.take(version);
+                      channel.keepAliveSignal());
+              receiver.reuseLocalBlocks(base);
               receiver.fetch(receiver.missing(), source);
             }
-            source.done(new byte[0]);
+            source.sendDone(new byte[0]);
           });
       complete = true;
-      return shown.get();
+      return segmentBytes.get();
     } finally {
       if (!complete) {
-        done.addAndGet(-shown.get());
+        bytesDone.addAndGet(-segmentBytes.get());
       }
     }
   }
@@ -357,18 +372,18 @@ public final class DiskDownload {
    * Sets an older local disk, of any size, from which equal blocks are reused instead of
    * downloaded.
    */
-  private void compareWith(FileDisk.SparseFile bytes) {
-    if (route.transfer() == TransferMode.FULL || bytes.sizeBytes() == 0) {
+  private void setBase(FileDisk.SparseFile baseFile) {
+    if (settings.transfer() == TransferMode.FULL || baseFile.sizeBytes() == 0) {
       return;
     }
-    Disk old =
+    Disk baseDisk =
         new FileDisk(
-            bytes,
+            baseFile,
             new SnapshotGeometry(
-                Math.min(bytes.sizeBytes(), SnapshotGeometry.MAX_SIZE_BYTES),
+                Math.min(baseFile.sizeBytes(), SnapshotGeometry.MAX_SIZE_BYTES),
                 geometry.blockSizeBytes(),
                 geometry.segmentSizeBytes()));
 
-    older = () -> DeltaBase.of(old);
+    baseSupplier = () -> DeltaBase.of(baseDisk);
   }
 }

@@ -32,55 +32,55 @@ import java.util.function.Consumer;
  * office. If the site serves corrupt data, asks the head office for another copy. Thread-safe.
  */
 public final class DownloadSourceSelector implements AgentTransferPermit.Source {
-  private static final Duration REPORT_LIMIT = Duration.ofSeconds(4);
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(4);
 
   /**
    * The minimum interval between two reports of the same corrupt snapshot to the coordinator,
    * because a VM may reread a bad block endlessly. A single report is not enough, because verifying
    * the image clears the reports.
    */
-  private static final long REPORT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long MIN_REPORT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final SiteRequestRouter sites;
-  private final ImageJson description;
-  private final ImageId image;
+  private final ImageJson imageJson;
+  private final ImageId imageId;
   private final RegionId region;
-  private final SiteRequestRouter.HeadOfficeCall<DownloadJson, IOException> question;
+  private final SiteRequestRouter.HeadOfficeCall<DownloadJson, IOException> headOfficeCall;
   private final Consumer<String> warnings;
 
   /** For each snapshot, the last response that said where to download it. */
-  private final Map<SnapshotId, DownloadJson> answers = new ConcurrentHashMap<>();
+  private final Map<SnapshotId, DownloadJson> offersBySnapshot = new ConcurrentHashMap<>();
 
-  private final Set<SnapshotId> faulty = ConcurrentHashMap.newKeySet();
+  private final Set<SnapshotId> corruptSnapshots = ConcurrentHashMap.newKeySet();
   private final Map<SnapshotId, Long> reportedAtNanos = new HashMap<>();
 
-  private volatile boolean prefersOffice;
+  private volatile boolean prefersHeadOffice;
   private volatile boolean isFromSite;
 
   /**
    * Prepares to look up where an image can be downloaded, without sending a request.
    *
-   * @param question asks the head office for an agent's address and download tickets
+   * @param headOfficeCall asks the head office for an agent's address and download tickets
    */
   public DownloadSourceSelector(
       SiteRequestRouter sites,
       ImageJson image,
-      SiteRequestRouter.HeadOfficeCall<DownloadJson, IOException> question,
+      SiteRequestRouter.HeadOfficeCall<DownloadJson, IOException> headOfficeCall,
       Consumer<String> warnings) {
     this.sites = sites;
-    this.description = image;
-    this.image = image.imageId();
+    this.imageJson = image;
+    this.imageId = image.imageId();
     this.region = image.region();
-    this.question = question;
+    this.headOfficeCall = headOfficeCall;
     this.warnings = warnings;
   }
 
   /**
-   * Makes {@link #ask} try the head office before the site. The site comes first again once the
-   * head office is unreachable, or offers the copy in that same site.
+   * Makes {@link #fetchOffer} try the head office before the site. The site comes first again once
+   * the head office is unreachable, or offers the copy in that same site.
    */
-  public void preferOffice() {
-    prefersOffice = true;
+  public void preferHeadOffice() {
+    prefersHeadOffice = true;
   }
 
   /**
@@ -88,27 +88,30 @@ public final class DownloadSourceSelector implements AgentTransferPermit.Source 
    *
    * @throws RestFailure if access is refused, or the offered disks do not match the image's digest
    */
-  public DownloadJson ask() throws IOException, InterruptedException {
-    if (prefersOffice) {
+  public DownloadJson fetchOffer() throws IOException, InterruptedException {
+    if (prefersHeadOffice) {
       try {
-        return sites.atOffice(this::askOffice);
+        return sites.callHeadOffice(this::askHeadOffice);
       } catch (IOException e) {
         if (RestFailure.isFinalRefusal(e)) {
           throw e;
         }
-        prefersOffice = false;
+        prefersHeadOffice = false;
       }
     }
     return sites.ask(
-        region.value(), isFromSite, site -> remember(site.offer(image), true), this::askOffice);
+        region.value(),
+        isFromSite,
+        site -> verifyAndRecord(site.offer(imageId), true),
+        this::askHeadOffice);
   }
 
-  private DownloadJson askOffice() throws IOException, InterruptedException {
-    DownloadJson answer = question.ask();
-    if (answer.region().equals(region)) {
-      prefersOffice = false;
+  private DownloadJson askHeadOffice() throws IOException, InterruptedException {
+    DownloadJson offer = headOfficeCall.ask();
+    if (offer.region().equals(region)) {
+      prefersHeadOffice = false;
     }
-    return remember(answer, false);
+    return verifyAndRecord(offer, false);
   }
 
   /**
@@ -116,26 +119,26 @@ public final class DownloadSourceSelector implements AgentTransferPermit.Source 
    * under the id of each of its snapshots. Every offer, from a site or a coordinator, must pass
    * this check.
    */
-  private DownloadJson remember(DownloadJson answer, boolean fromSite) throws RestFailure {
-    Optional<String> flaw =
+  private DownloadJson verifyAndRecord(DownloadJson offer, boolean fromSite) throws RestFailure {
+    Optional<String> mismatch =
         DigestCheck.findMismatch(
-            description, answer.disks().stream().map(DownloadDiskJson::digest).toList());
-    if (flaw.isPresent()) {
-      throw RestFailure.of(Refusal.of(RefusalReason.CONFLICT, "", flaw.get()));
+            imageJson, offer.disks().stream().map(DownloadDiskJson::digest).toList());
+    if (mismatch.isPresent()) {
+      throw RestFailure.of(Refusal.of(RefusalReason.CONFLICT, "", mismatch.get()));
     }
     isFromSite = fromSite;
-    answer.disks().forEach(disk -> answers.put(disk.snapshotId(), answer));
-    return answer;
+    offer.disks().forEach(disk -> offersBySnapshot.put(disk.snapshotId(), offer));
+    return offer;
   }
 
-  public AgentTransferPermit offer(DownloadJson answer) throws IOException {
-    return AgentTransferPermit.of(answer, sites.client().tunnels());
+  public AgentTransferPermit toPermit(DownloadJson offer) throws IOException {
+    return AgentTransferPermit.of(offer, sites.client().tunnels());
   }
 
   @Override
   public AgentTransferPermit fetch() throws IOException, InterruptedException {
     try {
-      return offer(ask());
+      return toPermit(fetchOffer());
     } catch (RestFailure e) {
       // Wrap a temporary refusal in a plain IOException, because the caller never retries a
       // RestFailure.
@@ -148,8 +151,8 @@ public final class DownloadSourceSelector implements AgentTransferPermit.Source 
    * count if the head office was unreachable and the site was not serving the image before: the
    * site may just not know a new image yet.
    */
-  public boolean isFinal(IOException problem) {
-    return problem instanceof RestFailure failure
+  public boolean isFinal(IOException exception) {
+    return exception instanceof RestFailure failure
         && failure.isFinalRefusal()
         && (isFromSite
             || !failure.isNotFound()
@@ -157,9 +160,9 @@ public final class DownloadSourceSelector implements AgentTransferPermit.Source 
   }
 
   @Override
-  public TransferMode limit(SnapshotId snapshot, TransferMode wanted) {
-    TransferMode setting = AgentTransferPermit.transferOf(answer(snapshot).transfer());
-    return wanted.refusalUnder(setting).isPresent() ? setting : wanted;
+  public TransferMode allowedMode(SnapshotId snapshot, TransferMode requestedMode) {
+    TransferMode regionMode = AgentTransferPermit.parseTransferMode(offerFor(snapshot).transfer());
+    return requestedMode.refusalUnder(regionMode).isPresent() ? regionMode : requestedMode;
   }
 
   /**
@@ -167,36 +170,37 @@ public final class DownloadSourceSelector implements AgentTransferPermit.Source 
    * so it cannot loop.
    */
   @Override
-  public void reject(SnapshotId snapshot, CorruptDataException problem)
+  public void reject(SnapshotId snapshot, CorruptDataException exception)
       throws IOException, InterruptedException {
-    boolean isFirst = faulty.add(snapshot);
-    String line =
-        "region %s has wrong data: %s".formatted(answer(snapshot).region(), problem.getMessage());
-    DownloadJson next;
+    boolean isFirstReport = corruptSnapshots.add(snapshot);
+    String message =
+        "region %s has wrong data: %s"
+            .formatted(offerFor(snapshot).region(), exception.getMessage());
+    DownloadJson nextOffer;
     try {
-      next = sites.atOffice(() -> reportAndAsk(snapshot));
+      nextOffer = sites.callHeadOffice(() -> reportAndAsk(snapshot));
     } catch (NoCoordinatorException e) {
-      throw new CorruptDataException(line + "; another copy needs the head office", e);
+      throw new CorruptDataException(message + "; another copy needs the head office", e);
     } catch (RestFailure e) {
-      throw e.isFinalRefusal() ? failure(line + "; " + e.reason(), e) : e;
+      throw e.isFinalRefusal() ? failure(message + "; " + e.reason(), e) : e;
     }
-    if (next.disks().stream().anyMatch(disk -> faulty.contains(disk.snapshotId()))) {
-      throw failure(line + "; there is no other copy within reach", problem);
+    if (nextOffer.disks().stream().anyMatch(disk -> corruptSnapshots.contains(disk.snapshotId()))) {
+      throw failure(message + "; there is no other copy within reach", exception);
     }
-    if (isFirst) {
-      warnings.accept("%s; continuing from region %s".formatted(line, next.region()));
+    if (isFirstReport) {
+      warnings.accept("%s; continuing from region %s".formatted(message, nextOffer.region()));
     }
   }
 
   private DownloadJson reportAndAsk(SnapshotId snapshot) throws IOException, InterruptedException {
     report(snapshot);
-    prefersOffice = true;
-    return askOffice();
+    prefersHeadOffice = true;
+    return askHeadOffice();
   }
 
-  private static CorruptDataException failure(String line, Exception cause) {
+  private static CorruptDataException failure(String message, Exception cause) {
     Remedy remedy = Remedy.of("to see what to do, the image's owner can run", "status");
-    return new CorruptDataException(remedy.after(line), cause);
+    return new CorruptDataException(remedy.appendTo(message), cause);
   }
 
   /**
@@ -204,15 +208,18 @@ public final class DownloadSourceSelector implements AgentTransferPermit.Source 
    * another copy only after the report.
    */
   private synchronized void report(SnapshotId snapshot) throws IOException, InterruptedException {
-    Long last = reportedAtNanos.get(snapshot);
-    if (last != null && System.nanoTime() - last < REPORT_PAUSE_NANOS) {
+    Long lastReportNanos = reportedAtNanos.get(snapshot);
+    if (lastReportNanos != null
+        && System.nanoTime() - lastReportNanos < MIN_REPORT_INTERVAL_NANOS) {
       return;
     }
     try {
       sites
           .client()
           .callWithin(
-              REPORT_LIMIT, TransferApi.REPORT_MISMATCH.of(image), new MismatchReport(snapshot));
+              REPORT_TIMEOUT,
+              TransferApi.REPORT_MISMATCH.of(imageId),
+              new MismatchReport(snapshot));
     } catch (RestFailure e) {
       // Ignore "not found": a repair may have replaced the snapshot meanwhile.
       if (!e.isNotFound()) {
@@ -222,7 +229,7 @@ public final class DownloadSourceSelector implements AgentTransferPermit.Source 
     reportedAtNanos.put(snapshot, System.nanoTime());
   }
 
-  private DownloadJson answer(SnapshotId snapshot) {
-    return Objects.requireNonNull(answers.get(snapshot));
+  private DownloadJson offerFor(SnapshotId snapshot) {
+    return Objects.requireNonNull(offersBySnapshot.get(snapshot));
   }
 }

@@ -41,22 +41,22 @@ import java.util.stream.IntStream;
  * to a memory limit, and recomputed on demand beyond it. Thread-safe.
  */
 public final class HashedDisk {
-  private static final long SHOW_MILLIS = 200;
+  private static final long PROGRESS_INTERVAL_MILLIS = 200;
 
   /** The memory budget for cached block hashes. A disk of 1 TiB needs about 80 MiB. */
-  private static final long KEPT_BYTES = Runtime.getRuntime().maxMemory() / 8;
+  private static final long MAX_CACHE_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
-  private final LocalDisk file;
+  private final LocalDisk disk;
   private final DiskHashes hashes;
   private final DiskSketch sketch;
-  private final Map<Integer, BlockHashes> kept;
+  private final Map<Integer, BlockHashes> hashCache;
 
   private HashedDisk(
-      LocalDisk file, DiskHashes hashes, DiskSketch sketch, Map<Integer, BlockHashes> kept) {
+      LocalDisk disk, DiskHashes hashes, DiskSketch sketch, Map<Integer, BlockHashes> hashCache) {
     this.sketch = sketch;
-    this.file = file;
+    this.disk = disk;
     this.hashes = hashes;
-    this.kept = kept;
+    this.hashCache = hashCache;
   }
 
   /**
@@ -68,44 +68,55 @@ public final class HashedDisk {
   public static List<HashedDisk> of(
       List<LocalDisk> files, LongFunction<SnapshotGeometry> geometry, TransferProgress progress)
       throws IOException, InterruptedException {
-    return of(files, geometry, KEPT_BYTES, progress);
+    return of(files, geometry, MAX_CACHE_BYTES, progress);
   }
 
   static List<HashedDisk> of(
       List<LocalDisk> files,
       LongFunction<SnapshotGeometry> geometry,
-      long keptBytes,
+      long maxCacheBytes,
       TransferProgress progress)
       throws IOException, InterruptedException {
-    List<FileDisk> raw =
-        files.stream().map(file -> new FileDisk(file, geometry.apply(file.sizeBytes()))).toList();
-    long total = raw.stream().mapToLong(FileDisk::maxDataBytes).sum();
-    AtomicLong done = new AtomicLong();
-    AtomicLong room = new AtomicLong(keptBytes);
+    List<FileDisk> rawDisks =
+        files.stream().map(disk -> new FileDisk(disk, geometry.apply(disk.sizeBytes()))).toList();
+    long totalBytes = rawDisks.stream().mapToLong(FileDisk::maxDataBytes).sum();
+    AtomicLong bytesDone = new AtomicLong();
+    AtomicLong cacheBudget = new AtomicLong(maxCacheBytes);
     ExecutorService workers =
         Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
     try {
       List<HashedDisk> disks = new ArrayList<>();
-      for (LocalDisk file : files) {
-        FileDisk disk = raw.get(disks.size());
-        Map<Integer, BlockHashes> kept = new ConcurrentHashMap<>();
-        DiskSketchBuilder sketcher = new DiskSketchBuilder();
-        List<Future<DiskHashes.Segment>> running =
+      for (LocalDisk localDisk : files) {
+        FileDisk disk = rawDisks.get(disks.size());
+        Map<Integer, BlockHashes> hashCache = new ConcurrentHashMap<>();
+        DiskSketchBuilder sketchBuilder = new DiskSketchBuilder();
+        List<Future<DiskHashes.Segment>> futures =
             IntStream.range(0, disk.geometry().segmentCount())
                 .mapToObj(
                     segment ->
-                        workers.submit(() -> hash(disk, segment, sketcher, kept, room, done)))
+                        workers.submit(
+                            () ->
+                                hash(
+                                    disk,
+                                    segment,
+                                    sketchBuilder,
+                                    hashCache,
+                                    cacheBudget,
+                                    bytesDone)))
                 .toList();
         List<DiskHashes.Segment> segments = new ArrayList<>();
-        for (Future<DiskHashes.Segment> segment : running) {
-          segments.add(await(segment, () -> progress.report(done.get(), total)));
+        for (Future<DiskHashes.Segment> segment : futures) {
+          segments.add(await(segment, () -> progress.report(bytesDone.get(), totalBytes)));
         }
         disks.add(
             new HashedDisk(
-                file, new DiskHashes(disk.geometry(), segments), sketcher.sketch(), kept));
+                localDisk,
+                new DiskHashes(disk.geometry(), segments),
+                sketchBuilder.sketch(),
+                hashCache));
       }
-      for (LocalDisk file : files) {
-        file.requireIntactAtEnd();
+      for (LocalDisk disk : files) {
+        disk.requireIntactAtEnd();
       }
       return disks;
     } finally {
@@ -116,25 +127,25 @@ public final class HashedDisk {
   private static DiskHashes.Segment hash(
       FileDisk disk,
       int segment,
-      DiskSketchBuilder sketcher,
-      Map<Integer, BlockHashes> kept,
-      AtomicLong room,
-      AtomicLong done)
+      DiskSketchBuilder sketchBuilder,
+      Map<Integer, BlockHashes> hashCache,
+      AtomicLong cacheBudget,
+      AtomicLong bytesDone)
       throws FailureException {
-    BlockHashes hashes = disk.readHashes(segment, sketcher::add);
+    BlockHashes hashes = disk.readHashes(segment, sketchBuilder::add);
     long bytes = (long) hashes.blocks().count() * BlockHash.LENGTH;
-    if (bytes > 0 && room.addAndGet(-bytes) >= 0) {
-      kept.put(segment, hashes);
+    if (bytes > 0 && cacheBudget.addAndGet(-bytes) >= 0) {
+      hashCache.put(segment, hashes);
     }
-    done.addAndGet(disk.writtenBlocks(segment).bytes());
+    bytesDone.addAndGet(disk.writtenBlocks(segment).bytes());
     return DiskHashes.Segment.of(hashes);
   }
 
-  private static <T> T await(Future<T> result, Runnable show)
+  private static <T> T await(Future<T> result, Runnable reportProgress)
       throws IOException, InterruptedException {
     while (true) {
       try {
-        return result.get(SHOW_MILLIS, TimeUnit.MILLISECONDS);
+        return result.get(PROGRESS_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
         // Keep waiting; the finally block updates the progress.
       } catch (ExecutionException e) {
@@ -143,13 +154,13 @@ public final class HashedDisk {
         }
         throw new IllegalStateException("hashing failed: " + e.getCause(), e);
       } finally {
-        show.run();
+        reportProgress.run();
       }
     }
   }
 
-  private FileDisk raw() {
-    return new FileDisk(file, hashes.geometry());
+  private FileDisk rawDisk() {
+    return new FileDisk(disk, hashes.geometry());
   }
 
   /** Returns the digest of an image with these disks. */
@@ -158,11 +169,11 @@ public final class HashedDisk {
   }
 
   public ImportRequest.Disk description() {
-    return new ImportRequest.Disk(file.sizeBytes(), hashes.digest(), Optional.of(sketch));
+    return new ImportRequest.Disk(disk.sizeBytes(), hashes.digest(), Optional.of(sketch));
   }
 
   LocalDisk file() {
-    return file;
+    return disk;
   }
 
   DiskHashes hashes() {
@@ -171,10 +182,10 @@ public final class HashedDisk {
 
   /**
    * Creates the {@link SegmentSender} that uploads one non-empty segment of this disk, as whole
-   * blocks or through {@code patch}.
+   * blocks or through {@code patchSender}.
    */
-  SegmentSender sender(int segment, UploadPatchSender patch) throws FailureException {
-    return new SegmentSender(raw(), hashes(segment), Optional.of(patch));
+  SegmentSender sender(int segment, UploadPatchSender patchSender) throws FailureException {
+    return new SegmentSender(rawDisk(), hashes(segment), Optional.of(patchSender));
   }
 
   /**
@@ -183,22 +194,22 @@ public final class HashedDisk {
    *
    * @param indexBytes the memory limit for the index of the older version's pages
    */
-  UploadPatchSender patch(SnapshotId snapshot, PatchBufferPool pool, long indexBytes) {
-    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-    FingerprintExchange survey =
+  UploadPatchSender newPatchSender(SnapshotId snapshot, PatchBufferPool pool, long indexBytes) {
+    Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
+    FingerprintExchange exchange =
         new FingerprintExchange(
             hashes,
             PageHasher.of(snapshot),
             ReuseGranularity.ANY_BYTES,
-            temporary,
-            FingerprintExchange.MAX_ANSWER_BYTES);
-    return new UploadPatchSender(survey, this::hashes, pool, indexBytes);
+            tempDirectory,
+            FingerprintExchange.MAX_RESPONSE_BYTES);
+    return new UploadPatchSender(exchange, this::hashes, pool, indexBytes);
   }
 
   private BlockHashes hashes(int segment) throws FailureException {
-    BlockHashes known = kept.get(segment);
+    BlockHashes cached = hashCache.get(segment);
     try {
-      return known == null ? readAgain(segment) : known;
+      return cached == null ? rehash(segment) : cached;
     } catch (LocalFileException e) {
       throw e.asFailure();
     }
@@ -208,11 +219,11 @@ public final class HashedDisk {
    * Hashes a segment again, and fails if it has changed. The file's modification time does not
    * reveal every change.
    */
-  BlockHashes readAgain(int segment) throws LocalFileException, FailureException {
-    BlockHashes now = raw().hashes(segment);
-    if (!hashes.contains(now)) {
-      throw new LocalFileException("%s changed during the import".formatted(file.displayName()));
+  BlockHashes rehash(int segment) throws LocalFileException, FailureException {
+    BlockHashes currentHashes = rawDisk().hashes(segment);
+    if (!hashes.contains(currentHashes)) {
+      throw new LocalFileException("%s changed during the import".formatted(disk.displayName()));
     }
-    return now;
+    return currentHashes;
   }
 }

@@ -30,28 +30,29 @@ public final class ImageUpload {
    * The heap budget for indexing the older versions against which patches are computed. The patch
    * buffers have a separate budget of the same size.
    */
-  private static final long PATCH_BYTES = Runtime.getRuntime().maxMemory() / 4;
+  private static final long PATCH_MEMORY_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
   private final List<HashedDisk> disks;
   private final int connections;
   private final Duration timeout;
   private final TransferMode transfer;
-  private final AtomicLong sent = new AtomicLong();
+  private final AtomicLong bytesSent = new AtomicLong();
 
   /**
    * The total size of the segments that the agent has stored completely, for the progress display.
    */
-  private final AtomicLong done = new AtomicLong();
+  private final AtomicLong completedBytes = new AtomicLong();
 
   /**
    * For each unfinished segment, the bytes that the agent has written. The counts are kept across
    * retries.
    */
-  private final Map<SegmentTransferRunner.SegmentRef, AtomicLong> moving =
+  private final Map<SegmentTransferRunner.SegmentRef, AtomicLong> inFlightBytes =
       new ConcurrentHashMap<>();
 
   /** The segments that this upload has sent. The coordinator learns of them a little later. */
-  private final Set<SegmentTransferRunner.SegmentRef> stored = ConcurrentHashMap.newKeySet();
+  private final Set<SegmentTransferRunner.SegmentRef> storedSegments =
+      ConcurrentHashMap.newKeySet();
 
   /**
    * Creates an upload of these disks, in the order of the import request.
@@ -73,48 +74,53 @@ public final class ImageUpload {
    * @throws RegionFullException if the region's store is full
    * @throws TransferRefusedException if the agent refuses a segment permanently
    */
-  public UploadComplete run(AgentTransferPermit.Source offers, TransferProgress progress)
+  public UploadComplete run(AgentTransferPermit.Source permitSource, TransferProgress progress)
       throws IOException, InterruptedException {
-    AgentTransferPermit offer = offers.fetch();
-    List<SegmentTransferRunner.SegmentRef> open =
-        missing(offer).stream().filter(piece -> !stored.contains(piece)).toList();
-    long total = disks.stream().mapToLong(disk -> disk.hashes().dataBytes()).sum();
-    moving.keySet().retainAll(open);
-    done.set(total - open.stream().mapToLong(this::bytes).sum());
-    PatchBufferPool pool = new PatchBufferPool(SystemRuntime.INSTANCE, PATCH_BYTES);
-    List<UploadPatchSender> patches = new ArrayList<>();
+    AgentTransferPermit permit = permitSource.fetch();
+    List<SegmentTransferRunner.SegmentRef> missingSegments =
+        findMissingSegments(permit).stream()
+            .filter(segmentRef -> !storedSegments.contains(segmentRef))
+            .toList();
+    long totalBytes = disks.stream().mapToLong(disk -> disk.hashes().dataBytes()).sum();
+    inFlightBytes.keySet().retainAll(missingSegments);
+    completedBytes.set(totalBytes - missingSegments.stream().mapToLong(this::segmentBytes).sum());
+    PatchBufferPool pool = new PatchBufferPool(SystemRuntime.INSTANCE, PATCH_MEMORY_BYTES);
+    List<UploadPatchSender> patchSenders = new ArrayList<>();
     for (HashedDisk disk : disks) {
-      patches.add(
-          disk.patch(
-              offer.disks().get(patches.size()).snapshotId(), pool, PATCH_BYTES / disks.size()));
+      patchSenders.add(
+          disk.newPatchSender(
+              permit.disks().get(patchSenders.size()).snapshotId(),
+              pool,
+              PATCH_MEMORY_BYTES / disks.size()));
     }
     try {
-      new SegmentTransferRunner(offer, offers, connections, timeout)
+      new SegmentTransferRunner(permit, permitSource, connections, timeout)
           .run(
-              open,
-              (agent, offered, piece) -> send(agent, offered, piece, patches.get(piece.disk())),
-              () -> report(progress, total),
+              missingSegments,
+              (agent, offeredDisk, segmentRef) ->
+                  send(agent, offeredDisk, segmentRef, patchSenders.get(segmentRef.disk())),
+              () -> reportProgress(progress, totalBytes),
               progress::retrying);
     } finally {
-      patches.forEach(UploadPatchSender::close);
+      patchSenders.forEach(UploadPatchSender::close);
     }
-    awaitConfirmation(offers);
+    awaitConfirmation(permitSource);
     List<UploadedDisk> uploaded = new ArrayList<>();
     for (HashedDisk disk : disks) {
       disk.file().requireIntact();
       uploaded.add(
           new UploadedDisk(
-              offer.disks().get(uploaded.size()).snapshotId(),
+              permit.disks().get(uploaded.size()).snapshotId(),
               disk.hashes().dataBlocks().stream().map(BlockSet::segment).toList()));
     }
     return new UploadComplete(uploaded);
   }
 
-  private void awaitConfirmation(AgentTransferPermit.Source offers)
+  private void awaitConfirmation(AgentTransferPermit.Source permitSource)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL);
-    while (!missing(offers.fetch()).isEmpty()) {
+    while (!findMissingSegments(permitSource.fetch()).isEmpty()) {
       if (System.nanoTime() > deadline) {
         throw new IOException("the agent has not confirmed the last segments to the coordinator");
       }
@@ -123,35 +129,36 @@ public final class ImageUpload {
   }
 
   /** Returns the non-empty segments that the coordinator has not yet recorded as uploaded. */
-  private List<SegmentTransferRunner.SegmentRef> missing(AgentTransferPermit offer)
+  private List<SegmentTransferRunner.SegmentRef> findMissingSegments(AgentTransferPermit permit)
       throws IOException {
-    if (!offer.disks().stream()
+    if (!permit.disks().stream()
         .map(AgentTransferPermit.OfferedDisk::geometry)
         .toList()
         .equals(disks.stream().map(disk -> disk.hashes().geometry()).toList())) {
       throw new IOException("the coordinator expects other disks");
     }
-    List<SegmentTransferRunner.SegmentRef> open = new ArrayList<>();
+    List<SegmentTransferRunner.SegmentRef> missingSegments = new ArrayList<>();
     for (int disk = 0; disk < disks.size(); disk++) {
       for (BlockSet blocks : disks.get(disk).hashes().dataBlocks()) {
-        if (!offer.disks().get(disk).uploaded().contains(blocks.segment())) {
-          open.add(new SegmentTransferRunner.SegmentRef(disk, blocks.segment()));
+        if (!permit.disks().get(disk).uploaded().contains(blocks.segment())) {
+          missingSegments.add(new SegmentTransferRunner.SegmentRef(disk, blocks.segment()));
         }
       }
     }
-    return open;
+    return missingSegments;
   }
 
-  private long bytes(SegmentTransferRunner.SegmentRef piece) {
-    return disks.get(piece.disk()).hashes().dataBlocks(piece.segment()).bytes();
+  private long segmentBytes(SegmentTransferRunner.SegmentRef segmentRef) {
+    return disks.get(segmentRef.disk()).hashes().dataBlocks(segmentRef.segment()).bytes();
   }
 
-  private long report(TransferProgress progress, long total) {
+  private long reportProgress(TransferProgress progress, long totalBytes) {
     long bytes;
-    synchronized (moving) {
-      bytes = done.get() + moving.values().stream().mapToLong(AtomicLong::get).sum();
+    synchronized (inFlightBytes) {
+      bytes =
+          completedBytes.get() + inFlightBytes.values().stream().mapToLong(AtomicLong::get).sum();
     }
-    progress.report(Math.min(total, bytes), total);
+    progress.report(Math.min(totalBytes, bytes), totalBytes);
     return bytes;
   }
 
@@ -159,37 +166,37 @@ public final class ImageUpload {
    * Returns the number of bytes sent over the network for blocks, including interrupted attempts.
    */
   public long sentBytes() {
-    return sent.get();
+    return bytesSent.get();
   }
 
   private void send(
       AgentClient agent,
-      AgentTransferPermit.OfferedDisk offered,
-      SegmentTransferRunner.SegmentRef piece,
-      UploadPatchSender patch)
+      AgentTransferPermit.OfferedDisk offeredDisk,
+      SegmentTransferRunner.SegmentRef segmentRef,
+      UploadPatchSender patchSender)
       throws IOException, InterruptedException, FailureException {
-    HashedDisk disk = disks.get(piece.disk());
+    HashedDisk disk = disks.get(segmentRef.disk());
     disk.file().requireIntact();
-    AtomicLong written = moving.computeIfAbsent(piece, started -> new AtomicLong());
+    AtomicLong written = inFlightBytes.computeIfAbsent(segmentRef, key -> new AtomicLong());
     try {
       agent.upload(
-          offered,
-          disk.sender(piece.segment(), patch),
+          offeredDisk,
+          disk.sender(segmentRef.segment(), patchSender),
           transfer,
-          sent::addAndGet,
-          bytes -> written.accumulateAndGet(Math.min(bytes, bytes(piece)), Math::max));
+          bytesSent::addAndGet,
+          bytes -> written.accumulateAndGet(Math.min(bytes, segmentBytes(segmentRef)), Math::max));
     } catch (IOException | FailureException e) {
       // If the local file has changed, report that instead, because it is the likely cause.
       disk.file().requireIntact();
       if (e instanceof CorruptDataException) {
-        var unused = disk.readAgain(piece.segment());
+        var unused = disk.rehash(segmentRef.segment());
       }
       throw e;
     }
-    stored.add(piece);
-    synchronized (moving) {
-      moving.remove(piece);
-      done.addAndGet(bytes(piece));
+    storedSegments.add(segmentRef);
+    synchronized (inFlightBytes) {
+      inFlightBytes.remove(segmentRef);
+      completedBytes.addAndGet(segmentBytes(segmentRef));
     }
   }
 }

@@ -51,29 +51,30 @@ public final class PartialExportFile implements AutoCloseable {
   private final Path stateFile;
   private final DiskHashes disk;
   private final ExportFileLayout layout;
-  private final FileChannel state;
-  private final FileChannel data;
-  private final Map<Integer, Long> done;
+  private final FileChannel stateChannel;
+  private final FileChannel dataChannel;
+  private final Map<Integer, Long> finishedSegments;
   private final Optional<Object> identity;
   private volatile boolean isCloned;
   private boolean published;
 
-  private PartialExportFile(Path file, DiskHashes disk, ExportFileLayout layout, FileChannel state)
+  private PartialExportFile(
+      Path file, DiskHashes disk, ExportFileLayout layout, FileChannel stateChannel)
       throws IOException, CommandFailure {
     this.file = file;
     this.stateFile = stateFile(file);
     this.disk = disk;
     this.layout = layout;
-    this.state = state;
-    this.done = readState();
+    this.stateChannel = stateChannel;
+    this.finishedSegments = readState();
     long sizeBytes = layout.sizeBytes();
-    if (done.isEmpty() || !Files.exists(file) || Files.size(file) != sizeBytes) {
-      done.clear();
+    if (finishedSegments.isEmpty() || !Files.exists(file) || Files.size(file) != sizeBytes) {
+      finishedSegments.clear();
       Files.deleteIfExists(file);
-      state.truncate(0);
-      append(head());
+      stateChannel.truncate(0);
+      appendStateLine(stateHeader());
     }
-    this.data = done.isEmpty() ? create(sizeBytes) : reopen();
+    this.dataChannel = finishedSegments.isEmpty() ? create(sizeBytes) : reopen();
     this.identity = identity(file);
   }
 
@@ -89,8 +90,8 @@ public final class PartialExportFile implements AutoCloseable {
     } catch (FileAlreadyExistsException e) {
       // Another program has just created the file. Clear the state file, so that the next export
       // does not try to resume into that file.
-      state.truncate(0);
-      throw taken(file);
+      stateChannel.truncate(0);
+      throw nameConflict(file);
     }
     try {
       // Writes the last byte, because a channel can make a file longer only by writing.
@@ -100,10 +101,10 @@ public final class PartialExportFile implements AutoCloseable {
       created.close();
       Files.deleteIfExists(file);
       // Suggest qcow2 for a sparse raw disk: file systems such as exFAT also allocate the zeros.
-      boolean isThin = isRaw() && disk.dataBytes() < sizeBytes;
-      throw cannotWrite(
+      boolean isSparse = isRaw() && disk.dataBytes() < sizeBytes;
+      throw writeFailure(
           sizeBytes,
-          isThin ? "; a .qcow2 file needs about " + QuantityFormat.bytes(disk.dataBytes()) : "",
+          isSparse ? "; a .qcow2 file needs about " + QuantityFormat.bytes(disk.dataBytes()) : "",
           e);
     }
   }
@@ -113,7 +114,7 @@ public final class PartialExportFile implements AutoCloseable {
    * could have created the file since the first check, and could then read the disk.
    */
   private FileChannel reopen() throws IOException, CommandFailure {
-    requireOwn(file);
+    requireOwnedByUser(file);
     return FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
   }
 
@@ -126,37 +127,37 @@ public final class PartialExportFile implements AutoCloseable {
    */
   public static PartialExportFile open(Path file, DiskHashes disk, ExportFileLayout layout)
       throws IOException, CommandFailure {
-    requireOwn(stateFile(file));
-    requireOwn(file);
-    FileChannel state = lock(file);
-    boolean begun = state.size() > 0;
+    requireOwnedByUser(stateFile(file));
+    requireOwnedByUser(file);
+    FileChannel stateChannel = lock(file);
+    boolean hasState = stateChannel.size() > 0;
     try {
       // An export always writes its state file first. So a data file without state belongs to
       // someone else, and must not be overwritten.
-      if (!begun && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-        throw taken(file);
+      if (!hasState && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+        throw nameConflict(file);
       }
-      return new PartialExportFile(file, disk, layout, state);
+      return new PartialExportFile(file, disk, layout, stateChannel);
     } catch (IOException | CommandFailure e) {
-      if (!begun) {
+      if (!hasState) {
         Files.deleteIfExists(stateFile(file));
       }
-      state.close();
+      stateChannel.close();
       throw e;
     }
   }
 
-  private static CommandFailure taken(Path file) {
+  private static CommandFailure nameConflict(Path file) {
     return CommandFailure.refused(
         "--output: the export needs the name %s, but that is another file; move it away"
             .formatted(file));
   }
 
   /** Refuses a symlink, or a file owned by another user, who could then read the exported disk. */
-  private static void requireOwn(Path file) throws IOException, CommandFailure {
+  private static void requireOwnedByUser(Path file) throws IOException, CommandFailure {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)
-        && !Directories.isOwn(file, Directories.of(file))) {
-      throw taken(file);
+        && !Directories.isOwnedByCurrentUser(file, Directories.parentOf(file))) {
+      throw nameConflict(file);
     }
   }
 
@@ -176,13 +177,13 @@ public final class PartialExportFile implements AutoCloseable {
                   StandardOpenOption.READ,
                   StandardOpenOption.WRITE),
               OWNER_ONLY);
-      Optional<Object> opened = identity(stateFile);
+      Optional<Object> openedIdentity = identity(stateFile);
       if (!tryLock(channel)) {
         channel.close();
         throw CommandFailure.refused("--output: another export is writing " + file);
       }
       // Retry if the locked state file was deleted meanwhile by an export that has just finished.
-      if (opened.isPresent() && opened.equals(identity(stateFile))) {
+      if (openedIdentity.isPresent() && openedIdentity.equals(identity(stateFile))) {
         return channel;
       }
       channel.close();
@@ -192,8 +193,9 @@ public final class PartialExportFile implements AutoCloseable {
   // Identifies a file without opening it: closing any descriptor would release its POSIX lock.
   private static Optional<Object> identity(Path path) throws IOException {
     try {
-      BasicFileAttributes found = Files.readAttributes(path, BasicFileAttributes.class);
-      return Optional.of(found.fileKey() == null ? found.creationTime() : found.fileKey());
+      BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
+      return Optional.of(
+          attributes.fileKey() == null ? attributes.creationTime() : attributes.fileKey());
     } catch (NoSuchFileException e) {
       return Optional.empty();
     }
@@ -210,33 +212,33 @@ public final class PartialExportFile implements AutoCloseable {
     }
   }
 
-  private String head() {
+  private String stateHeader() {
     return "sealift-export 1 %s %s".formatted(isRaw() ? "raw" : "qcow2", disk.digest());
   }
 
   private Map<Integer, Long> readState() throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(state.size()));
-    while (bytes.hasRemaining() && state.read(bytes, bytes.position()) >= 0) {}
+    ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(stateChannel.size()));
+    while (bytes.hasRemaining() && stateChannel.read(bytes, bytes.position()) >= 0) {}
     String text = new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII);
     // Drop an incomplete last line, which a crash or a full disk can leave.
     int end = text.lastIndexOf('\n') + 1;
-    state.truncate(end);
-    Map<Integer, Long> found = new HashMap<>();
-    if (text.startsWith(head() + "\n")) {
+    stateChannel.truncate(end);
+    Map<Integer, Long> segments = new HashMap<>();
+    if (text.startsWith(stateHeader() + "\n")) {
       text.substring(0, end)
           .lines()
           .skip(1)
           .filter(line -> line.matches("[0-9]{1,6} [0-9]{1,18}"))
           .map(line -> line.split(" ", -1))
-          .forEach(words -> found.put(Integer.valueOf(words[0]), Long.valueOf(words[1])));
+          .forEach(fields -> segments.put(Integer.valueOf(fields[0]), Long.valueOf(fields[1])));
     }
-    return found;
+    return segments;
   }
 
-  private void append(String line) throws IOException {
+  private void appendStateLine(String line) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.US_ASCII));
     while (bytes.hasRemaining()) {
-      state.write(bytes, state.size());
+      stateChannel.write(bytes, stateChannel.size());
     }
   }
 
@@ -262,19 +264,19 @@ public final class PartialExportFile implements AutoCloseable {
    * Writes the file format's metadata and padding. A resumed export rewrites both, because it
    * cannot verify them against a digest.
    */
-  void writeFrame() throws LocalFileException {
-    layout.writeHead(this::writeAt);
+  void writeMetadataAndPadding() throws LocalFileException {
+    layout.writeMetadata(this::writeAt);
     long start = layout.paddingStart();
     writeAt(ByteBuffer.allocate((int) (layout.sizeBytes() - start)), start);
   }
 
   synchronized boolean contains(int segment) {
-    return done.containsKey(segment);
+    return finishedSegments.containsKey(segment);
   }
 
   /** Whether no segment has been recorded as finished, as is the case for a new export. */
   synchronized boolean isEmpty() {
-    return done.isEmpty();
+    return finishedSegments.isEmpty();
   }
 
   /**
@@ -282,14 +284,14 @@ public final class PartialExportFile implements AutoCloseable {
    * blocks are written. Returns the file to reuse blocks from: this one, or without reflinks the
    * older one.
    */
-  public Path cloneFrom(Path older) {
-    isCloned = isEmpty() && Reflinks.cloneBlocks(older, file, layout, disk.dataBlocks());
-    return isCloned ? file : older;
+  public Path cloneFrom(Path base) {
+    isCloned = isEmpty() && Reflinks.cloneBlocks(base, file, layout, disk.dataBlocks());
+    return isCloned ? file : base;
   }
 
   void write(ByteBuffer block, long diskPosition) throws LocalFileException {
     long position = layout.filePosition(diskPosition);
-    if (!isCloned || !DiskFile.contains(data, block, position)) {
+    if (!isCloned || !DiskFile.contains(dataChannel, block, position)) {
       writeAt(block, position);
     }
   }
@@ -298,24 +300,24 @@ public final class PartialExportFile implements AutoCloseable {
     try {
       long end = position + bytes.remaining();
       while (bytes.hasRemaining()) {
-        data.write(bytes, end - bytes.remaining());
+        dataChannel.write(bytes, end - bytes.remaining());
       }
     } catch (IOException e) {
-      throw cannotWrite(e);
+      throw writeFailure(e);
     }
   }
 
   /** Writes the segment's data to the physical disk, and then records the segment as finished. */
-  void add(int segment, long bytes) throws LocalFileException {
+  void commitSegment(int segment, long bytes) throws LocalFileException {
     requireIntact();
     try {
-      data.force(false);
+      dataChannel.force(false);
       synchronized (this) {
-        append(segment + " " + bytes);
-        done.put(segment, bytes);
+        appendStateLine(segment + " " + bytes);
+        finishedSegments.put(segment, bytes);
       }
     } catch (IOException e) {
-      throw cannotWrite(e);
+      throw writeFailure(e);
     }
   }
 
@@ -326,9 +328,9 @@ public final class PartialExportFile implements AutoCloseable {
   private void requireIntact() throws LocalFileException {
     boolean isIntact;
     try {
-      isIntact = identity.equals(identity(file)) && data.size() == layout.sizeBytes();
+      isIntact = identity.equals(identity(file)) && dataChannel.size() == layout.sizeBytes();
     } catch (IOException e) {
-      throw cannotWrite(e);
+      throw writeFailure(e);
     }
     if (!isIntact) {
       throw new LocalFileException(
@@ -337,30 +339,30 @@ public final class PartialExportFile implements AutoCloseable {
     }
   }
 
-  private synchronized LocalFileException cannotWrite(IOException problem) {
-    long finished = done.values().stream().mapToLong(Long::longValue).sum();
-    return cannotWrite(disk.dataBytes() - finished, "", problem);
+  private synchronized LocalFileException writeFailure(IOException cause) {
+    long finishedBytes = finishedSegments.values().stream().mapToLong(Long::longValue).sum();
+    return writeFailure(disk.dataBytes() - finishedBytes, "", cause);
   }
 
-  private LocalFileException cannotWrite(long neededBytes, String advice, IOException problem) {
-    long free = Directories.of(file).toFile().getUsableSpace();
+  private LocalFileException writeFailure(long neededBytes, String advice, IOException cause) {
+    long freeBytes = Directories.parentOf(file).toFile().getUsableSpace();
     return new LocalFileException(
         "cannot write %s: %s; needs up to %s more, %s free%s"
             .formatted(
                 file,
-                problem.getMessage(),
+                cause.getMessage(),
                 QuantityFormat.bytes(neededBytes),
-                QuantityFormat.bytes(free),
+                QuantityFormat.bytes(freeBytes),
                 advice),
-        problem);
+        cause);
   }
 
   /** Makes the complete file durable. */
   void sync() throws LocalFileException {
     try {
-      data.force(true);
+      dataChannel.force(true);
     } catch (IOException e) {
-      throw cannotWrite(e);
+      throw writeFailure(e);
     }
   }
 
@@ -379,17 +381,17 @@ public final class PartialExportFile implements AutoCloseable {
       Files.move(file, output);
     }
     published = true;
-    Directories.sync(Directories.of(output));
+    Directories.sync(Directories.parentOf(output));
     Files.deleteIfExists(stateFile);
   }
 
   @Override
   public void close() throws IOException {
-    data.close();
-    if (done.isEmpty() && !published && identity.equals(identity(file))) {
+    dataChannel.close();
+    if (finishedSegments.isEmpty() && !published && identity.equals(identity(file))) {
       Files.deleteIfExists(file);
       Files.deleteIfExists(stateFile);
     }
-    state.close();
+    stateChannel.close();
   }
 }

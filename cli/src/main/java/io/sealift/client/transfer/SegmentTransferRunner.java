@@ -31,9 +31,9 @@ import javax.net.ssl.SSLException;
  * does not help.
  */
 final class SegmentTransferRunner {
-  private static final long SHOW_MILLIS = 200;
+  private static final long PROGRESS_INTERVAL_MILLIS = 200;
   private static final int MAX_ATTEMPTS = 100;
-  private static final int FEW_ATTEMPTS = 4;
+  private static final int MAX_PERSISTENT_FAILURES = 4;
 
   /**
    * The number of failed attempts tolerated before warning the user. An agent restart normally
@@ -45,7 +45,7 @@ final class SegmentTransferRunner {
    * The grace period before failures cause a warning. It is shorter than the connect timeout, so
    * that a firewalled port is reported after the first attempt.
    */
-  private static final Duration SILENT_FAILURES = Duration.ofSeconds(4);
+  private static final Duration FAILURE_WARNING_DELAY = Duration.ofSeconds(4);
 
   /**
    * How long to wait for a busy agent. On a slow link, another transfer may hold its slot for
@@ -53,13 +53,13 @@ final class SegmentTransferRunner {
    */
   private static final Duration BUSY_TIMEOUT = Duration.ofHours(3);
 
-  private static final Duration SILENT_BUSY = Duration.ofSeconds(20);
+  private static final Duration BUSY_WARNING_DELAY = Duration.ofSeconds(20);
 
-  private final AgentTransferPermit.Source offers;
+  private final AgentTransferPermit.Source permitSource;
   private final int connections;
   private final Duration timeout;
   private final int maxAttempts;
-  private final AtomicLong lastSuccess = new AtomicLong(System.nanoTime());
+  private final AtomicLong lastProgressNanos = new AtomicLong(System.nanoTime());
   private Session session;
   private volatile boolean failed;
 
@@ -67,11 +67,11 @@ final class SegmentTransferRunner {
   private volatile String retryReason = "";
 
   SegmentTransferRunner(
-      AgentTransferPermit first,
-      AgentTransferPermit.Source offers,
+      AgentTransferPermit initialPermit,
+      AgentTransferPermit.Source permitSource,
       int connections,
       Duration timeout) {
-    this(first, offers, connections, timeout, MAX_ATTEMPTS);
+    this(initialPermit, permitSource, connections, timeout, MAX_ATTEMPTS);
   }
 
   /**
@@ -80,72 +80,77 @@ final class SegmentTransferRunner {
    * @param maxAttempts the most failures of one segment in a row, without progress between them
    */
   SegmentTransferRunner(
-      AgentTransferPermit first,
-      AgentTransferPermit.Source offers,
+      AgentTransferPermit initialPermit,
+      AgentTransferPermit.Source permitSource,
       int connections,
       Duration timeout,
       int maxAttempts) {
     this.maxAttempts = maxAttempts;
-    this.offers = offers;
+    this.permitSource = permitSource;
     this.connections = connections;
     this.timeout = timeout;
-    this.session = new Session(first);
+    this.session = new Session(initialPermit);
   }
 
   record SegmentRef(int disk, int segment) {}
 
   @FunctionalInterface
   interface TransferAction {
-    void move(AgentClient agent, AgentTransferPermit.OfferedDisk disk, SegmentRef piece)
+    void transfer(AgentClient agent, AgentTransferPermit.OfferedDisk disk, SegmentRef segmentRef)
         throws IOException, InterruptedException, FailureException;
   }
 
   /**
-   * Transfers the segments in parallel, by calling {@code mover} for each.
+   * Transfers the segments in parallel, by calling {@code action} for each.
    *
-   * @param show updates the progress display, and returns the bytes transferred so far, including
-   *     partial segments; called regularly on the calling thread
-   * @param retrying gets the error message once when segments begin to fail repeatedly
+   * @param reportProgress updates the progress display, and returns the bytes transferred so far,
+   *     including partial segments; called regularly on the calling thread
+   * @param onRetry gets the error message once when segments begin to fail repeatedly
    */
   void run(
-      List<SegmentRef> pieces, TransferAction mover, LongSupplier show, Consumer<String> retrying)
+      List<SegmentRef> segments,
+      TransferAction action,
+      LongSupplier reportProgress,
+      Consumer<String> onRetry)
       throws IOException, InterruptedException {
-    lastSuccess.set(System.nanoTime());
+    lastProgressNanos.set(System.nanoTime());
     ExecutorService workers = Executors.newFixedThreadPool(connections);
-    CompletionService<Boolean> moved = new ExecutorCompletionService<>(workers);
+    CompletionService<Boolean> completions = new ExecutorCompletionService<>(workers);
     try {
-      for (SegmentRef piece : pieces) {
-        moved.submit(() -> moveUnlessFailed(piece, mover));
+      for (SegmentRef segmentRef : segments) {
+        completions.submit(() -> transferUnlessFailed(segmentRef, action));
       }
-      int left = pieces.size();
+      int remaining = segments.size();
       boolean isReported = false;
-      long before = 0;
-      while (left > 0) {
+      long previousBytes = 0;
+      while (remaining > 0) {
         // Results are taken in the order in which they arrive, so the first failure ends the
         // transfer.
-        Future<Boolean> ended = moved.poll(SHOW_MILLIS, TimeUnit.MILLISECONDS);
-        left -= ended != null && result(ended) ? 1 : 0;
+        Future<Boolean> completed =
+            completions.poll(PROGRESS_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        remaining -= completed != null && result(completed) ? 1 : 0;
         String reason = retryReason;
         if (!reason.isEmpty() && !isReported) {
-          retrying.accept(reason);
+          onRetry.accept(reason);
         }
         isReported = !reason.isEmpty();
-        long done = show.getAsLong();
+        long bytesDone = reportProgress.getAsLong();
         // Any new byte resets the timeout: on a slow link, one segment can outlast the timeout.
-        if (done > before) {
-          lastSuccess.set(System.nanoTime());
+        if (bytesDone > previousBytes) {
+          lastProgressNanos.set(System.nanoTime());
         }
-        before = done;
+        previousBytes = bytesDone;
       }
-      long unused = show.getAsLong();
+      long unused = reportProgress.getAsLong();
     } finally {
       workers.shutdownNow();
     }
   }
 
-  private static boolean result(Future<Boolean> ended) throws IOException, InterruptedException {
+  private static boolean result(Future<Boolean> completed)
+      throws IOException, InterruptedException {
     try {
-      return ended.get();
+      return completed.get();
     } catch (ExecutionException e) {
       if (e.getCause() instanceof IOException failure) {
         throw failure;
@@ -158,105 +163,107 @@ final class SegmentTransferRunner {
    * Transfers a segment, unless another segment has already failed. Workers check this themselves,
    * because the main thread may cancel them late.
    */
-  private boolean moveUnlessFailed(SegmentRef piece, TransferAction mover)
+  private boolean transferUnlessFailed(SegmentRef segmentRef, TransferAction action)
       throws IOException, InterruptedException {
-    boolean done = false;
+    boolean succeeded = false;
     try {
-      done = !failed && moveWithRetries(piece, mover);
-      return done;
+      succeeded = !failed && transferWithRetries(segmentRef, action);
+      return succeeded;
     } finally {
-      if (!done) {
+      if (!succeeded) {
         failed = true;
       }
     }
   }
 
-  private boolean moveWithRetries(SegmentRef piece, TransferAction mover)
+  private boolean transferWithRetries(SegmentRef segmentRef, TransferAction action)
       throws IOException, InterruptedException {
     RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
     int attempt = 0;
-    int hopeless = 0;
-    long successBefore = lastSuccess.get();
+    int persistentFailures = 0;
+    long previousProgressNanos = lastProgressNanos.get();
     while (true) {
       Session current = session();
 
       try {
-        current.move(piece, mover);
-        lastSuccess.set(System.nanoTime());
+        current.transfer(segmentRef, action);
+        lastProgressNanos.set(System.nanoTime());
         retryReason = "";
         return true;
       } catch (CorruptDataException e) {
-        offers.reject(current.offer.disks().get(piece.disk()).snapshotId(), e);
+        permitSource.reject(current.permit.disks().get(segmentRef.disk()).snapshotId(), e);
       } catch (LocalFileException | TransferRefusedException e) {
         throw e;
       } catch (AgentBusyException e) {
-        if (hasStoodFor(BUSY_TIMEOUT)) {
+        if (hasStalledFor(BUSY_TIMEOUT)) {
           throw e;
         }
         // Delay the "agent is busy" warning, because the agent may be busy with this command's own
         // transfers.
-        retryReason = hasStoodFor(SILENT_BUSY) ? String.valueOf(e.getMessage()) : "";
+        retryReason = hasStalledFor(BUSY_WARNING_DELAY) ? String.valueOf(e.getMessage()) : "";
       } catch (IOException e) {
         // Reset the attempt count if data has arrived since the previous failure, so that a flaky
         // link is retried for as long as the transfer makes progress.
-        long success = lastSuccess.get();
-        attempt = success == successBefore ? attempt + 1 : 1;
-        successBefore = success;
-        attempt = e instanceof ServiceOutageException && !hasStoodFor(BUSY_TIMEOUT) ? 0 : attempt;
+        long progressNanos = lastProgressNanos.get();
+        attempt = progressNanos == previousProgressNanos ? attempt + 1 : 1;
+        previousProgressNanos = progressNanos;
+        attempt = e instanceof ServiceOutageException && !hasStalledFor(BUSY_TIMEOUT) ? 0 : attempt;
         // Count the errors that retries rarely fix, to give up on them early: TLS failures and a
         // full store.
-        hopeless += e instanceof SSLException || e instanceof RegionFullException ? 1 : 0;
-        if (hopeless == FEW_ATTEMPTS
+        persistentFailures += e instanceof SSLException || e instanceof RegionFullException ? 1 : 0;
+        if (persistentFailures == MAX_PERSISTENT_FAILURES
             || (e instanceof ProxyException proxy && proxy.isRefusal())
             || (e instanceof TunnelException tunnel && tunnel.isRefusal())
             || attempt == maxAttempts
-            || (attempt > 1 && hasStoodFor(timeout))) {
+            || (attempt > 1 && hasStalledFor(timeout))) {
           throw e;
         }
-        if (attempt > SILENT_ATTEMPTS || hasStoodFor(SILENT_FAILURES)) {
+        if (attempt > SILENT_ATTEMPTS || hasStalledFor(FAILURE_WARNING_DELAY)) {
           retryReason = Objects.requireNonNullElse(e.getMessage(), "no connection to the agent");
         }
       }
       retries.pause();
-      renew(current);
+      renewSession(current);
     }
   }
 
-  private boolean hasStoodFor(Duration time) {
-    return System.nanoTime() - lastSuccess.get() > time.toNanos();
+  private boolean hasStalledFor(Duration duration) {
+    return System.nanoTime() - lastProgressNanos.get() > duration.toNanos();
   }
 
   private synchronized Session session() {
     return session;
   }
 
-  private synchronized void renew(Session failed) throws IOException, InterruptedException {
-    if (session != failed) {
+  private synchronized void renewSession(Session failedSession)
+      throws IOException, InterruptedException {
+    if (session != failedSession) {
       return;
     }
     try {
-      session = new Session(offers.fetch());
+      session = new Session(permitSource.fetch());
     } catch (RestFailure e) {
       throw e;
     } catch (IOException e) {
-      if (hasStoodFor(timeout)) {
+      if (hasStalledFor(timeout)) {
         throw e;
       }
     }
   }
 
   private static final class Session {
-    final AgentTransferPermit offer;
+    final AgentTransferPermit permit;
     final AgentClient agent;
 
-    Session(AgentTransferPermit offer) {
-      this.offer = offer;
-      this.agent = new AgentClient(offer);
+    Session(AgentTransferPermit permit) {
+      this.permit = permit;
+      this.agent = new AgentClient(permit);
     }
 
-    void move(SegmentRef piece, TransferAction mover) throws IOException, InterruptedException {
+    void transfer(SegmentRef segmentRef, TransferAction action)
+        throws IOException, InterruptedException {
       try {
-        mover.move(agent, offer.disks().get(piece.disk()), piece);
+        action.transfer(agent, permit.disks().get(segmentRef.disk()), segmentRef);
       } catch (FailureException e) {
         throw AgentClient.failure(e);
       }

@@ -14,22 +14,22 @@ import java.util.TreeSet;
  * delivers a second time. Used by one thread at a time.
  */
 final class SequentialDiskWriter {
-  private static final int ZERO_BYTES = 1 << 20;
+  private static final int ZERO_BUFFER_BYTES = 1 << 20;
 
   private final WritableByteChannel stream;
   private final ExportFileLayout layout;
-  private final ByteBuffer zeros = ByteBuffer.allocateDirect(ZERO_BYTES);
+  private final ByteBuffer zeros = ByteBuffer.allocateDirect(ZERO_BUFFER_BYTES);
 
   /** The segment's blocks that are not written yet, by their positions in the file. */
-  private final NavigableSet<Long> awaited = new TreeSet<>();
+  private final NavigableSet<Long> pendingPositions = new TreeSet<>();
 
-  private long written;
+  private long bytesWritten;
 
   SequentialDiskWriter(WritableByteChannel stream, ExportFileLayout layout)
       throws LocalFileException {
     this.stream = stream;
     this.layout = layout;
-    layout.writeHead((bytes, position) -> append(bytes));
+    layout.writeMetadata((bytes, position) -> append(bytes));
   }
 
   /**
@@ -39,42 +39,43 @@ final class SequentialDiskWriter {
    */
   void expect(BlockSet blocks) throws LocalFileException {
     for (int block : blocks.numbers()) {
-      awaited.add(layout.filePosition(blocks.geometry().blockOffset(blocks.segment(), block)));
+      pendingPositions.add(
+          layout.filePosition(blocks.geometry().blockOffset(blocks.segment(), block)));
     }
-    awaited.headSet(written).clear();
-    if (!awaited.isEmpty()) {
-      fillUpTo(awaited.first());
+    pendingPositions.headSet(bytesWritten).clear();
+    if (!pendingPositions.isEmpty()) {
+      writeZerosUpTo(pendingPositions.first());
     }
   }
 
   void write(ByteBuffer block, long diskPosition) throws LocalFileException {
     long position = layout.filePosition(diskPosition);
-    if (!awaited.contains(position)) {
+    if (!pendingPositions.contains(position)) {
       return;
     }
-    if (position != awaited.first()) {
+    if (position != pendingPositions.first()) {
       throw new IllegalStateException("a stream needs its blocks in order");
     }
-    awaited.remove(position);
-    fillUpTo(position);
+    pendingPositions.remove(position);
+    writeZerosUpTo(position);
     append(block);
   }
 
   /** Writes the zeros after the last block. */
   void finish() throws LocalFileException {
-    fillUpTo(layout.sizeBytes());
+    writeZerosUpTo(layout.sizeBytes());
   }
 
-  private void fillUpTo(long position) throws LocalFileException {
-    while (written < position) {
-      append(zeros.slice(0, (int) Math.min(ZERO_BYTES, position - written)));
+  private void writeZerosUpTo(long position) throws LocalFileException {
+    while (bytesWritten < position) {
+      append(zeros.slice(0, (int) Math.min(ZERO_BUFFER_BYTES, position - bytesWritten)));
     }
   }
 
   private void append(ByteBuffer bytes) throws LocalFileException {
     try {
       while (bytes.hasRemaining()) {
-        written += stream.write(bytes);
+        bytesWritten += stream.write(bytes);
       }
     } catch (IOException e) {
       throw new LocalFileException("cannot write to standard output: " + e.getMessage(), e);

@@ -19,22 +19,23 @@ public final class DigestCheck {
   /**
    * Verifies an image's digest.
    *
-   * @param typed the image name as the user entered it, which may include an expected digest
+   * @param requestedName the image name as the user entered it, which may include an expected
+   *     digest
    * @throws UntrustedImageException if the image's digest does not match its disks or the expected
    *     digest
    */
-  public static void require(String typed, ImageJson image) throws UntrustedImageException {
-    Optional<String> pinned = ImageName.parse(typed).flatMap(ImageName::digest);
-    if (pinned.isPresent() && !pinned.equals(image.digest().map(ImageDigest::value))) {
+  public static void require(String requestedName, ImageJson image) throws UntrustedImageException {
+    Optional<String> pinnedDigest = ImageName.parse(requestedName).flatMap(ImageName::digest);
+    if (pinnedDigest.isPresent() && !pinnedDigest.equals(image.digest().map(ImageDigest::value))) {
       throw new UntrustedImageException(
-          NewerFormatDetector.of(pinned.get(), ImageDigest.PREFIX)
-              .map(newer -> "this digest " + newer.getMessage())
-              .orElse(forged(image, pinned.get())));
+          NewerFormatDetector.detect(pinnedDigest.get(), ImageDigest.PREFIX)
+              .map(newerRelease -> "this digest " + newerRelease.getMessage())
+              .orElse(mismatchMessage(image, pinnedDigest.get())));
     }
-    Optional<String> flaw =
+    Optional<String> mismatch =
         findMismatch(image, image.disks().stream().map(ImageJson.ImageDisk::digest).toList());
-    if (flaw.isPresent()) {
-      throw new UntrustedImageException(flaw.get());
+    if (mismatch.isPresent()) {
+      throw new UntrustedImageException(mismatch.get());
     }
   }
 
@@ -46,10 +47,10 @@ public final class DigestCheck {
     return image
         .digest()
         .filter(digest -> !digest.equals(ImageDigest.of(disks)))
-        .map(digest -> forged(image, digest.value()));
+        .map(digest -> mismatchMessage(image, digest.value()));
   }
 
-  private static String forged(ImageJson image, String digest) {
+  private static String mismatchMessage(ImageJson image, String digest) {
     return "the disks that the cluster offers as %s do not have the digest %s; tell your administrator, because the head office may be compromised"
         .formatted(ImageNames.version(image), digest);
   }

@@ -28,19 +28,20 @@ import java.util.regex.Pattern;
  * Not thread-safe.
  */
 public final class PublisherSigningKey {
-  private static final Pattern LISTED = Pattern.compile("(\\d+) (SHA256:\\S+) .*\\((\\S+)\\)");
-  private static final int LEAST_RSA_BITS = 2048;
+  private static final Pattern KEYGEN_LISTING =
+      Pattern.compile("(\\d+) (SHA256:\\S+) .*\\((\\S+)\\)");
+  private static final int MIN_RSA_BITS = 2048;
 
   private final Path file;
-  private final String text;
-  private final Optional<SshPrivateKey> unencrypted;
+  private final String keyText;
+  private final Optional<SshPrivateKey> unencryptedKey;
   private final Map<String, String> environment;
   private String fingerprint = "";
 
-  private PublisherSigningKey(Path file, String text, Map<String, String> environment) {
+  private PublisherSigningKey(Path file, String keyText, Map<String, String> environment) {
     this.file = file;
-    this.text = text;
-    this.unencrypted = SshPrivateKey.parse(SshKeyText.normalize(text));
+    this.keyText = keyText;
+    this.unencryptedKey = SshPrivateKey.parse(SshKeyText.normalize(keyText));
     this.environment = environment;
   }
 
@@ -58,35 +59,36 @@ public final class PublisherSigningKey {
     if (!Files.exists(file) || Files.isDirectory(file)) {
       throw CommandFailure.usage(
           "--sign: %s: %s; name an SSH key, or create one with: ssh-keygen -t ed25519"
-              .formatted(file, Directories.whyNoFile(file)));
+              .formatted(file, Directories.missingFileReason(file)));
     }
-    String text =
+    String keyText =
         SshKeyText.read(file)
             .orElseThrow(
                 () -> CommandFailure.usage("--sign: %s is too large for a key".formatted(file)));
-    if (text.isBlank()) {
+    if (keyText.isBlank()) {
       throw CommandFailure.usage(
           "--sign: %s is empty; in CI, check that this job may read the secret".formatted(file));
     }
-    PublisherSigningKey key = new PublisherSigningKey(file, text, environment);
-    if (key.unencrypted.isPresent()) {
-      key.fingerprint = key.unencrypted.get().fingerprint();
+    PublisherSigningKey key = new PublisherSigningKey(file, keyText, environment);
+    if (key.unencryptedKey.isPresent()) {
+      key.fingerprint = key.unencryptedKey.get().fingerprint();
       return key;
     }
-    Matcher listed = LISTED.matcher(key.keygen(new byte[0], "-l", "-E", "sha256").strip());
-    if (!listed.matches()) {
+    Matcher listing =
+        KEYGEN_LISTING.matcher(key.runKeygen(new byte[0], "-l", "-E", "sha256").strip());
+    if (!listing.matches()) {
       throw CommandFailure.usage("--sign: %s must have exactly one SSH key".formatted(file));
     }
     boolean isUsable =
-        listed.group(3).matches("ED25519|ECDSA")
-            || (listed.group(3).equals("RSA")
-                && Integer.parseInt(listed.group(1)) >= LEAST_RSA_BITS);
+        listing.group(3).matches("ED25519|ECDSA")
+            || (listing.group(3).equals("RSA")
+                && Integer.parseInt(listing.group(1)) >= MIN_RSA_BITS);
     if (!isUsable) {
       throw CommandFailure.usage(
           "--sign: %s is an %s key of %s bits; use Ed25519, ECDSA, or RSA with at least %d bits"
-              .formatted(file, listed.group(3), listed.group(1), LEAST_RSA_BITS));
+              .formatted(file, listing.group(3), listing.group(1), MIN_RSA_BITS));
     }
-    key.fingerprint = listed.group(2);
+    key.fingerprint = listing.group(2);
     return key;
   }
 
@@ -104,21 +106,21 @@ public final class PublisherSigningKey {
    */
   public PublisherSignature sign(PublisherStatement statement)
       throws IOException, InterruptedException, CommandFailure {
-    if (unencrypted.isPresent()) {
-      return unencrypted
+    if (unencryptedKey.isPresent()) {
+      return unencryptedKey
           .get()
           .sign(statement)
           .orElseThrow(() -> CommandFailure.failed("--sign: %s is damaged".formatted(file)));
     }
     String armored =
-        keygen(
+        runKeygen(
             PublisherSignature.message(statement),
             "-q",
             "-Y",
             "sign",
             "-n",
             PublisherSignature.NAMESPACE);
-    return PublisherSignature.ifValid(statement, armored)
+    return PublisherSignature.tryVerify(statement, armored)
         .orElseThrow(
             () ->
                 CommandFailure.failed(
@@ -129,20 +131,20 @@ public final class PublisherSigningKey {
    * Runs {@code ssh-keygen} on the key, and returns its output. All data fits into the pipe
    * buffers, so it cannot deadlock.
    */
-  private String keygen(byte[] input, String... options)
+  private String runKeygen(byte[] input, String... options)
       throws IOException, InterruptedException, CommandFailure {
-    String normal = SshKeyText.normalize(text);
+    String normalized = SshKeyText.normalize(keyText);
     // Prefer the original, because ssh-keygen also looks for the other half of the key beside it.
     if (Files.isRegularFile(file)
-        && (!SshKeyText.hasPrivateKey(normal)
-            || (normal.equals(text)
+        && (!SshKeyText.hasPrivateKey(normalized)
+            || (normalized.equals(keyText)
                 && AtomicFile.PRIVATE.containsAll(Files.getPosixFilePermissions(file))))) {
       try (SymlinkSafeFile key = SymlinkSafeFile.of(file)) {
         return run(key.path(), input, options);
       }
     }
     try (TemporaryFile copy = TemporaryFile.create(Path.of(System.getProperty("java.io.tmpdir")))) {
-      Files.writeString(copy.path(), normal);
+      Files.writeString(copy.path(), normalized);
       return run(copy.path(), input, options);
     }
   }
@@ -189,7 +191,7 @@ public final class PublisherSigningKey {
   }
 
   private CommandFailure failure(String errors) {
-    String last =
+    String lastLine =
         errors
             .lines()
             .map(String::strip)
@@ -205,13 +207,13 @@ public final class PublisherSigningKey {
       reason =
           "ssh-keygen needs a user entry for this uid; without one, use a key of 'ssh-keygen -t"
               + " ed25519' that has no passphrase";
-    } else if (last.matches(".* is not a (public )?key file.*")) {
+    } else if (lastLine.matches(".* is not a (public )?key file.*")) {
       reason = "it is not an SSH key, or a part of it is missing";
     } else if (file.toString().endsWith(".pub") && !fingerprint.isEmpty()) {
       reason =
           "ssh-agent does not have its private key; add it with ssh-add, or name the private key";
     } else {
-      reason = TextSanitizer.of(last);
+      reason = TextSanitizer.of(lastLine);
     }
     return CommandFailure.refused("--sign: cannot sign with %s: %s".formatted(file, reason));
   }

@@ -40,13 +40,13 @@ public final class SshKeyText {
   }
 
   /** Decodes a key in base64, and restores line ends that were lost, escaped or converted. */
-  static String normalize(String given) {
-    String text = given.strip();
+  static String normalize(String rawText) {
+    String text = rawText.strip();
     if (text.startsWith(ENCODED_BEGIN)) {
       try {
         text = new String(Base64.getMimeDecoder().decode(text), StandardCharsets.UTF_8);
       } catch (IllegalArgumentException e) {
-        return given; // ssh-keygen then reports that it is no key.
+        return rawText; // ssh-keygen then reports that it is no key.
       }
     }
     Matcher armor = ARMOR.matcher(text.replaceAll("\\\\[rn]", "\n").strip());

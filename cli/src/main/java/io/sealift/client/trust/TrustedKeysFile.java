@@ -35,7 +35,8 @@ public record TrustedKeysFile(Path path, List<PublisherKey> keys) {
    */
   public static TrustedKeysFile read(Path path) throws IOException, CommandFailure {
     if (Files.notExists(path) || Files.isDirectory(path)) {
-      throw CommandFailure.usage("--trust: %s: %s".formatted(path, Directories.whyNoFile(path)));
+      throw CommandFailure.usage(
+          "--trust: %s: %s".formatted(path, Directories.missingFileReason(path)));
     }
     String text = SshKeyText.read(path).orElse("");
     if (SshKeyText.hasPrivateKey(text)) {
@@ -65,64 +66,67 @@ public record TrustedKeysFile(Path path, List<PublisherKey> keys) {
    * Refuses an image unless one of the keys has signed its name, number, digest and boot facts.
    * Readers then check the bytes against that digest.
    *
-   * @param typed the image name that the user typed; checked because the cluster could substitute
-   *     another signed image
-   * @param account the account of this host's access key, which owns the image if {@code typed}
-   *     names no other
+   * @param requestedName the image name that the user typed; checked because the cluster could
+   *     substitute another signed image
+   * @param account the account of this host's access key, which owns the image if {@code
+   *     requestedName} names no other
    * @return the signer's name, or else the key's fingerprint
    * @throws UntrustedImageException if the image is not the named one, or no trusted key has signed
    *     it
    */
-  public String require(String typed, AccountId account, ImageJson image)
+  public String require(String requestedName, AccountId account, ImageJson image)
       throws UntrustedImageException {
     String version = ImageNames.version(image);
-    if (ImageName.parse(typed).filter(name -> names(name, image)).isEmpty()) {
+    if (ImageName.parse(requestedName).filter(name -> matchesImage(name, image)).isEmpty()) {
       throw new UntrustedImageException(
           "--trust: the cluster says that \"%s\" is %s; a signature is for a name, so give the name"
-              .formatted(typed, version));
+              .formatted(requestedName, version));
     }
-    String owner = ImageName.parse(typed).flatMap(ImageName::account).orElse(account.value());
+    String owner =
+        ImageName.parse(requestedName).flatMap(ImageName::account).orElse(account.value());
     if (!owner.equals(image.owner().value())) {
       throw new UntrustedImageException(
           "--trust: \"%s\" means an image of account %s, but the cluster offers one of account %s; tell your administrator, because the head office may be compromised"
-              .formatted(typed, owner, image.owner()));
+              .formatted(requestedName, owner, image.owner()));
     }
-    List<SignatureJson> given = image.signatures().orElse(List.of());
+    List<SignatureJson> signatures = image.signatures().orElse(List.of());
     List<String> signers =
         PublisherStatement.of(image).stream()
             .flatMap(
                 statement ->
-                    given.stream()
+                    signatures.stream()
                         .flatMap(
-                            each ->
-                                PublisherSignature.ifValid(statement, each.signature()).stream()))
+                            signature ->
+                                PublisherSignature.tryVerify(statement, signature.signature())
+                                    .stream()))
             .map(PublisherSignature::signer)
             .toList();
-    Optional<PublisherKey> trusted =
+    Optional<PublisherKey> trustedKey =
         keys.stream().filter(key -> signers.contains(key.fingerprint())).findFirst();
-    if (trusted.isPresent()) {
-      return trusted.get().name().orElse(trusted.get().fingerprint());
+    if (trustedKey.isPresent()) {
+      return trustedKey.get().name().orElse(trustedKey.get().fingerprint());
     }
-    List<NewerReleaseException> later =
-        given.stream()
-            .flatMap(each -> NewerFormatDetector.of(each.text(), "sealift/1/").stream())
+    List<NewerReleaseException> newerFormats =
+        signatures.stream()
+            .flatMap(
+                signature -> NewerFormatDetector.detect(signature.text(), "sealift/1/").stream())
             .toList();
-    if (!later.isEmpty() && signers.size() + later.size() == given.size()) {
+    if (!newerFormats.isEmpty() && signers.size() + newerFormats.size() == signatures.size()) {
       throw new UntrustedImageException(
           "--trust: cannot check %s, because its signature %s"
-              .formatted(version, later.get(0).getMessage()));
+              .formatted(version, newerFormats.get(0).getMessage()));
     }
-    String found =
-        signers.size() < given.size()
+    String reason =
+        signers.size() < signatures.size()
             ? "it has a signature that does not fit it, so the cluster may be compromised"
             : signers.isEmpty()
                 ? "it is unsigned"
                 : "it is signed only by " + String.join(", ", signers);
     throw new UntrustedImageException(
-        "no key in %s has signed %s: %s".formatted(path, version, found));
+        "no key in %s has signed %s: %s".formatted(path, version, reason));
   }
 
-  private static boolean names(ImageName name, ImageJson image) {
+  private static boolean matchesImage(ImageName name, ImageJson image) {
     return name.name().equals(image.name())
         && name.version().orElse("latest").matches("latest|0*" + image.version());
   }

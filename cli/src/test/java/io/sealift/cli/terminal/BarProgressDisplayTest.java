@@ -136,7 +136,7 @@ class BarProgressDisplayTest {
   @Test
   void aNoteStaysAboveTheBars() {
     report("south", "CREATING", 50);
-    bars.note(() -> new PrintWriter(out, true).print("the coordinator is away\n"));
+    bars.printAbove(() -> new PrintWriter(out, true).print("the coordinator is away\n"));
     pass(1);
     report("south", "AVAILABLE", 100);
     bars.close();

@@ -58,12 +58,12 @@ class CommandHintFormatterTest {
 
   @Test
   void aShellReadsEachArgumentAsOneWord() {
-    CommandHintFormatter program =
+    CommandHintFormatter hints =
         new CommandHintFormatter(
             "./sealift", List.of("--context", "lab"), false, Optional.empty(), Optional.empty());
 
-    assertThat(program.command("image delete", "a; reboot"))
+    assertThat(hints.command("image delete", "a; reboot"))
         .isEqualTo("./sealift image delete --context lab 'a; reboot'");
-    assertThat(program.command("login", "URL")).isEqualTo("./sealift login URL");
+    assertThat(hints.command("login", "URL")).isEqualTo("./sealift login URL");
   }
 }

@@ -31,10 +31,10 @@ class ProblemFormatterTest {
             .since(since.toInstant())
             .consequences(List.of(release))
             .build();
-    var program =
+    var hints =
         new CommandHintFormatter("sealift", List.of(), false, Optional.empty(), Optional.empty());
 
-    assertThat(ProblemFormatter.of(offline, program, since.plusHours(1).toInstant()))
+    assertThat(ProblemFormatter.of(offline, hints, since.plusHours(1).toInstant()))
         .containsExactly(
             "Problem: shop is offline since 08:50.",
             "  - web:3 waits for it until tomorrow 08:50.",

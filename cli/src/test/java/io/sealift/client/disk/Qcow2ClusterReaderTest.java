@@ -39,7 +39,7 @@ class Qcow2ClusterReaderTest {
     for (int seed = 0; seed < 2000; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       file.clear();
-      layout.writeHead((bytes, position) -> file.put(bytes));
+      layout.writeMetadata((bytes, position) -> file.put(bytes));
       for (int i = 0; i < 8; i++) {
         file.put(
             random.nextInt(5) * CLUSTER + random.nextInt(4, 48),

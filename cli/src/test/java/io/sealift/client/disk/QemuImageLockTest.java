@@ -32,7 +32,7 @@ class QemuImageLockTest {
     try (RunningVm vm = RunningVm.writing(link, "raw")) {
       assertThatThrownBy(() -> QemuImageLock.requireUnused(link))
           .hasMessageContaining("in use by a VM");
-      assertThatThrownBy(() -> QemuImageLock.requireUnwritten(link, link))
+      assertThatThrownBy(() -> QemuImageLock.requireNoWriter(link, link))
           .hasMessageContaining("in use by a VM");
     }
     QemuImageLock.requireUnused(link);
@@ -43,7 +43,7 @@ class QemuImageLockTest {
   void aBackingFileIsReadButNotReplaced(long sizeBytes) throws IOException {
     Path disk = disk(sizeBytes);
     try (RunningVm vm = RunningVm.reading(disk, "raw")) {
-      QemuImageLock.requireUnwritten(disk, disk);
+      QemuImageLock.requireNoWriter(disk, disk);
       assertThatThrownBy(() -> QemuImageLock.requireUnused(disk))
           .hasMessageContaining("in use by a VM");
     }

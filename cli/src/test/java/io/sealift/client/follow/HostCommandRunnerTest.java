@@ -10,23 +10,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class HostCommandRunnerTest {
-  private HostCommandRunner programs;
+  private HostCommandRunner runner;
 
   @BeforeEach
   void useThePathOfCron(@TempDir Path directory) {
-    programs = new HostCommandRunner(directory, Map.of("PATH", "/usr/bin:/bin::."));
+    runner = new HostCommandRunner(directory, Map.of("PATH", "/usr/bin:/bin::."));
   }
 
   @Test
   void programsAlsoGetTheSystemsFoldersAndNoRelativeOnes() throws Exception {
-    assertThat(programs.run("sh", "-c", "echo $PATH").strip().split(":", -1))
+    assertThat(runner.run("sh", "-c", "echo $PATH").strip().split(":", -1))
         .contains("/usr/sbin")
         .allMatch(folder -> folder.startsWith("/"));
   }
 
   @Test
   void aMissingProgramIsNamed() {
-    assertThatThrownBy(() -> programs.run("no-such-qm", "list"))
+    assertThatThrownBy(() -> runner.run("no-such-qm", "list"))
         .hasMessageStartingWith("no-such-qm is not installed");
   }
 
@@ -34,7 +34,7 @@ final class HostCommandRunnerTest {
   void anErrorHasTheCauseBeforeTheUsage() {
     assertThatThrownBy(
             () ->
-                programs.run(
+                runner.run(
                     "sh", "-c", "echo noise; printf 'cause\\n400\\n\\nusage\\n' >&2; exit 255"))
         .hasMessage("sh -c has failed with exit code 255: cause | 400 | usage");
   }
@@ -42,7 +42,7 @@ final class HostCommandRunnerTest {
   @Test
   void withoutErrorsTheOutputIsQuotedWithoutItsProgress() {
     assertThatThrownBy(
-            () -> programs.run("sh", "-c", "echo cause; yes 'transferred 1 B' | head -99; exit 2"))
+            () -> runner.run("sh", "-c", "echo cause; yes 'transferred 1 B' | head -99; exit 2"))
         .hasMessageEndingWith("exit code 2: cause");
   }
 
@@ -50,7 +50,7 @@ final class HostCommandRunnerTest {
   void aFloodOnBothPipesNeitherBlocksNorFillsTheMessage() {
     assertThatThrownBy(
             () ->
-                programs.run(
+                runner.run(
                     "sh",
                     "-c",
                     "yes | head -c 300000; yes | tr -d '\\n' | head -c 300000 >&2; exit 1"))
@@ -59,6 +59,6 @@ final class HostCommandRunnerTest {
 
   @Test
   void aProgramThatAsksGetsNoInput() throws Exception {
-    assertThat(programs.run("sh", "-c", "read answer || echo none")).isEqualTo("none\n");
+    assertThat(runner.run("sh", "-c", "read answer || echo none")).isEqualTo("none\n");
   }
 }

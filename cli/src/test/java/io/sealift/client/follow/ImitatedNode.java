@@ -34,7 +34,7 @@ final class ImitatedNode {
 
   private final Path root;
   private final String name;
-  private final HostCommandRunner programs;
+  private final HostCommandRunner runner;
 
   private ImitatedNode(Path root, String name) throws IOException {
     this.root = root;
@@ -42,7 +42,7 @@ final class ImitatedNode {
     Path cache = Files.createDirectories(root.resolve(name + "-cache/web-proxmox"));
     this.site = new TestSite(cache);
     // The system's Python comes first, because a version manager's wrapper makes each call slow.
-    this.programs =
+    this.runner =
         new HostCommandRunner(
             cache,
             Map.of(
@@ -86,7 +86,7 @@ final class ImitatedNode {
   }
 
   HostCommandRunner.Output run(List<String> words) throws IOException, InterruptedException {
-    return programs.run(words);
+    return runner.run(words);
   }
 
   Path file(String path) {
@@ -110,7 +110,7 @@ final class ImitatedNode {
   ProxmoxPlatform platform() {
     return new ProxmoxPlatform(
         entry(),
-        programs,
+        runner,
         new ProxmoxConfigReader(file(name.equals("pve1") ? "etc/pve" : "etc/pve-" + name)),
         UserMessages.to(notes::add));
   }
@@ -118,14 +118,14 @@ final class ImitatedNode {
   TemplateReconciler pass(SiteImage latest)
       throws IOException, InterruptedException, CommandFailure {
     site.offer(latest);
-    TemplateReconciler pass =
+    TemplateReconciler reconciler =
         new TemplateReconciler(
-            new TemplateDiskCache(programs.directory(), entry()),
+            new TemplateDiskCache(runner.directory(), entry()),
             platform(),
             Optional.empty(),
             UserMessages.to(notes::add));
-    pass.run(site, site.seen(entry(), false, UserMessages.to(notes::add)));
-    return pass;
+    reconciler.run(site, site.seen(entry(), false, UserMessages.to(notes::add)));
+    return reconciler;
   }
 
   /** Makes one pass for each version. */

@@ -22,15 +22,15 @@ final class ProxmoxClone {
   private static final Path VARIABLES = FIRMWARE.resolveSibling("OVMF_VARS_4M.fd");
   private static final String MAC = "bc:24:11:00:00:01";
 
-  private final HostCommandRunner programs;
+  private final HostCommandRunner runner;
 
   /** The options that are not translated yet. */
   private final Map<String, String> options;
 
   private final List<String> qemu = new ArrayList<>();
 
-  ProxmoxClone(HostCommandRunner programs, Map<String, String> options) {
-    this.programs = programs;
+  ProxmoxClone(HostCommandRunner runner, Map<String, String> options) {
+    this.runner = runner;
     this.options = new TreeMap<>(options);
   }
 
@@ -43,8 +43,8 @@ final class ProxmoxClone {
     addDrives();
     assertThat(options).as("options without a translation").isEmpty();
     System.out.println(String.join(" ", qemu));
-    var unused = programs.run(qemu);
-    byte[] console = Files.readAllBytes(programs.directory().resolve("console"));
+    var unused = runner.run(qemu);
+    byte[] console = Files.readAllBytes(runner.directory().resolve("console"));
     return new String(console, StandardCharsets.UTF_8).lines().toList();
   }
 
@@ -52,7 +52,7 @@ final class ProxmoxClone {
   private void writeCloudInit(String name, String sshKey) throws IOException, InterruptedException {
     expect("ostype", "l26");
     expect("ipconfig0", "ip=dhcp");
-    Path files = Files.createDirectory(programs.directory().resolve("cidata"));
+    Path files = Files.createDirectory(runner.directory().resolve("cidata"));
     Files.writeString(
         files.resolve("user-data"),
         """
@@ -75,7 +75,7 @@ final class ProxmoxClone {
             .formatted(MAC));
     Files.writeString(files.resolve("meta-data"), "instance-id: " + name + "\n");
     Files.writeString(files.resolve("vendor-data"), "");
-    programs.run("genisoimage", "-iso-level", "3", "-R", "-V", "cidata", "-o", "ci.iso", "cidata");
+    runner.run("genisoimage", "-iso-level", "3", "-R", "-V", "cidata", "-o", "ci.iso", "cidata");
   }
 
   private void addMachine() throws IOException {
@@ -90,7 +90,7 @@ final class ProxmoxClone {
     add("-device virtio-net-pci,netdev=net0,bus=pci.0,addr=0x12,mac=" + MAC);
     if (take("bios", "seabios").equals("ovmf")) {
       expect("efidisk0", "local:1,efitype=4m");
-      Files.copy(VARIABLES, programs.directory().resolve("efidisk0"));
+      Files.copy(VARIABLES, runner.directory().resolve("efidisk0"));
       add("-drive if=pflash,unit=0,format=raw,readonly=on,file=" + FIRMWARE);
       add("-drive if=pflash,unit=1,format=raw,file=efidisk0");
     }
@@ -122,7 +122,7 @@ final class ProxmoxClone {
     String beginning = "local:0,discard=on,import-from=";
     assertThat(volume).startsWith(beginning);
     Files.createSymbolicLink(
-        programs.directory().resolve(slot), Path.of(volume.substring(beginning.length())));
+        runner.directory().resolve(slot), Path.of(volume.substring(beginning.length())));
     return "discard=on,snapshot=on,file=" + slot;
   }
 

@@ -102,7 +102,7 @@ final class ProxmoxClusterTest {
     Files.delete(first.file("run/stall"));
 
     assertThat(List.of(importing.get(), waiting.get()))
-        .allMatch(pass -> pass.version().isPresent());
+        .allMatch(reconciler -> reconciler.version().isPresent());
     assertThat(first.names()).containsExactly("web");
     assertThat(second.site.exports).isZero();
   }
@@ -119,7 +119,8 @@ final class ProxmoxClusterTest {
 
     Files.delete(first.file("run/stall-create"));
 
-    assertThat(List.of(one.get(), other.get())).allMatch(pass -> pass.version().isPresent());
+    assertThat(List.of(one.get(), other.get()))
+        .allMatch(reconciler -> reconciler.version().isPresent());
     assertThat(first.names()).containsExactly("web");
     assertThat(first.site.exports + second.site.exports).isEqualTo(1);
   }

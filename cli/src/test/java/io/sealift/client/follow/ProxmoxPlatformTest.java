@@ -57,7 +57,7 @@ final class ProxmoxPlatformTest {
     node.keep = 1;
     List<String> calls = node.calls();
 
-    assertThat(node.pass(TestSite.image(2, true, 1)).wasRefused()).isFalse();
+    assertThat(node.pass(TestSite.image(2, true, 1)).removalFailed()).isFalse();
 
     assertThat(node.calls()).isEqualTo(calls);
     assertThat(node.notes).contains("kept the old template web.v1: " + reason);
@@ -171,7 +171,7 @@ final class ProxmoxPlatformTest {
     for (boolean hasDied = true; hasDied; version++) {
       Files.writeString(node.file("run/steps-left"), Integer.toString(version - 2));
       try {
-        hasDied = node.pass(TestSite.image(version, true, 1)).wasRefused();
+        hasDied = node.pass(TestSite.image(version, true, 1)).removalFailed();
       } catch (IOException e) {
         assertThat(e).hasMessageContaining("exit code 137");
       }

@@ -31,7 +31,7 @@ final class RollbackGuardTest {
   private final TemplateReconcilerTest.MemoryPlatform platform =
       new TemplateReconcilerTest.MemoryPlatform();
   private final List<String> notes = new ArrayList<>();
-  private final ImageFollowConfig entry =
+  private final ImageFollowConfig config =
       new ImageFollowConfig(
           "web",
           TestSite.SOUTH,
@@ -57,17 +57,17 @@ final class RollbackGuardTest {
   }
 
   private static SiteImage latest(
-      int version, DecisionSequenceNumber stamp, int takenBackUpTo, Integer... withdrawn) {
+      int version, DecisionSequenceNumber sequence, int takenBackUpTo, Integer... withdrawn) {
     return TestSite.with(
         TestSite.image(version, true, 1),
-        new VersionWithdrawalHistory(stamp, List.of(withdrawn), takenBackUpTo, List.of()));
+        new VersionWithdrawalHistory(sequence, List.of(withdrawn), takenBackUpTo, List.of()));
   }
 
   private void pass(boolean acceptsOlder, SiteImage... answer) throws Exception {
     site.images = List.of(answer);
     UserMessages to = UserMessages.to(notes::add);
-    new TemplateReconciler(new TemplateDiskCache(cache, entry), platform, Optional.empty(), to)
-        .run(site, site.seen(entry, acceptsOlder, to));
+    new TemplateReconciler(new TemplateDiskCache(cache, config), platform, Optional.empty(), to)
+        .run(site, site.seen(config, acceptsOlder, to));
   }
 
   private void passes(SiteImage... inTurn) throws Exception {
@@ -229,11 +229,11 @@ final class RollbackGuardTest {
 
   @Test
   void aMarkKeepsItsDecision() {
-    TemplateOwnershipTag mark =
+    TemplateOwnershipTag tag =
         new TemplateOwnershipTag(
             "acme/web", 2, "web", "content", at(1_767_225_600_000L, 1_767_225_601));
 
-    assertThat(TemplateOwnershipTag.in(mark.text("uuid") + "\nmore", "uuid")).contains(mark);
+    assertThat(TemplateOwnershipTag.parse(tag.text("uuid") + "\nmore", "uuid")).contains(tag);
   }
 
   @Test

@@ -89,11 +89,12 @@ final class RootPathsTest {
     for (String name : List.of("sh", "only-here")) {
       Files.setAttribute(Files.createFile(foreign.resolve(name)), "unix:mode", 0755);
     }
-    HostCommandRunner programs = new HostCommandRunner(own, Map.of("PATH", foreign.toString()));
+    HostCommandRunner runner = new HostCommandRunner(own, Map.of("PATH", foreign.toString()));
 
-    assertThat(programs.find("sh").startsWith(foreign)).isFalse();
-    assertThat(programs.path()).doesNotContain(foreign.toString());
-    assertThatThrownBy(() -> programs.find("only-here")).hasMessageContaining("root does not run");
+    assertThat(runner.findProgram("sh").startsWith(foreign)).isFalse();
+    assertThat(runner.trustedPath()).doesNotContain(foreign.toString());
+    assertThatThrownBy(() -> runner.findProgram("only-here"))
+        .hasMessageContaining("root does not run");
   }
 
   @Test
@@ -102,7 +103,7 @@ final class RootPathsTest {
         Files.setAttribute(Files.createDirectory(own.resolve("staff")), "unix:mode", 0775);
     Path hook = Files.setAttribute(Files.createFile(shared.resolve("hook")), "unix:mode", 0755);
 
-    assertThatThrownBy(() -> new HostCommandRunner(own, Map.of()).find(hook.toString()))
+    assertThatThrownBy(() -> new HostCommandRunner(own, Map.of()).findProgram(hook.toString()))
         .hasMessageContaining("a group can write to " + shared);
   }
 

@@ -31,10 +31,10 @@ class TemplateBootIT {
   @Timeout(30 * 60)
   void aCloneGetsItsKeyAndItsHostNameAndDoesNotUpgrade(String bootMode, @TempDir Path work)
       throws Exception {
-    HostCommandRunner programs = new HostCommandRunner(work, System.getenv());
-    Map<String, String> options = templateOf(debian(programs), bootMode);
+    HostCommandRunner runner = new HostCommandRunner(work, System.getenv());
+    Map<String, String> options = templateOf(debian(runner), bootMode);
 
-    List<String> console = new ProxmoxClone(programs, options).boot("vm1", KEY);
+    List<String> console = new ProxmoxClone(runner, options).boot("vm1", KEY);
 
     console.forEach(System.out::println);
     // An upgrade would install version 2 of the package.
@@ -49,7 +49,7 @@ class TemplateBootIT {
 
   /** The options that {@code image follow --into proxmox:local} gives to {@code qm}. */
   private static Map<String, String> templateOf(Path disk, String bootMode) throws IOException {
-    ImageFollowConfig entry =
+    ImageFollowConfig config =
         new ImageFollowConfig(
             "web",
             new RegionId("south"),
@@ -67,21 +67,23 @@ class TemplateBootIT {
     var size = new TemplateSpec.DiskSize(Files.size(disk), Files.size(disk));
     ProxmoxHardware hardware =
         new ProxmoxHardware(
-            entry,
+            config,
             new TemplateSpec(
-                entry.mark(1, build, new DecisionSequenceNumber(0, 0)), build, List.of(size)));
-    Map<String, String> options = hardware.machine();
-    options.putAll(hardware.drives(List.of(disk)));
+                config.ownershipTag(1, build, new DecisionSequenceNumber(0, 0)),
+                build,
+                List.of(size)));
+    Map<String, String> options = hardware.createOptions();
+    options.putAll(hardware.driveOptions(List.of(disk)));
     return options;
   }
 
   /** Skips the test where the disk cannot be built or booted. */
-  private static Path debian(HostCommandRunner programs) throws IOException, InterruptedException {
+  private static Path debian(HostCommandRunner runner) throws IOException, InterruptedException {
     requirePrograms("qemu-system-x86_64", "genisoimage", "mmdebstrap", "mke2fs");
     requireSoftware(Files.exists(ProxmoxClone.FIRMWARE), "ovmf is not installed");
     assumeMachine(System.getProperty("user.name").equals("root"), "only root can build a Debian");
     String script = Path.of("../build/debian").toAbsolutePath().toString();
-    HostCommandRunner.Output built = programs.run(List.of("bash", script, "cloud-guest.raw"));
+    HostCommandRunner.Output built = runner.run(List.of("bash", script, "cloud-guest.raw"));
     requireSoftware(
         built.out().startsWith(BUILT), "no Debian can be created here: " + built.reason());
     return Path.of(built.out().strip().substring(BUILT.length()));

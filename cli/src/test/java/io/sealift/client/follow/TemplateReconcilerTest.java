@@ -64,8 +64,8 @@ final class TemplateReconcilerTest {
       templates.compute(id, (key, old) -> next.orElse(null));
     }
 
-    private void set(String id, TemplateOwnershipTag mark, boolean isComplete, boolean isCurrent) {
-      step(id, Optional.of(new Template(id, mark, isComplete, isCurrent)));
+    private void set(String id, TemplateOwnershipTag tag, boolean isComplete, boolean isCurrent) {
+      step(id, Optional.of(new Template(id, tag, isComplete, isCurrent)));
     }
 
     @Override
@@ -87,20 +87,20 @@ final class TemplateReconcilerTest {
     @Override
     public void add(TemplateSpec template, DiskFiles disks)
         throws IOException, InterruptedException, CommandFailure {
-      TemplateOwnershipTag mark = template.mark();
+      TemplateOwnershipTag tag = template.tag();
       String id = "t" + ++ids;
-      set(id, mark, false, false);
+      set(id, tag, false, false);
       assertThat(disks.write()).isNotEmpty();
       if (isFull) {
         throw new IOException("no space");
       }
-      set(id, mark, true, false);
+      set(id, tag, true, false);
     }
 
     @Override
     public void makeCurrent(Template wanted, List<Template> others) {
-      others.forEach(other -> set(other.id(), other.mark(), true, false));
-      set(wanted.id(), wanted.mark(), wanted.isComplete(), true);
+      others.forEach(other -> set(other.id(), other.tag(), true, false));
+      set(wanted.id(), wanted.tag(), wanted.isComplete(), true);
     }
 
     @Override
@@ -114,8 +114,7 @@ final class TemplateReconcilerTest {
     List<String> names() {
       return templates.values().stream()
           .map(
-              it ->
-                  it.mark().version() + (it.isComplete() ? "" : "?") + (it.isCurrent() ? "*" : ""))
+              it -> it.tag().version() + (it.isComplete() ? "" : "?") + (it.isCurrent() ? "*" : ""))
           .toList();
     }
   }
@@ -123,7 +122,7 @@ final class TemplateReconcilerTest {
   /** The region has these images. All but the latest one are withdrawn. */
   private Optional<Integer> pass(SiteImage latest, SiteImage... withdrawn) throws Exception {
     site.offer(latest, withdrawn);
-    var entry =
+    var config =
         new ImageFollowConfig(
             "web",
             TestSite.SOUTH,
@@ -135,15 +134,15 @@ final class TemplateReconcilerTest {
             Optional.empty(),
             reserve,
             Optional.empty());
-    TemplateReconciler pass =
+    TemplateReconciler reconciler =
         new TemplateReconciler(
-            new TemplateDiskCache(cache, entry),
+            new TemplateDiskCache(cache, config),
             platform,
             Optional.empty(),
             UserMessages.to(notes::add));
-    pass.run(site, site.seen(entry, false, UserMessages.to(notes::add)));
-    wasRefused = pass.wasRefused();
-    return pass.version();
+    reconciler.run(site, site.seen(config, false, UserMessages.to(notes::add)));
+    wasRefused = reconciler.removalFailed();
+    return reconciler.version();
   }
 
   private void release(int... versions) throws Exception {
@@ -286,10 +285,11 @@ final class TemplateReconcilerTest {
   @ParameterizedTest
   @CsvSource({"50, 5", "4000, 10"})
   void theUsualReserveIsATenthAndAtMostTenGib(long total, long kept) {
-    ImageFollowConfig entry = TestSite.entry("incus", "", Map.of());
+    ImageFollowConfig config = TestSite.entry("incus", "", Map.of());
 
-    assertThat(new SpaceCheck("", GIB, (kept + 1) * GIB, total * GIB).suffices(entry)).isTrue();
-    assertThat(new SpaceCheck("", GIB + 1, (kept + 1) * GIB, total * GIB).suffices(entry))
+    assertThat(new SpaceCheck("", GIB, (kept + 1) * GIB, total * GIB).isSufficient(config))
+        .isTrue();
+    assertThat(new SpaceCheck("", GIB + 1, (kept + 1) * GIB, total * GIB).isSufficient(config))
         .isFalse();
   }
 
@@ -331,7 +331,7 @@ final class TemplateReconcilerTest {
   void halfADownloadStaysOnlyBesideTheReserve(long leftGibs, boolean stays) throws Exception {
     leaveInCache(leftGibs);
     Path part = Files.createFile(cache.resolve("web.qcow2.part"));
-    var entry =
+    var config =
         new ImageFollowConfig(
             "web",
             TestSite.SOUTH,
@@ -344,7 +344,7 @@ final class TemplateReconcilerTest {
             reserve,
             Optional.empty());
 
-    new TemplateDiskCache(cache, entry).afterFailure();
+    new TemplateDiskCache(cache, config).cleanUpAfterFailure();
 
     assertThat(Files.exists(part)).isEqualTo(stays);
   }
@@ -356,7 +356,7 @@ final class TemplateReconcilerTest {
         List.of("web.qcow2.part", "web.qcow2.part.state", "web-disk7.qcow2", "last.json")) {
       Files.createFile(cache.resolve(name));
     }
-    Files.createFile(TemplateDiskCache.scratch(cache).resolve("layer"));
+    Files.createFile(TemplateDiskCache.createScratchDirectory(cache).resolve("layer"));
     platform.places = Optional.of(2);
     leaveInCache(-100);
 

@@ -103,17 +103,17 @@ final class TestSite implements TemplateReconciler.ImageSource {
         Optional.empty());
   }
 
-  static SiteImage with(SiteImage entry, VersionWithdrawalHistory history) {
+  static SiteImage with(SiteImage siteImage, VersionWithdrawalHistory history) {
     return new SiteImage(
-        entry.image(),
-        entry.geometries(),
-        entry.state(),
-        entry.latest(),
-        entry.notice(),
-        entry.releasedLater(),
+        siteImage.image(),
+        siteImage.geometries(),
+        siteImage.state(),
+        siteImage.latest(),
+        siteImage.notice(),
+        siteImage.releasedLater(),
         Optional.of(history),
-        entry.replaces(),
-        entry.refusal());
+        siteImage.replaces(),
+        siteImage.refusal());
   }
 
   /**
@@ -130,15 +130,15 @@ final class TestSite implements TemplateReconciler.ImageSource {
     var history =
         new VersionWithdrawalHistory(
             new DecisionSequenceNumber(1, 1000L * rollbacks + newest),
-            Stream.of(withdrawn).map(entry -> entry.image().version()).toList(),
+            Stream.of(withdrawn).map(siteImage -> siteImage.image().version()).toList(),
             takenBackUpTo,
             latest.releasedLater());
     images = Stream.concat(Stream.of(with(latest, history)), Stream.of(withdrawn)).toList();
   }
 
   /** Returns what the host remembers, in a file beside its cache. */
-  RollbackGuard seen(ImageFollowConfig entry, boolean acceptsOlder, UserMessages notes) {
-    return new RollbackGuard(decisionsFile(), entry, acceptsOlder, notes);
+  RollbackGuard seen(ImageFollowConfig config, boolean acceptsOlder, UserMessages messages) {
+    return new RollbackGuard(decisionsFile(), config, acceptsOlder, messages);
   }
 
   Path decisionsFile() {

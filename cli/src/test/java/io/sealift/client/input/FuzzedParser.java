@@ -95,7 +95,7 @@ public enum FuzzedParser {
             case MANIFEST -> OvaManifest.parse(bytes);
             case COMPRESSION -> {
               DiskFileRange packed = DiskFileRange.whole(Files.write(FILE, bytes));
-              yield workspace.unpacked(
+              yield workspace.unpack(
                   List.of(packed),
                   "",
                   kind(packed).flatMap(Compression::of).orElse(Compression.GZIP));
@@ -127,7 +127,9 @@ public enum FuzzedParser {
       DiskInspection inspection = new DiskInspection(file);
       var unusedResults =
           List.of(
-              inspection.defect(false), inspection.addTo(BootFindings.NONE), inspection.waste(0));
+              inspection.findDefect(false),
+              inspection.addTo(BootFindings.NONE),
+              inspection.describeWastedSpace(0));
     }
   }
 

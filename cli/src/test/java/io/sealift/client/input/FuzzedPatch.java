@@ -30,7 +30,7 @@ import java.util.SplittableRandom;
 
 /** Two small disks, for the fuzzing of all that a patch's other side can send. */
 final class FuzzedPatch {
-  private static final int BLOCK = 2 * PageHasher.BYTES;
+  private static final int BLOCK = 2 * PageHasher.PAGE_BYTES;
   private static final SnapshotGeometry GEOMETRY =
       new SnapshotGeometry(5 * BLOCK + 100, BLOCK, 3 * BLOCK);
   private static final PageHasher PAGES = PageHasher.of(new byte[0]);
@@ -49,8 +49,12 @@ final class FuzzedPatch {
     byte[] bytes = new byte[random.length];
     System.arraycopy(random, 0, bytes, distance, bytes.length - distance);
     System.arraycopy(
-        random, distance / PageHasher.BYTES * PageHasher.BYTES, bytes, 0, PageHasher.BYTES);
-    bytes[2 * BLOCK + PageHasher.BYTES + 99] ^= (byte) distance;
+        random,
+        distance / PageHasher.PAGE_BYTES * PageHasher.PAGE_BYTES,
+        bytes,
+        0,
+        PageHasher.PAGE_BYTES);
+    bytes[2 * BLOCK + PageHasher.PAGE_BYTES + 99] ^= (byte) distance;
     return new FileDisk(
         new FileDisk.SparseFile() {
           @Override
@@ -68,24 +72,25 @@ final class FuzzedPatch {
 
   /** Applies a unit of the first segment. The first byte chooses what its sender may use. */
   static byte[] apply(byte[] input) throws FailureException, MessageFormatException {
-    PatchWindow unit = PatchWindow.decode(GEOMETRY, 0, Arrays.copyOfRange(input, 1, input.length));
+    PatchWindow window =
+        PatchWindow.decode(GEOMETRY, 0, Arrays.copyOfRange(input, 1, input.length));
     return new PatchApplier(DeltaBase.of(OLDER), reuse(input), StopSignal.NONE)
-        .apply(unit, new PatchBuffers());
+        .apply(window, new PatchBuffers());
   }
 
   /** Gives a survey these answers, and makes units from its prints, which must be well-formed. */
   static List<PatchWindow> accept(byte[] input) throws FailureException, MessageFormatException {
-    try (FingerprintExchange survey = survey(reuse(input))) {
+    try (FingerprintExchange exchange = survey(reuse(input))) {
       for (byte[] answer : messages(input)) {
-        survey.accept(answer, NEWER::hashes);
+        exchange.accept(answer, NEWER::hashes);
       }
       List<PatchWindow> units =
-          survey.nextRequest().isEmpty() ? units(survey, DeltaBase.none()) : List.of();
-      for (PatchWindow unit : units) {
+          exchange.nextRequest().isEmpty() ? units(exchange, DeltaBase.none()) : List.of();
+      for (PatchWindow window : units) {
         try {
           var unused =
               new PatchApplier(DeltaBase.none(), reuse(input), StopSignal.NONE)
-                  .apply(unit, new PatchBuffers());
+                  .apply(window, new PatchBuffers());
         } catch (MessageFormatException e) {
           throw new AssertionError("the maker's own unit is refused", e);
         }
@@ -96,10 +101,10 @@ final class FuzzedPatch {
 
   /** Answers these questions. */
   static List<byte[]> answer(byte[] input) throws FailureException, MessageFormatException {
-    FingerprintResponder answers = answers(reuse(input));
+    FingerprintResponder responder = answers(reuse(input));
     List<byte[]> all = new ArrayList<>();
     for (byte[] question : messages(input)) {
-      all.add(answers.respond(question));
+      all.add(responder.respond(question));
     }
     return all;
   }
@@ -109,15 +114,14 @@ final class FuzzedPatch {
       throws FailureException, MessageFormatException {
     List<byte[]> questions = new ArrayList<>();
     List<byte[]> answers = new ArrayList<>();
-    try (FingerprintExchange survey = survey(reuse)) {
-      for (var next = survey.nextRequest(); next.isPresent(); next = survey.nextRequest()) {
+    try (FingerprintExchange exchange = survey(reuse)) {
+      for (var next = exchange.nextRequest(); next.isPresent(); next = exchange.nextRequest()) {
         questions.add(next.get());
         answers.add(answers(reuse).respond(next.get()));
-        survey.accept(answers.get(answers.size() - 1), NEWER::hashes);
+        exchange.accept(answers.get(answers.size() - 1), NEWER::hashes);
       }
-      DeltaBase bytes =
-          reuse == ReuseGranularity.ANY_BYTES ? DeltaBase.of(OLDER) : DeltaBase.none();
-      byte[] unit = units(survey, bytes).get(0).encode();
+      DeltaBase base = reuse == ReuseGranularity.ANY_BYTES ? DeltaBase.of(OLDER) : DeltaBase.none();
+      byte[] unit = units(exchange, base).get(0).encode();
       // Without the padding, more changes hit the plan and the frame.
       int length = Math.min(unit.length, BitSet.valueOf(unit).length() / Byte.SIZE + 8);
       return Map.of(
@@ -128,26 +132,26 @@ final class FuzzedPatch {
     }
   }
 
-  private static List<PatchWindow> units(FingerprintExchange survey, DeltaBase bytes)
+  private static List<PatchWindow> units(FingerprintExchange exchange, DeltaBase base)
       throws FailureException {
     Optional<DeltaBaseIndex> pages =
-        survey.table().isEmpty()
+        exchange.table().isEmpty()
             ? Optional.empty()
-            : Optional.of(new DeltaBaseIndex(survey.table().get(), 1 << 20, StopSignal.NONE));
+            : Optional.of(new DeltaBaseIndex(exchange.table().get(), 1 << 20, StopSignal.NONE));
     List<PatchWindow> units = new ArrayList<>();
-    new PatchEncoder(NEWER, pages, bytes, StopSignal.NONE)
-        .make(NEWER.dataBlocks(0), new PatchBuffers()::lend, units::add);
+    new PatchEncoder(NEWER, pages, base, StopSignal.NONE)
+        .encode(NEWER.dataBlocks(0), new PatchBuffers()::lend, units::add);
     return units;
   }
 
   private static FingerprintExchange survey(ReuseGranularity reuse) throws FailureException {
-    DiskHashes list =
+    DiskHashes hashes =
         new DiskHashes(
             GEOMETRY,
             List.of(
                 DiskHashes.Segment.of(NEWER.hashes(0)), DiskHashes.Segment.of(NEWER.hashes(1))));
     return new FingerprintExchange(
-        list,
+        hashes,
         PAGES,
         reuse,
         Path.of(System.getProperty("java.io.tmpdir")),

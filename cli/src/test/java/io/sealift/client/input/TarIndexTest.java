@@ -39,7 +39,7 @@ class TarIndexTest {
     Process packing = new ProcessBuilder(command).directory(directory.toFile()).start();
     assertThat(packing.waitFor()).isZero();
 
-    assertThat(ConcatenatedInputStream.bytesOf(Objects.requireNonNull(read(ova).get("image.vmdk"))))
+    assertThat(ConcatenatedInputStream.readAll(Objects.requireNonNull(read(ova).get("image.vmdk"))))
         .isEqualTo(DISK);
   }
 

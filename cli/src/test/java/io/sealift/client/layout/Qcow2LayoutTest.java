@@ -87,7 +87,7 @@ class Qcow2LayoutTest {
   private RandomAccessFile create(Qcow2Layout layout) throws IOException {
     RandomAccessFile file = new RandomAccessFile(directory.resolve("qcow2").toFile(), "rw");
     file.setLength(layout.sizeBytes());
-    layout.writeHead(file.getChannel()::write);
+    layout.writeMetadata(file.getChannel()::write);
     return file;
   }
 

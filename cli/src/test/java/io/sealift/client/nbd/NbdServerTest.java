@@ -115,30 +115,30 @@ class NbdServerTest {
   })
   void anythingButAReadWithinTheDiskIsRefused(short type, long position, int length, int error)
       throws IOException {
-    NbdMessageChannel wire = oldClient("disk");
-    new NbdRequest((short) 0, type, 7, position, length).send(wire);
-    wire.send(ByteBuffer.allocate(5).position(type == NbdProtocol.CMD_WRITE ? length : 0));
-    assertThat(wire.receive(16).getInt(4)).isEqualTo(error);
-    assertReads(wire, SIZE - 3, 3);
+    NbdMessageChannel channel = oldClient("disk");
+    new NbdRequest((short) 0, type, 7, position, length).send(channel);
+    channel.send(ByteBuffer.allocate(5).position(type == NbdProtocol.CMD_WRITE ? length : 0));
+    assertThat(channel.receive(16).getInt(4)).isEqualTo(error);
+    assertReads(channel, SIZE - 3, 3);
   }
 
   @Test
   void aLaterReadPassesABlockedOneWhichEndsWithItsClient() throws Exception {
-    NbdMessageChannel wire = oldClient("blocked");
-    read(wire, MIB, 1);
+    NbdMessageChannel channel = oldClient("blocked");
+    read(channel, MIB, 1);
     exports.blocked.acquire();
-    assertReads(wire, 5, 100);
-    wire.channel().close();
+    assertReads(channel, 5, 100);
+    channel.channel().close();
     exports.closed.acquire();
   }
 
   @Test
   void aServerThatStopsSendsNoErrorForAWaitingRead() throws Exception {
-    NbdMessageChannel wire = oldClient("blocked");
-    read(wire, MIB, 1);
+    NbdMessageChannel channel = oldClient("blocked");
+    read(channel, MIB, 1);
     exports.blocked.acquire();
     server.close();
-    assertThatThrownBy(() -> wire.receive(1)).isInstanceOf(EOFException.class);
+    assertThatThrownBy(() -> channel.receive(1)).isInstanceOf(EOFException.class);
     exports.closed.acquire();
     assertThat(directory).isEmptyDirectory();
   }
@@ -219,27 +219,27 @@ class NbdServerTest {
 
   /** Connects with the oldest option, and so gets simple replies. */
   private NbdMessageChannel oldClient(String name) throws IOException {
-    NbdMessageChannel wire = new NbdMessageChannel(connect());
-    wire.receive(18);
-    wire.send(
+    NbdMessageChannel channel = new NbdMessageChannel(connect());
+    channel.receive(18);
+    channel.send(
         ByteBuffer.allocate(16)
             .putInt(1)
             .putLong(NbdProtocol.OPTION_MAGIC)
             .putInt(NbdProtocol.OPT_EXPORT_NAME));
-    wire.send(NbdMessageChannel.counted(name, 0));
-    assertThat(wire.receive(134).getLong()).isEqualTo(SIZE);
-    return wire;
+    channel.send(NbdMessageChannel.lengthPrefixed(name, 0));
+    assertThat(channel.receive(134).getLong()).isEqualTo(SIZE);
+    return channel;
   }
 
-  private static void read(NbdMessageChannel wire, int position, int length) throws IOException {
-    new NbdRequest((short) 0, NbdProtocol.CMD_READ, position, position, length).send(wire);
+  private static void read(NbdMessageChannel channel, int position, int length) throws IOException {
+    new NbdRequest((short) 0, NbdProtocol.CMD_READ, position, position, length).send(channel);
   }
 
-  private void assertReads(NbdMessageChannel wire, int position, int length) throws IOException {
-    read(wire, position, length);
-    ByteBuffer header = wire.receive(16);
+  private void assertReads(NbdMessageChannel channel, int position, int length) throws IOException {
+    read(channel, position, length);
+    ByteBuffer header = channel.receive(16);
     assertThat(header.getInt(4)).isZero();
     assertThat(header.getLong(8)).isEqualTo(position);
-    assertThat(wire.receive(length)).isEqualTo(ByteBuffer.wrap(exports.bytes, position, length));
+    assertThat(channel.receive(length)).isEqualTo(ByteBuffer.wrap(exports.bytes, position, length));
   }
 }

@@ -58,11 +58,11 @@ public final class ScriptedPeer implements ByteChannel {
 
   /** Returns the bytes that the server sends. */
   public byte[] runServer() {
-    NbdMessageChannel wire = new NbdMessageChannel(this);
-    try (NbdHandshake handshake = new NbdHandshake(wire, new HalfEmpty())) {
+    NbdMessageChannel channel = new NbdMessageChannel(this);
+    try (NbdHandshake handshake = new NbdHandshake(channel, new HalfEmpty())) {
       Optional<NbdHandshake.NegotiatedSession> agreement = handshake.run();
       while (agreement.isPresent()) {
-        new NbdReplyWriter(wire, agreement.get(), NbdRequest.receive(wire), BUFFER).send();
+        new NbdReplyWriter(channel, agreement.get(), NbdRequest.receive(channel), BUFFER).send();
       }
     } catch (IOException e) {
       // The input has ended, or breaks the protocol.

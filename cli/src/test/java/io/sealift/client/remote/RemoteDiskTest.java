@@ -169,7 +169,7 @@ class RemoteDiskTest {
   void forgottenBlocksAreFetchedAgain() throws Exception {
     RemoteDisk disk = open(64);
     assertReads(disk, SIZE - 1, 1);
-    disk.forget();
+    disk.invalidateCache();
     assertReads(disk, SIZE - 1, 1);
     assertThat(fetched).containsExactly(40L, 40L);
   }

@@ -67,7 +67,7 @@ class KnownSitesCacheTest {
   }
 
   private List<SavedSite> saved() {
-    return sites("host").known().orElseThrow().sites();
+    return sites("host").cached().orElseThrow().sites();
   }
 
   private void login() throws IOException {
@@ -86,7 +86,7 @@ class KnownSitesCacheTest {
     login();
 
     assertThat(saved()).containsExactly(new SavedSite(SOUTH, AGENTS, List.of("old"), true));
-    assertThat(sites("other").known()).isEmpty();
+    assertThat(sites("other").cached()).isEmpty();
     assertThat(Files.getPosixFilePermissions(file())).isEqualTo(AtomicFile.PRIVATE);
     assertThat(file()).content().doesNotContain("SECRET");
   }
@@ -129,18 +129,18 @@ class KnownSitesCacheTest {
     sites.save(answer("key"));
 
     assertThat(sites.isWritten()).isFalse();
-    assertThat(sites.known()).isPresent();
+    assertThat(sites.cached()).isPresent();
   }
 
   @Test
   void aDamagedOrDeletedFileIsNone() throws IOException {
     login();
     Files.writeString(file(), "{");
-    assertThat(sites("host").known()).isEmpty();
+    assertThat(sites("host").cached()).isEmpty();
 
     login();
     KnownSitesCache.delete(environment(), settings("host").variables());
-    assertThat(sites("host").known()).isEmpty();
+    assertThat(sites("host").cached()).isEmpty();
   }
 
   @Test

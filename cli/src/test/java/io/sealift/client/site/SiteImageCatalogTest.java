@@ -113,14 +113,14 @@ class SiteImageCatalogTest {
 
   @Test
   void oneForgedImageRefusesTheWholeAnswer() throws IOException {
-    SiteImage entry = catalog(UNRELEASED).images().get(0);
+    SiteImage siteImage = catalog(UNRELEASED).images().get(0);
     byte[] otherKey = new byte[32];
     otherKey[0] = 1;
     for (SignedImage forged :
         List.of(
             new SignedImage(UNRELEASED.text().replace("false", "true"), UNRELEASED.signature()),
             new SignedImage(UNRELEASED.text(), "not base64!"),
-            SignedImage.of(entry, new TextSigner(List.of(otherKey))),
+            SignedImage.of(siteImage, new TextSigner(List.of(otherKey))),
             signed("north", "alice", "web", 8, true))) {
       assertThatThrownBy(() -> catalog(LATEST, forged)).isInstanceOf(ForgedImageException.class);
     }
@@ -135,11 +135,11 @@ class SiteImageCatalogTest {
 
   @Test
   void onlyABareNameGetsTheNotice() throws IOException {
-    SiteImage entry = catalog(LATEST).find("web");
+    SiteImage siteImage = catalog(LATEST).find("web");
 
-    assertThat(SiteImageCatalog.found("web", entry).notice()).contains("behind");
-    assertThat(SiteImageCatalog.found("web:7", entry).notice()).isEmpty();
-    assertThat(SiteImageCatalog.found(id(7), entry).notice()).isEmpty();
+    assertThat(SiteImageCatalog.toLookupResult("web", siteImage).notice()).contains("behind");
+    assertThat(SiteImageCatalog.toLookupResult("web:7", siteImage).notice()).isEmpty();
+    assertThat(SiteImageCatalog.toLookupResult(id(7), siteImage).notice()).isEmpty();
   }
 
   private static SignedImage later(String field) {

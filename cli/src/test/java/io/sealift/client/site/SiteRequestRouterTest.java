@@ -166,7 +166,7 @@ class SiteRequestRouterTest {
     return sites
         .ask(
             Optional.of("south"),
-            site -> site.readable(name),
+            site -> site.findReadable(name),
             () -> sites.client().call(VersionApi.LOOK_UP_IMAGE))
         .image()
         .version();
@@ -206,7 +206,7 @@ class SiteRequestRouterTest {
           throw RestFailure.of(Refusal.of(RefusalReason.SUSPENDED_ACCESS_KEY, ""));
         };
 
-    assertThat(sites.askOfficeFirst(Optional.of("south"), SiteClient::check, suspended))
+    assertThat(sites.askHeadOfficeFirst(Optional.of("south"), SiteClient::check, suspended))
         .isEqualTo("south");
     assertThat(notes).singleElement().asString().contains("waits for confirm-restore");
   }
@@ -292,7 +292,7 @@ class SiteRequestRouterTest {
   void theHeadOfficeAnswersWhatTheSiteCannotGrant() throws Exception {
     assertThat(
             sites.ask(
-                Optional.of("south"), site -> site.readable("new").toString(), () -> "office"))
+                Optional.of("south"), site -> site.findReadable("new").toString(), () -> "office"))
         .isEqualTo("office");
   }
 

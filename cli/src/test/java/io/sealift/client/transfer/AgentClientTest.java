@@ -76,17 +76,17 @@ class AgentClientTest {
     var ready =
         new SegmentTransferHandshake.Ready(new Endpoint("127.0.0.1", silent.getLocalPort()), "t-1");
     var timeouts = new BlockConnection.Timeouts(Duration.ofSeconds(10), SHORT);
-    try (AgentDataStream wire =
+    try (AgentDataStream stream =
         AgentDataStream.open(
             new AgentClient.AnnouncedTransfer(Dialer.of(ready.endpoint()), ready.transferId()),
             "/v1/uploads/s-1/0",
             timeouts)) {
-      assertThatThrownBy(() -> wire.read(new byte[1], 1, StopSignal.NONE))
+      assertThatThrownBy(() -> stream.read(new byte[1], 1, StopSignal.NONE))
           .hasMessageContaining("does not answer");
       assertThatThrownBy(
               () -> {
                 while (true) {
-                  wire.write(ByteBuffer.allocate(1 << 20).position(1 << 20));
+                  stream.write(ByteBuffer.allocate(1 << 20).position(1 << 20));
                 }
               })
           .hasMessageContaining("took no byte");
@@ -101,11 +101,13 @@ class AgentClientTest {
             .put("endpoint", "victim:2375")
             .put("transferId", "t1");
 
-    DialRoute proved = Dialer.of(new Endpoint("127.0.0.1", 1)).ways().get(0);
-    assertThat(client.ready(received(answer), proved).endpoint())
+    DialRoute proved = Dialer.of(new Endpoint("127.0.0.1", 1)).routes().get(0);
+    assertThat(client.parseAnnouncement(received(answer), proved).endpoint())
         .isEqualTo(new Endpoint("127.0.0.1", 2375));
     assertThatThrownBy(
-            () -> client.ready(received(answer.put("transferId", "x\r\n\r\nPOST /")), proved))
+            () ->
+                client.parseAnnouncement(
+                    received(answer.put("transferId", "x\r\n\r\nPOST /")), proved))
         .isInstanceOf(IOException.class)
         .hasMessage("the agent's answer is malformed");
   }

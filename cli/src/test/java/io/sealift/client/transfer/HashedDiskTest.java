@@ -37,7 +37,8 @@ class HashedDiskTest {
       Files.write(path, bytes);
 
       try (UploadPatchSender patch =
-          disk.patch(new SnapshotId("s-1"), new PatchBufferPool(SystemRuntime.INSTANCE, 0), 0)) {
+          disk.newPatchSender(
+              new SnapshotId("s-1"), new PatchBufferPool(SystemRuntime.INSTANCE, 0), 0)) {
         assertThat(disk.hashes().contains(disk.sender(0, patch).hashes())).isTrue();
         assertThatThrownBy(() -> disk.sender(1, patch))
             .hasMessage(path + " changed during the import");

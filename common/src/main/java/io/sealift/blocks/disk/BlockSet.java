@@ -99,15 +99,15 @@ public final class BlockSet {
 
   /** Returns the intersection with these block numbers. */
   public BlockSet and(BitSet others) {
-    BitSet both = toBitSet();
-    both.and(others);
-    return new BlockSet(geometry, segment, both);
+    BitSet intersection = toBitSet();
+    intersection.and(others);
+    return new BlockSet(geometry, segment, intersection);
   }
 
   public BlockSet without(BitSet others) {
-    BitSet left = toBitSet();
-    left.andNot(others);
-    return new BlockSet(geometry, segment, left);
+    BitSet difference = toBitSet();
+    difference.andNot(others);
+    return new BlockSet(geometry, segment, difference);
   }
 
   /**

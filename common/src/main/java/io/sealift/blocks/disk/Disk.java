@@ -30,7 +30,7 @@ public interface Disk extends AutoCloseable {
    * @throws FailureException for example with {@code SOURCE_CORRUPT} if a stored block is damaged,
    *     or with {@code FILE_REFUSED} if the user's file cannot be read
    */
-  int read(int segment, int block, byte[] into) throws FailureException;
+  int read(int segment, int block, byte[] target) throws FailureException;
 
   /**
    * Reads a block in its stored, possibly {@linkplain BlockCompression compressed} form into the
@@ -38,8 +38,8 @@ public interface Disk extends AutoCloseable {
    *
    * @throws FailureException as {@link #read} does
    */
-  default int readFrame(int segment, int block, byte[] into) throws FailureException {
-    return read(segment, block, into);
+  default int readFrame(int segment, int block, byte[] target) throws FailureException {
+    return read(segment, block, target);
   }
 
   /**
@@ -73,14 +73,14 @@ public interface Disk extends AutoCloseable {
   }
 
   /**
-   * Returns those blocks of {@code wanted} that might be reusable from this disk. By default, these
-   * are the blocks at whose offset this disk holds any data. The caller must still check each block
-   * against its hash.
+   * Returns those blocks of {@code newHashes} that might be reusable from this disk. By default,
+   * these are the blocks at whose offset this disk holds any data. The caller must still check each
+   * block against its hash.
    *
    * @throws FailureException as {@link #read} does
    */
-  default BlockSet candidates(BlockHashes wanted) throws FailureException {
-    return wanted.blocks().and(dataBlocks(wanted.blocks().segment()).toBitSet());
+  default BlockSet candidates(BlockHashes newHashes) throws FailureException {
+    return newHashes.blocks().and(dataBlocks(newHashes.blocks().segment()).toBitSet());
   }
 
   /** Whether the first {@code length} bytes are all zero. */

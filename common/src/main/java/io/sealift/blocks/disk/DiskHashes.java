@@ -150,7 +150,7 @@ public final class DiskHashes {
   /** Returns the blocks of one segment that hold data. There may be none. */
   public BlockSet dataBlocks(int segment) {
     return find(segment)
-        .map(found -> found.blocks)
+        .map(entry -> entry.blocks)
         .orElseGet(() -> new BlockSet(geometry, segment, new BitSet()));
   }
 
@@ -158,16 +158,16 @@ public final class DiskHashes {
    * Returns the data blocks of each segment that differs from the same segment of the older disk.
    * If the older disk has another size, all segments count as changed.
    */
-  public List<BlockSet> changedSince(DiskHashes older) {
-    if (!geometry.equals(older.geometry)) {
+  public List<BlockSet> changedSince(DiskHashes baseHashes) {
+    if (!geometry.equals(baseHashes.geometry)) {
       return dataBlocks();
     }
     return segments.stream()
         .filter(
-            own ->
-                older
-                    .find(own.number())
-                    .filter(old -> MessageDigest.isEqual(old.hash, own.hash))
+            current ->
+                baseHashes
+                    .find(current.number())
+                    .filter(baseSegment -> MessageDigest.isEqual(baseSegment.hash, current.hash))
                     .isEmpty())
         .map(segment -> segment.blocks)
         .toList();
@@ -184,9 +184,9 @@ public final class DiskHashes {
    */
   public boolean contains(BlockHashes hashes) {
     return find(hashes.blocks().segment())
-        .filter(found -> geometry.equals(hashes.blocks().geometry()))
-        .filter(found -> found.blocks.toBitSet().equals(hashes.blocks().toBitSet()))
-        .filter(found -> MessageDigest.isEqual(found.hash, hashes.segmentHash()))
+        .filter(entry -> geometry.equals(hashes.blocks().geometry()))
+        .filter(entry -> entry.blocks.toBitSet().equals(hashes.blocks().toBitSet()))
+        .filter(entry -> MessageDigest.isEqual(entry.hash, hashes.segmentHash()))
         .isPresent();
   }
 

@@ -28,7 +28,7 @@ public record FileDisk(FileDisk.SparseFile file, SnapshotGeometry geometry) impl
      * @throws FailureException with {@code FILE_REFUSED} if a local file cannot be read, or has
      *     become too short
      */
-    void read(long position, byte[] into, int offset, int length) throws FailureException;
+    void read(long position, byte[] target, int offset, int length) throws FailureException;
 
     /**
      * Returns the first offset at or after {@code position} that is not in a hole of the sparse
@@ -59,13 +59,13 @@ public record FileDisk(FileDisk.SparseFile file, SnapshotGeometry geometry) impl
     BitSet blocks = new BitSet();
     long start = geometry.segmentOffset(segment);
     long end = Math.min(file.sizeBytes(), start + geometry.segmentLength(segment));
-    long data = start < end ? file.nextData(start) : end;
-    while (data < end) {
-      long hole = Math.min(end, file.endOfData(data));
-      int first = (int) ((data - start) / geometry.blockSizeBytes());
-      int last = (int) ((hole - 1 - start) / geometry.blockSizeBytes());
+    long dataStart = start < end ? file.nextData(start) : end;
+    while (dataStart < end) {
+      long holeStart = Math.min(end, file.endOfData(dataStart));
+      int first = (int) ((dataStart - start) / geometry.blockSizeBytes());
+      int last = (int) ((holeStart - 1 - start) / geometry.blockSizeBytes());
       blocks.set(first, last + 1);
-      data = hole < end ? file.nextData(hole) : end;
+      dataStart = holeStart < end ? file.nextData(holeStart) : end;
     }
     return new BlockSet(geometry, segment, blocks);
   }
@@ -78,30 +78,31 @@ public record FileDisk(FileDisk.SparseFile file, SnapshotGeometry geometry) impl
     for (int block : written.numbers()) {
       long position = geometry.blockOffset(segment, block);
       int length = written.length(block);
-      int probed = Math.min(PROBE_BYTES, length);
+      int probeBytes = Math.min(PROBE_BYTES, length);
       zeros.set(
           block,
-          isZero(position, probed, buffer) && isZero(position + probed, length - probed, buffer));
+          isZero(position, probeBytes, buffer)
+              && isZero(position + probeBytes, length - probeBytes, buffer));
     }
     return written.without(zeros);
   }
 
   private boolean isZero(long position, int length, byte[] buffer) throws FailureException {
-    fill(position, buffer, length);
+    readPadded(position, buffer, length);
     return Disk.isZero(buffer, length);
   }
 
   @Override
-  public int read(int segment, int block, byte[] into) throws FailureException {
+  public int read(int segment, int block, byte[] target) throws FailureException {
     int length = geometry.blockLength(segment, block);
-    fill(geometry.blockOffset(segment, block), into, length);
+    readPadded(geometry.blockOffset(segment, block), target, length);
     return length;
   }
 
-  private void fill(long position, byte[] into, int length) throws FailureException {
-    int held = (int) Math.max(0, Math.min(length, file.sizeBytes() - position));
-    file.read(position, into, 0, held);
-    Arrays.fill(into, held, length, (byte) 0);
+  private void readPadded(long position, byte[] target, int length) throws FailureException {
+    int availableBytes = (int) Math.max(0, Math.min(length, file.sizeBytes() - position));
+    file.read(position, target, 0, availableBytes);
+    Arrays.fill(target, availableBytes, length, (byte) 0);
   }
 
   /** Does not close the file, because the caller owns it. */

@@ -13,7 +13,7 @@ public interface LocalBlockSource {
    * @throws FailureException in an outage, with {@code STORE_UNAVAILABLE} or {@code
    *     KEY_SERVICE_UNAVAILABLE}
    */
-  BlockSet candidates(BlockHashes wanted) throws FailureException;
+  BlockSet candidates(BlockHashes newHashes) throws FailureException;
 
   /**
    * Reads the {@linkplain BlockCompression frame} of a block that {@link #candidates} has returned.
@@ -22,5 +22,5 @@ public interface LocalBlockSource {
    * @throws FailureException in an outage, with {@code STORE_UNAVAILABLE} or {@code
    *     KEY_SERVICE_UNAVAILABLE}
    */
-  int readFrame(int segment, int block, byte[] into) throws FailureException;
+  int readFrame(int segment, int block, byte[] target) throws FailureException;
 }

@@ -12,11 +12,11 @@ import java.util.Arrays;
  * time.
  */
 public final class VerifiedBlockBuffer implements AutoCloseable {
-  private static final int NONE = -1;
+  private static final int NO_BLOCK = -1;
 
   private final byte[] frame;
   private byte[] decompressed = {};
-  private int number = NONE;
+  private int number = NO_BLOCK;
   private int length;
   private int frameLength;
   private boolean isDecompressed;
@@ -57,22 +57,24 @@ public final class VerifiedBlockBuffer implements AutoCloseable {
    *
    * @throws FailureException only if {@code source} throws it
    */
-  public boolean tryLoad(BlockHashes hashes, int block, FrameReader source, BlockCheckCache checks)
+  public boolean tryLoad(
+      BlockHashes hashes, int block, FrameReader source, BlockCheckCache checkCache)
       throws FailureException {
-    number = NONE;
+    number = NO_BLOCK;
     isDecompressed = false;
     length = hashes.blocks().length(block);
     frameLength = source.readInto(frame);
     if (frameLength == 0
         || frameLength > length
-        || !checks.verify(hashes, block, frame, frameLength, () -> hasHash(hashes.of(block)))) {
+        || !checkCache.verify(
+            hashes, block, frame, frameLength, () -> matchesHash(hashes.of(block)))) {
       return false;
     }
     number = block;
     return true;
   }
 
-  private boolean hasHash(byte[] hash) {
+  private boolean matchesHash(byte[] hash) {
     if (!decompress()) {
       return false;
     }
@@ -146,7 +148,7 @@ public final class VerifiedBlockBuffer implements AutoCloseable {
   }
 
   private void requireLoaded() {
-    if (number == NONE) {
+    if (number == NO_BLOCK) {
       throw new IllegalStateException("the buffer holds no checked block");
     }
   }
@@ -154,7 +156,7 @@ public final class VerifiedBlockBuffer implements AutoCloseable {
   /** Wipes the buffer. It can be used again. */
   @Override
   public void close() {
-    number = NONE;
+    number = NO_BLOCK;
     Arrays.fill(frame, (byte) 0);
     Arrays.fill(decompressed, (byte) 0);
   }

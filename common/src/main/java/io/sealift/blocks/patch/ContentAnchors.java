@@ -12,8 +12,8 @@ import java.nio.ByteOrder;
  * Unlike with the rolling checksum of rsync, only one place of each page is looked up, so one index
  * of the older version serves all segments.
  *
- * <p>An anchor is a long: the upper bits of the hash of the {@value #BYTES} bytes at that place,
- * and 12 bits for the place in the page.
+ * <p>An anchor is a long: the upper bits of the hash of the {@value #ANCHOR_BYTES} bytes at that
+ * place, and 12 bits for the place in the page.
  */
 final class ContentAnchors {
   /** The value for a page that is too short to have an anchor. */
@@ -23,15 +23,15 @@ final class ContentAnchors {
    * The number of bytes that an anchor hashes. Shorter sequences often match in unrelated programs,
    * and each match costs the read of a block.
    */
-  private static final int BYTES = 64;
+  private static final int ANCHOR_BYTES = 64;
 
-  private static final long OFFSET_MASK = PageHasher.BYTES - 1;
+  private static final long OFFSET_MASK = PageHasher.PAGE_BYTES - 1;
 
   /**
    * The multiplier for Fibonacci hashing: 2^64 divided by the golden ratio. The upper bits of the
    * product depend on all bits of the input.
    */
-  static final long MIXER = 0x9E37_79B9_7F4A_7C15L;
+  static final long HASH_MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
 
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -41,28 +41,30 @@ final class ContentAnchors {
   /**
    * Returns the anchor of the given page in {@code plain}, which holds {@code length} valid bytes.
    */
-  static long of(PageHasher pages, byte[] plain, int length, int page) {
-    int start = page * PageHasher.BYTES;
-    int last = Math.min(length, start + PageHasher.BYTES) - BYTES;
-    long smallest = Long.MAX_VALUE;
-    int place = start;
-    for (int at = start; at <= last; at++) {
-      long mixed = (long) LONGS.get(plain, at) * MIXER;
-      if (mixed < smallest) {
-        smallest = mixed;
-        place = at;
+  static long of(PageHasher hasher, byte[] plain, int length, int page) {
+    int start = page * PageHasher.PAGE_BYTES;
+    int lastOffset = Math.min(length, start + PageHasher.PAGE_BYTES) - ANCHOR_BYTES;
+    long minHash = Long.MAX_VALUE;
+    int anchorOffset = start;
+    for (int position = start; position <= lastOffset; position++) {
+      long hash = (long) LONGS.get(plain, position) * HASH_MULTIPLIER;
+      if (hash < minHash) {
+        minHash = hash;
+        anchorOffset = position;
       }
     }
-    return last < start ? NONE : (pages.hash(plain, place, BYTES) & ~OFFSET_MASK) | (place - start);
+    return lastOffset < start
+        ? NONE
+        : (hasher.hash(plain, anchorOffset, ANCHOR_BYTES) & ~OFFSET_MASK) | (anchorOffset - start);
   }
 
   /**
    * Returns the anchor of one page, with its hash truncated so that the anchor fits into {@link
-   * PageHasher#PRINT_BYTES} bytes.
+   * PageHasher#FINGERPRINT_BYTES} bytes.
    */
-  static long shortOf(PageHasher pages, byte[] plain, int length, int page) {
-    long anchor = of(pages, plain, length, page);
-    return ((anchor >>> (Long.SIZE - PageHasher.PRINT_BYTES * Byte.SIZE)) & ~OFFSET_MASK)
+  static long truncatedOf(PageHasher hasher, byte[] plain, int length, int page) {
+    long anchor = of(hasher, plain, length, page);
+    return ((anchor >>> (Long.SIZE - PageHasher.FINGERPRINT_BYTES * Byte.SIZE)) & ~OFFSET_MASK)
         | offset(anchor);
   }
 
@@ -71,7 +73,7 @@ final class ContentAnchors {
    * keep the same key.
    */
   static long key(long anchor) {
-    return (anchor >>> Long.bitCount(OFFSET_MASK)) * MIXER;
+    return (anchor >>> Long.bitCount(OFFSET_MASK)) * HASH_MULTIPLIER;
   }
 
   /** Returns the anchor's place in its page, in bytes. */

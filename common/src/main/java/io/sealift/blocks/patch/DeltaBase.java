@@ -22,26 +22,26 @@ import org.slf4j.LoggerFactory;
  */
 public final class DeltaBase implements LocalBlockSource, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(DeltaBase.class);
-  private static final long NOWHERE = -1;
+  private static final long NO_BLOCK = -1;
 
   /**
    * How often the older version's disk is reopened, to check that its key has not been disabled.
    */
-  private static final long ALLOWED_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long ACCESS_CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private record OpenDisk(Disk disk, Opener opener, LongSupplier nanoTime) {}
 
-  private final Optional<OpenDisk> opened;
+  private final Optional<OpenDisk> openDisk;
 
-  private long allowedAtNanos;
-  private boolean isWithdrawn;
+  private long accessCheckedAtNanos;
+  private boolean isRevoked;
 
-  private int skippedSegment = -1;
+  private int lastFailedSegment = -1;
 
   // The disk-wide number of the block that is cached in the array "held".
-  private long heldBlock = NOWHERE;
-  private byte[] held = {};
-  private int heldLength;
+  private long cachedBlockNumber = NO_BLOCK;
+  private byte[] cachedBlock = {};
+  private int cachedLength;
 
   /**
    * Opens the disk of an older version. {@link DeltaBase} calls it again every few seconds, from
@@ -58,13 +58,13 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
     Disk open() throws FailureException;
   }
 
-  private DeltaBase(Optional<OpenDisk> opened) {
-    this.opened = opened;
-    this.allowedAtNanos = nanoTime();
+  private DeltaBase(Optional<OpenDisk> openDisk) {
+    this.openDisk = openDisk;
+    this.accessCheckedAtNanos = nanoTime();
   }
 
   private long nanoTime() {
-    return opened.isPresent() ? opened.get().nanoTime().getAsLong() : 0;
+    return openDisk.isPresent() ? openDisk.get().nanoTime().getAsLong() : 0;
   }
 
   /** Returns an empty base, for a transfer without an older version. */
@@ -74,17 +74,17 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
 
   /**
    * Opens an older version. Returns an empty base if that fails, or if its block or segment size
-   * differs from that of {@code newer}.
+   * differs from that of {@code newGeometry}.
    *
-   * @param newer the geometry of the disk that is received
+   * @param newGeometry the geometry of the disk that is received
    * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code
    *     KEY_SERVICE_UNAVAILABLE}
    */
-  public static DeltaBase open(Time time, Opener opener, SnapshotGeometry newer)
+  public static DeltaBase open(Time time, Opener opener, SnapshotGeometry newGeometry)
       throws FailureException {
     try {
       Disk disk = opener.open();
-      if (disk.geometry().hasSameBlocksAs(newer)) {
+      if (disk.geometry().hasSameBlocksAs(newGeometry)) {
         return new DeltaBase(Optional.of(new OpenDisk(disk, opener, time::nanoTime)));
       }
       disk.close();
@@ -108,17 +108,19 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
    *     KEY_SERVICE_UNAVAILABLE}
    */
   public boolean isPresent() throws FailureException {
-    if (opened.isPresent() && !isWithdrawn && nanoTime() - allowedAtNanos > ALLOWED_NANOS) {
+    if (openDisk.isPresent()
+        && !isRevoked
+        && nanoTime() - accessCheckedAtNanos > ACCESS_CHECK_INTERVAL_NANOS) {
       try {
-        opened.get().opener().open().close();
-        allowedAtNanos = nanoTime();
+        openDisk.get().opener().open().close();
+        accessCheckedAtNanos = nanoTime();
       } catch (FailureException e) {
         requireNoOutage(e);
         log(e);
-        isWithdrawn = true;
+        isRevoked = true;
       }
     }
-    return opened.isPresent() && !isWithdrawn;
+    return openDisk.isPresent() && !isRevoked;
   }
 
   /**
@@ -128,53 +130,53 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
    *     KEY_SERVICE_UNAVAILABLE}
    */
   public Optional<BlockHashes> hashes(int segment) throws FailureException {
-    return ask(segment, () -> disk().hashes(segment));
+    return tryRead(segment, () -> disk().hashes(segment));
   }
 
   @Override
-  public BlockSet candidates(BlockHashes wanted) throws FailureException {
-    return ask(wanted.blocks().segment(), () -> disk().candidates(wanted))
-        .orElseGet(() -> wanted.blocks().and(new BitSet()));
+  public BlockSet candidates(BlockHashes newHashes) throws FailureException {
+    return tryRead(newHashes.blocks().segment(), () -> disk().candidates(newHashes))
+        .orElseGet(() -> newHashes.blocks().and(new BitSet()));
   }
 
   @Override
-  public int readFrame(int segment, int block, byte[] into) throws FailureException {
-    return ask(segment, () -> disk().readFrame(segment, block, into)).orElse(0);
+  public int readFrame(int segment, int block, byte[] target) throws FailureException {
+    return tryRead(segment, () -> disk().readFrame(segment, block, target)).orElse(0);
   }
 
   /** Reads a block. Returns its length, or 0 if there is no such block or it cannot be read. */
-  private int readBlock(int segment, int block, byte[] into) throws FailureException {
-    return ask(
+  private int readBlock(int segment, int block, byte[] target) throws FailureException {
+    return tryRead(
             segment,
-            () -> block < geometry().blocksIn(segment) ? disk().read(segment, block, into) : 0)
+            () -> block < geometry().blocksIn(segment) ? disk().read(segment, block, target) : 0)
         .orElse(0);
   }
 
   private interface DiskRead<T> {
-    T answer() throws FailureException;
+    T read() throws FailureException;
   }
 
   /** Runs a read of one segment. Empty if the disk has no such segment, or the read fails. */
-  private <T> Optional<T> ask(int segment, DiskRead<T> question) throws FailureException {
+  private <T> Optional<T> tryRead(int segment, DiskRead<T> diskRead) throws FailureException {
     try {
-      return has(segment) ? Optional.of(question.answer()) : Optional.empty();
+      return hasSegment(segment) ? Optional.of(diskRead.read()) : Optional.empty();
     } catch (FailureException e) {
-      skipped(segment, e);
+      handleReadFailure(segment, e);
       return Optional.empty();
     }
   }
 
-  private boolean has(int segment) throws FailureException {
+  private boolean hasSegment(int segment) throws FailureException {
     return isPresent() && segment < geometry().segmentCount();
   }
 
   private Disk disk() {
-    return opened.orElseThrow().disk();
+    return openDisk.orElseThrow().disk();
   }
 
   /** An upper bound for the size of all blocks that hold data. */
   long maxDataBytes() {
-    return opened.map(own -> own.disk().maxDataBytes()).orElse(0L);
+    return openDisk.map(base -> base.disk().maxDataBytes()).orElse(0L);
   }
 
   /**
@@ -182,7 +184,7 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
    * version.
    */
   int blockBytes() {
-    return opened.map(own -> own.disk().geometry().blockSizeBytes()).orElse(Integer.MAX_VALUE);
+    return openDisk.map(base -> base.disk().geometry().blockSizeBytes()).orElse(Integer.MAX_VALUE);
   }
 
   /** The older version's geometry. Call it only if {@link #isPresent} is true. */
@@ -201,10 +203,10 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
     }
   }
 
-  private void skipped(int segment, FailureException cause) throws FailureException {
+  private void handleReadFailure(int segment, FailureException cause) throws FailureException {
     requireNoOutage(cause);
-    if (segment != skippedSegment) {
-      skippedSegment = segment;
+    if (segment != lastFailedSegment) {
+      lastFailedSegment = segment;
       log(cause);
     }
   }
@@ -220,36 +222,38 @@ public final class DeltaBase implements LocalBlockSource, AutoCloseable {
    * Reads bytes from any position of the disk. Returns the number of bytes read, which is less than
    * {@code length} if the disk ends or a block is damaged.
    */
-  int read(long position, byte[] into, int offset, int length) throws FailureException {
-    int done = 0;
-    while (done < length && opened.isPresent() && position + done < geometry().sizeBytes()) {
-      int inBlock = hold(position + done);
-      int some = Math.min(length - done, heldLength - inBlock);
-      if (some <= 0) {
+  int read(long position, byte[] target, int offset, int length) throws FailureException {
+    int bytesRead = 0;
+    while (bytesRead < length
+        && openDisk.isPresent()
+        && position + bytesRead < geometry().sizeBytes()) {
+      int offsetInBlock = cacheBlockAt(position + bytesRead);
+      int count = Math.min(length - bytesRead, cachedLength - offsetInBlock);
+      if (count <= 0) {
         break;
       }
-      System.arraycopy(held, inBlock, into, offset + done, some);
-      done += some;
+      System.arraycopy(cachedBlock, offsetInBlock, target, offset + bytesRead, count);
+      bytesRead += count;
     }
-    return done;
+    return bytesRead;
   }
 
   /** Caches the block that contains this disk offset, and returns the offset within that block. */
-  private int hold(long at) throws FailureException {
+  private int cacheBlockAt(long position) throws FailureException {
     SnapshotGeometry geometry = geometry();
-    if (at / geometry.blockSizeBytes() != heldBlock) {
-      heldBlock = at / geometry.blockSizeBytes();
-      held = held.length == 0 ? new byte[geometry.blockSizeBytes()] : held;
-      int block = (int) (at % geometry.segmentSizeBytes() / geometry.blockSizeBytes());
-      heldLength = readBlock((int) (at / geometry.segmentSizeBytes()), block, held);
+    if (position / geometry.blockSizeBytes() != cachedBlockNumber) {
+      cachedBlockNumber = position / geometry.blockSizeBytes();
+      cachedBlock = cachedBlock.length == 0 ? new byte[geometry.blockSizeBytes()] : cachedBlock;
+      int block = (int) (position % geometry.segmentSizeBytes() / geometry.blockSizeBytes());
+      cachedLength = readBlock((int) (position / geometry.segmentSizeBytes()), block, cachedBlock);
     }
-    return (int) (at % geometry.blockSizeBytes());
+    return (int) (position % geometry.blockSizeBytes());
   }
 
   @Override
   public void close() {
 
-    opened.map(OpenDisk::disk).ifPresent(Disk::close);
-    Arrays.fill(held, (byte) 0);
+    openDisk.map(OpenDisk::disk).ifPresent(Disk::close);
+    Arrays.fill(cachedBlock, (byte) 0);
   }
 }

@@ -21,7 +21,7 @@ public final class DeltaBaseIndex {
    * The maximum total size of the blocks that one search adds to a sampled index. When the index
    * holds only a sample of the pages, a search fully indexes each block in which it finds a match.
    */
-  private static final int MAX_NEAR_BYTES = 64 << 20;
+  private static final int MAX_NEARBY_BYTES = 64 << 20;
 
   /**
    * The number of blocks whose fingerprints a search keeps in memory, instead of rereading them
@@ -31,9 +31,9 @@ public final class DeltaBaseIndex {
   private static final int CACHED_BLOCKS = 64;
 
   private final FingerprintTable table;
-  private final int perBlock;
+  private final int pagesPerBlock;
   private final PageIndex index;
-  private final boolean omitsPages;
+  private final boolean isSampled;
 
   /**
    * Builds the index from a fully filled table of fingerprints. The table must stay open while the
@@ -46,12 +46,12 @@ public final class DeltaBaseIndex {
   public DeltaBaseIndex(FingerprintTable table, long maxBytes, StopSignal stop)
       throws FailureException {
     this.table = table;
-    this.perBlock = PageHasher.count(table.geometry().blockSizeBytes());
-    long all = keysFor(table.dataBytes(), table.reuse());
-    long most = Math.max(2, Math.min(maxBytes, Integer.MAX_VALUE / 2) / PageIndex.BYTES_PER_KEY);
-    int step = (int) Math.max(1, (all + most - 1) / most);
-    this.omitsPages = step > 1;
-    this.index = index(table.blocks(), step, stop);
+    this.pagesPerBlock = PageHasher.pageCount(table.geometry().blockSizeBytes());
+    long totalKeys = keysFor(table.dataBytes(), table.reuse());
+    long maxKeys = Math.max(2, Math.min(maxBytes, Integer.MAX_VALUE / 2) / PageIndex.BYTES_PER_KEY);
+    int stride = (int) Math.max(1, (totalKeys + maxKeys - 1) / maxKeys);
+    this.isSampled = stride > 1;
+    this.index = buildIndex(table.blocks(), stride, stop);
   }
 
   /** The memory that an index of all pages needs for this much data, in bytes. */
@@ -60,30 +60,31 @@ public final class DeltaBaseIndex {
   }
 
   private static long keysFor(long dataBytes, ReuseGranularity reuse) {
-    return dataBytes / PageHasher.BYTES * (reuse == ReuseGranularity.ANY_BYTES ? 2 : 1);
+    return dataBytes / PageHasher.PAGE_BYTES * (reuse == ReuseGranularity.ANY_BYTES ? 2 : 1);
   }
 
-  private PageIndex index(long[] blocks, int step, StopSignal stop) throws FailureException {
-    long keys = keysFor((long) blocks.length * perBlock * PageHasher.BYTES, table.reuse());
-    PageIndex filled = new PageIndex(Math.toIntExact(keys / step + 2));
-    long seen = 0;
+  private PageIndex buildIndex(long[] blocks, int stride, StopSignal stop) throws FailureException {
+    long keyCount =
+        keysFor((long) blocks.length * pagesPerBlock * PageHasher.PAGE_BYTES, table.reuse());
+    PageIndex pageIndex = new PageIndex(Math.toIntExact(keyCount / stride + 2));
+    long pageCount = 0;
     for (long block : blocks) {
       stop.check();
-      byte[] prints = table.read(block);
-      for (int page = 0; page < perBlock; page++) {
-        if (seen++ % step == 0) {
-          filled.add(PageFingerprints.get(prints, page), block * perBlock + page);
-          filled.add(
-              ContentAnchors.key(PageFingerprints.get(prints, perBlock + page)),
-              block * perBlock + page);
+      byte[] fingerprints = table.read(block);
+      for (int page = 0; page < pagesPerBlock; page++) {
+        if (pageCount++ % stride == 0) {
+          pageIndex.add(PageFingerprints.get(fingerprints, page), block * pagesPerBlock + page);
+          pageIndex.add(
+              ContentAnchors.key(PageFingerprints.get(fingerprints, pagesPerBlock + page)),
+              block * pagesPerBlock + page);
         }
       }
     }
-    return filled;
+    return pageIndex;
   }
 
-  PageHasher pages() {
-    return table.pages();
+  PageHasher hasher() {
+    return table.hasher();
   }
 
   boolean hasAnchors() {
@@ -95,13 +96,13 @@ public final class DeltaBaseIndex {
    * numbers count from the start of the disk. Confined to one thread.
    */
   final class Search {
-    private final long[] cachedNumbers = new long[CACHED_BLOCKS];
-    private final byte[][] cached = new byte[CACHED_BLOCKS][];
-    private final NavigableSet<Long> nearBlocks = new TreeSet<>();
-    private PageIndex near = new PageIndex(0);
+    private final long[] cachedBlockNumbers = new long[CACHED_BLOCKS];
+    private final byte[][] cachedFingerprints = new byte[CACHED_BLOCKS][];
+    private final NavigableSet<Long> nearbyBlocks = new TreeSet<>();
+    private PageIndex nearbyIndex = new PageIndex(0);
 
     Search() {
-      Arrays.fill(cachedNumbers, -1);
+      Arrays.fill(cachedBlockNumbers, -1);
     }
 
     /**
@@ -111,20 +112,21 @@ public final class DeltaBaseIndex {
     long fingerprint(long page) throws FailureException {
       return page < 0
           ? PageHasher.NONE
-          : PageFingerprints.get(prints(page), (int) (page % perBlock));
+          : PageFingerprints.get(blockFingerprints(page), (int) (page % pagesPerBlock));
     }
 
     long anchor(long page) throws FailureException {
-      return PageFingerprints.get(prints(page), perBlock + (int) (page % perBlock));
+      return PageFingerprints.get(
+          blockFingerprints(page), pagesPerBlock + (int) (page % pagesPerBlock));
     }
 
     /**
      * Returns the number of a page in the older version with this fingerprint, or -1 if there is
      * none.
      */
-    long withFingerprint(long fingerprint) throws FailureException {
-      for (PageIndex each : List.of(index, near)) {
-        long page = each.find(fingerprint);
+    long findByFingerprint(long fingerprint) throws FailureException {
+      for (PageIndex pageIndex : List.of(index, nearbyIndex)) {
+        long page = pageIndex.find(fingerprint);
         if (page >= 0 && fingerprint(page) == fingerprint) {
           return page;
         }
@@ -136,9 +138,9 @@ public final class DeltaBaseIndex {
      * Returns the number of an older version's page whose anchor has this {@link
      * ContentAnchors#key}, or -1 if none is indexed.
      */
-    long withAnchor(long key) throws FailureException {
-      for (PageIndex each : List.of(index, near)) {
-        long page = each.find(key);
+    long findByAnchor(long key) throws FailureException {
+      for (PageIndex pageIndex : List.of(index, nearbyIndex)) {
+        long page = pageIndex.find(key);
         if (page >= 0 && key != 0 && ContentAnchors.key(anchor(page)) == key) {
           return page;
         }
@@ -148,30 +150,32 @@ public final class DeltaBaseIndex {
 
     /**
      * Indexes more pages near earlier matches, if the main index holds only a sample of the older
-     * version's pages. Adds all pages of each block that contains a page of {@code found}, up to a
-     * size limit. Returns false if the main index is already complete.
+     * version's pages. Adds all pages of each block that contains a page of {@code matchedPages},
+     * up to a size limit. Returns false if the main index is already complete.
      */
-    boolean widen(long[] found) throws FailureException {
-      if (omitsPages) {
-        int most = MAX_NEAR_BYTES / table.geometry().blockSizeBytes();
-        for (long page : found) {
-          if (page >= 0 && nearBlocks.size() < most) {
-            nearBlocks.add(page / perBlock);
+    boolean widen(long[] matchedPages) throws FailureException {
+      if (isSampled) {
+        int maxBlocks = MAX_NEARBY_BYTES / table.geometry().blockSizeBytes();
+        for (long page : matchedPages) {
+          if (page >= 0 && nearbyBlocks.size() < maxBlocks) {
+            nearbyBlocks.add(page / pagesPerBlock);
           }
         }
-        near = index(nearBlocks.stream().mapToLong(Long::longValue).toArray(), 1, StopSignal.NONE);
+        nearbyIndex =
+            buildIndex(
+                nearbyBlocks.stream().mapToLong(Long::longValue).toArray(), 1, StopSignal.NONE);
       }
-      return omitsPages;
+      return isSampled;
     }
 
-    private byte[] prints(long page) throws FailureException {
-      long block = page / perBlock;
-      int place = (int) (block % CACHED_BLOCKS);
-      if (cachedNumbers[place] != block) {
-        cached[place] = table.read(block);
-        cachedNumbers[place] = block;
+    private byte[] blockFingerprints(long page) throws FailureException {
+      long block = page / pagesPerBlock;
+      int slot = (int) (block % CACHED_BLOCKS);
+      if (cachedBlockNumbers[slot] != block) {
+        cachedFingerprints[slot] = table.read(block);
+        cachedBlockNumbers[slot] = block;
       }
-      return cached[place];
+      return cachedFingerprints[slot];
     }
   }
 }

@@ -18,24 +18,24 @@ final class DeltaBaseReadBatch {
   static final int DICTIONARY_START = 8;
 
   @SuppressWarnings("ArrayRecordComponent") // Safe: equals and hashCode are never called.
-  private record Read(PatchInstruction run, byte[] into, int offset) {}
+  private record Read(PatchInstruction instruction, byte[] target, int offset) {}
 
   private final List<Read> reads = new ArrayList<>();
 
-  void add(PatchInstruction run, byte[] into, int offset) {
-    reads.add(new Read(run, into, offset));
+  void add(PatchInstruction instruction, byte[] target, int offset) {
+    reads.add(new Read(instruction, target, offset));
   }
 
   /**
    * Queues the reads of the old bytes that form a patch window's zstd dictionary. Returns the array
-   * that {@link #run} will fill with them, after {@link #DICTIONARY_START} zeros.
+   * that {@link #instruction} will fill with them, after {@link #DICTIONARY_START} zeros.
    */
-  byte[] addDictionary(PatchWindowHeader plan, PatchBuffers buffers) {
-    byte[] dictionary = buffers.dictionary.zeros(DICTIONARY_START + plan.dictionaryBytes());
+  byte[] addDictionary(PatchWindowHeader header, PatchBuffers buffers) {
+    byte[] dictionary = buffers.dictionary.zeros(DICTIONARY_START + header.dictionaryBytes());
     int offset = DICTIONARY_START;
-    for (PatchInstruction run : plan.dictionary()) {
-      add(run, dictionary, offset);
-      offset += run.length();
+    for (PatchInstruction instruction : header.dictionary()) {
+      add(instruction, dictionary, offset);
+      offset += instruction.length();
     }
     return dictionary;
   }
@@ -44,25 +44,36 @@ final class DeltaBaseReadBatch {
    * Runs all reads. Unreadable ranges are skipped, so the blocks that need them later fail their
    * hash check.
    */
-  void run(DeltaBase older, StopSignal stop) throws FailureException {
+  void run(DeltaBase base, StopSignal stop) throws FailureException {
     // Split the reads at block boundaries. DeltaBase caches only one block, so many reads across
     // one boundary would otherwise reload both blocks each time.
-    List<Read> pieces = new ArrayList<>();
-    int blockBytes = older.blockBytes();
+    List<Read> splitReads = new ArrayList<>();
+    int blockBytes = base.blockBytes();
     for (Read read : reads) {
-      PatchInstruction run = read.run();
-      for (int done = 0; done < run.length(); ) {
+      PatchInstruction instruction = read.instruction();
+      for (int sliceOffset = 0; sliceOffset < instruction.length(); ) {
         int length =
-            (int) Math.min(run.length() - done, blockBytes - (run.from() + done) % blockBytes);
-        pieces.add(new Read(run.slice(done, length), read.into(), read.offset() + done));
-        done += length;
+            (int)
+                Math.min(
+                    instruction.length() - sliceOffset,
+                    blockBytes - (instruction.sourceOffset() + sliceOffset) % blockBytes);
+        splitReads.add(
+            new Read(
+                instruction.slice(sliceOffset, length),
+                read.target(),
+                read.offset() + sliceOffset));
+        sliceOffset += length;
       }
     }
-    pieces.sort(Comparator.comparingLong(piece -> piece.run().from()));
-    for (Read piece : pieces) {
+    splitReads.sort(Comparator.comparingLong(splitRead -> splitRead.instruction().sourceOffset()));
+    for (Read splitRead : splitReads) {
       stop.check();
       var unused =
-          older.read(piece.run().from(), piece.into(), piece.offset(), piece.run().length());
+          base.read(
+              splitRead.instruction().sourceOffset(),
+              splitRead.target(),
+              splitRead.offset(),
+              splitRead.instruction().length());
     }
   }
 }

@@ -14,27 +14,27 @@ public final class DiskSketchBuilder {
    * A page hasher with a fixed seed, because sketches made with different seeds could not be
    * compared.
    */
-  private static final PageHasher PUBLIC = new PageHasher(0);
+  private static final PageHasher FIXED_SEED_HASHER = new PageHasher(0);
 
-  private final AtomicLongArray smallest = new AtomicLongArray(DiskSketch.SAMPLES);
-  private final AtomicLong pages = new AtomicLong();
+  private final AtomicLongArray minKeys = new AtomicLongArray(DiskSketch.SAMPLES);
+  private final AtomicLong pageCount = new AtomicLong();
 
   /** Adds a block, which is the first {@code length} bytes of the array. */
   public void add(byte[] block, int length) {
-    for (int page = 0; page < PageHasher.count(length); page++) {
+    for (int page = 0; page < PageHasher.pageCount(length); page++) {
       if (!PageHasher.isZero(block, length, page)) {
-        pages.incrementAndGet();
+        pageCount.incrementAndGet();
         // The key's upper bits select a MinHash bucket, which keeps its smallest key. Keys are made
         // negative, so that they always replace the 0 of an empty bucket.
-        long key = ContentAnchors.key(ContentAnchors.of(PUBLIC, block, length, page));
-        int sample = (int) (((key >>> Integer.SIZE) * DiskSketch.SAMPLES) >>> Integer.SIZE);
-        smallest.accumulateAndGet(sample, key | Long.MIN_VALUE, Math::min);
+        long key = ContentAnchors.key(ContentAnchors.of(FIXED_SEED_HASHER, block, length, page));
+        int bucket = (int) (((key >>> Integer.SIZE) * DiskSketch.SAMPLES) >>> Integer.SIZE);
+        minKeys.accumulateAndGet(bucket, key | Long.MIN_VALUE, Math::min);
       }
     }
   }
 
   public DiskSketch sketch() {
     return DiskSketch.of(
-        pages.get(), IntStream.range(0, DiskSketch.SAMPLES).mapToLong(smallest::get).toArray());
+        pageCount.get(), IntStream.range(0, DiskSketch.SAMPLES).mapToLong(minKeys::get).toArray());
   }
 }

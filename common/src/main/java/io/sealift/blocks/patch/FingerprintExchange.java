@@ -44,7 +44,7 @@ public final class FingerprintExchange implements AutoCloseable {
    * The maximum size of one response with page fingerprints, in bytes. The sender splits its
    * requests to stay within it.
    */
-  public static final int MAX_ANSWER_BYTES = 1 << 20;
+  public static final int MAX_RESPONSE_BYTES = 1 << 20;
 
   /**
    * The maximum size of a request, and of a response that lists the older version's block
@@ -52,15 +52,15 @@ public final class FingerprintExchange implements AutoCloseable {
    */
   public static final int MAX_OUTLINE_BYTES = 64 << 10;
 
-  static final byte OUTLINE = 'O';
-  static final byte PRINTS = 'P';
+  static final byte OUTLINE_REQUEST = 'O';
+  static final byte FINGERPRINTS_REQUEST = 'P';
 
   /**
    * The sender requests fingerprints for at most this many bytes of the older version per changed
    * byte. Fingerprints take 0.3 % of the data that they cover, so they add at most 5 % to the size
    * of the change.
    */
-  private static final int OLD_BYTES_PER_CHANGED = 16;
+  private static final int BASE_BYTES_PER_CHANGED_BYTE = 16;
 
   /** Supplies the block hashes of the disk that is being sent, one segment at a time. */
   @FunctionalInterface
@@ -73,14 +73,14 @@ public final class FingerprintExchange implements AutoCloseable {
     BlockHashes of(int segment) throws FailureException;
   }
 
-  private final DiskHashes newer;
-  private final long newerBytes;
+  private final DiskHashes newHashes;
+  private final long newDataBytes;
   private final int maxSegments;
-  private final PageHasher pages;
+  private final PageHasher hasher;
   private final ReuseGranularity reuse;
   private final Path directory;
-  private final int answerBytes;
-  private final Deque<BlockSet> wanted = new ArrayDeque<>();
+  private final int maxResponseBytes;
+  private final Deque<BlockSet> pendingBlocks = new ArrayDeque<>();
 
   /**
    * Maps each segment number to the blocks that have the same checksum in the older and the newer
@@ -88,28 +88,32 @@ public final class FingerprintExchange implements AutoCloseable {
    */
   private final Map<Integer, BlockSet> unchanged = new TreeMap<>();
 
-  private long wantedBytes;
+  private long pendingBytes;
   private long unchangedBytes;
   private Optional<FingerprintTable> table = Optional.empty();
   private OptionalInt nextSegment = OptionalInt.of(0);
-  private List<BlockSet> asked = List.of();
+  private List<BlockSet> requestedBlocks = List.of();
 
   /**
-   * Prepares the sender's side of an exchange for the disk {@code newer}.
+   * Prepares the sender's side of an exchange for the disk {@code newHashes}.
    *
    * @param directory where the {@link FingerprintTable} creates its temporary file
-   * @param answerBytes the largest response that the connection can carry, between {@link
-   *     #MAX_OUTLINE_BYTES} and {@link #MAX_ANSWER_BYTES}
+   * @param maxResponseBytes the largest response that the connection can carry, between {@link
+   *     #MAX_OUTLINE_BYTES} and {@link #MAX_RESPONSE_BYTES}
    */
   public FingerprintExchange(
-      DiskHashes newer, PageHasher pages, ReuseGranularity reuse, Path directory, int answerBytes) {
-    this.newer = newer;
-    this.newerBytes = newer.dataBytes();
-    this.maxSegments = OLD_BYTES_PER_CHANGED * (newer.dataBlocks().size() + 1);
-    this.pages = pages;
+      DiskHashes newHashes,
+      PageHasher hasher,
+      ReuseGranularity reuse,
+      Path directory,
+      int maxResponseBytes) {
+    this.newHashes = newHashes;
+    this.newDataBytes = newHashes.dataBytes();
+    this.maxSegments = BASE_BYTES_PER_CHANGED_BYTE * (newHashes.dataBlocks().size() + 1);
+    this.hasher = hasher;
     this.reuse = reuse;
     this.directory = directory;
-    this.answerBytes = answerBytes;
+    this.maxResponseBytes = maxResponseBytes;
   }
 
   /**
@@ -119,10 +123,10 @@ public final class FingerprintExchange implements AutoCloseable {
   public Optional<byte[]> nextRequest() {
     ByteBuffer out = ByteBuffer.allocate(MAX_OUTLINE_BYTES);
     if (nextSegment.isPresent()) {
-      out.put(OUTLINE).putInt(nextSegment.getAsInt());
-    } else if (!asked.isEmpty()) {
-      out.put(PRINTS);
-      asked.forEach(blocks -> out.putInt(blocks.segment()).put(blocks.encode()));
+      out.put(OUTLINE_REQUEST).putInt(nextSegment.getAsInt());
+    } else if (!requestedBlocks.isEmpty()) {
+      out.put(FINGERPRINTS_REQUEST);
+      requestedBlocks.forEach(blocks -> out.putInt(blocks.segment()).put(blocks.encode()));
     }
     return out.position() == 0
         ? Optional.empty()
@@ -152,57 +156,62 @@ public final class FingerprintExchange implements AutoCloseable {
    * @throws MessageFormatException if the response is malformed
    * @throws FailureException with {@code FILE_REFUSED} if the temporary file cannot be written
    */
-  public void accept(byte[] answer, NewerHashes hashes)
+  public void accept(byte[] response, NewerHashes hashes)
       throws FailureException, MessageFormatException {
     try {
       if (nextSegment.isPresent()) {
-        acceptOutline(ByteBuffer.wrap(answer), hashes);
+        acceptOutline(ByteBuffer.wrap(response), hashes);
       } else {
-        acceptPrints(ByteBuffer.wrap(answer));
+        acceptFingerprints(ByteBuffer.wrap(response));
       }
     } catch (BufferUnderflowException e) {
       throw new MessageFormatException("the answer about the older version ends too early", e);
     }
     if (nextSegment.isEmpty()) {
-      asked = nextBlocks();
+      requestedBlocks = takeNextBatch();
     }
   }
 
   private void acceptOutline(ByteBuffer in, NewerHashes hashes)
       throws FailureException, MessageFormatException {
-    long size = in.getLong();
-    int next = in.getInt();
-    require(size >= 0 && size <= SnapshotGeometry.MAX_SIZE_BYTES);
-    require(size / newer.geometry().segmentSizeBytes() < Integer.MAX_VALUE);
+    long baseSize = in.getLong();
+    int resumeSegment = in.getInt();
+    require(baseSize >= 0 && baseSize <= SnapshotGeometry.MAX_SIZE_BYTES);
+    require(baseSize / newHashes.geometry().segmentSizeBytes() < Integer.MAX_VALUE);
     // The segment number must advance, or a receiver could keep the sender in an endless loop.
-    require(next == 0 || next > nextSegment.orElseThrow());
-    SnapshotGeometry own = newer.geometry();
-    SnapshotGeometry older =
+    require(resumeSegment == 0 || resumeSegment > nextSegment.orElseThrow());
+    SnapshotGeometry newGeometry = newHashes.geometry();
+    SnapshotGeometry baseGeometry =
         table
             .map(FingerprintTable::geometry)
             .orElse(
                 new SnapshotGeometry(
-                    Math.max(1, size), own.blockSizeBytes(), own.segmentSizeBytes()));
+                    Math.max(1, baseSize),
+                    newGeometry.blockSizeBytes(),
+                    newGeometry.segmentSizeBytes()));
     // Validate the whole response first, so that a refused response costs nothing and changes
     // nothing.
-    List<SegmentChecksums> entries = readOutline(in, older);
-    int last = entries.isEmpty() ? -1 : entries.get(entries.size() - 1).blocks().segment();
-    require(next == 0 || (next > last && next < older.segmentCount()));
-    require(size > 0 || (next == 0 && entries.isEmpty()));
-    List<BitSet> equal = new ArrayList<>();
+    List<SegmentChecksums> entries = readOutline(in, baseGeometry);
+    int lastSegment = entries.isEmpty() ? -1 : entries.get(entries.size() - 1).blocks().segment();
+    require(
+        resumeSegment == 0
+            || (resumeSegment > lastSegment && resumeSegment < baseGeometry.segmentCount()));
+    require(baseSize > 0 || (resumeSegment == 0 && entries.isEmpty()));
+    List<BitSet> unchangedBlocks = new ArrayList<>();
     for (SegmentChecksums entry : entries) {
-      equal.add(equalBlocks(entry, hashes));
+      unchangedBlocks.add(equalBlocks(entry, hashes));
     }
-    if (table.isEmpty() && size > 0) {
-      table = Optional.of(new FingerprintTable(older, pages, reuse, directory));
+    if (table.isEmpty() && baseSize > 0) {
+      table = Optional.of(new FingerprintTable(baseGeometry, hasher, reuse, directory));
     }
     for (int i = 0; i < entries.size(); i++) {
-      note(
-          entries.get(i).blocks().without(equal.get(i)), entries.get(i).blocks().and(equal.get(i)));
+      recordComparison(
+          entries.get(i).blocks().without(unchangedBlocks.get(i)),
+          entries.get(i).blocks().and(unchangedBlocks.get(i)));
     }
-    nextSegment = next == 0 ? OptionalInt.empty() : OptionalInt.of(next);
-    if (next == 0) {
-      choose();
+    nextSegment = resumeSegment == 0 ? OptionalInt.empty() : OptionalInt.of(resumeSegment);
+    if (resumeSegment == 0) {
+      fitPendingToBudget();
     }
   }
 
@@ -210,46 +219,50 @@ public final class FingerprintExchange implements AutoCloseable {
    * The data blocks in one segment of the receiver's older version, with a 32-bit checksum of each
    * block.
    */
-  private record SegmentChecksums(BlockSet blocks, IntBuffer marks) {}
+  private record SegmentChecksums(BlockSet blocks, IntBuffer checksums) {}
 
   /**
    * Parses the receiver's list of block checksums. Segments must ascend, so a receiver cannot make
    * the sender read one segment repeatedly.
    */
-  private List<SegmentChecksums> readOutline(ByteBuffer in, SnapshotGeometry older)
+  private List<SegmentChecksums> readOutline(ByteBuffer in, SnapshotGeometry baseGeometry)
       throws MessageFormatException {
     List<SegmentChecksums> entries = new ArrayList<>();
-    for (int least = nextSegment.orElseThrow(); in.hasRemaining(); ) {
+    for (int minSegment = nextSegment.orElseThrow(); in.hasRemaining(); ) {
       int segment = in.getInt();
-      require(segment >= least && segment < older.segmentCount());
-      BlockSet blocks = BlockSet.decode(older, segment, in);
-      byte[] marks = new byte[blocks.count() * Integer.BYTES];
-      in.get(marks);
-      entries.add(new SegmentChecksums(blocks, ByteBuffer.wrap(marks).asIntBuffer()));
-      least = segment + 1;
+      require(segment >= minSegment && segment < baseGeometry.segmentCount());
+      BlockSet blocks = BlockSet.decode(baseGeometry, segment, in);
+      byte[] checksums = new byte[blocks.count() * Integer.BYTES];
+      in.get(checksums);
+      entries.add(new SegmentChecksums(blocks, ByteBuffer.wrap(checksums).asIntBuffer()));
+      minSegment = segment + 1;
     }
     return entries;
   }
 
-  private BitSet equalBlocks(SegmentChecksums older, NewerHashes hashes) throws FailureException {
-    int segment = older.blocks().segment();
-    BitSet equal = new BitSet();
-    if (segment < newer.geometry().segmentCount() && !newer.dataBlocks(segment).isEmpty()) {
-      BlockHashes own = hashes.of(segment);
-      for (int block : older.blocks().numbers()) {
-        int mark = older.marks().get();
-        equal.set(block, own.blocks().contains(block) && mark == mark(pages, own, block));
+  private BitSet equalBlocks(SegmentChecksums baseChecksums, NewerHashes hashes)
+      throws FailureException {
+    int segment = baseChecksums.blocks().segment();
+    BitSet unchangedBlocks = new BitSet();
+    if (segment < newHashes.geometry().segmentCount() && !newHashes.dataBlocks(segment).isEmpty()) {
+      BlockHashes segmentHashes = hashes.of(segment);
+      for (int block : baseChecksums.blocks().numbers()) {
+        int checksum = baseChecksums.checksums().get();
+        unchangedBlocks.set(
+            block,
+            segmentHashes.blocks().contains(block)
+                && checksum == blockChecksum(hasher, segmentHashes, block));
       }
     }
-    return equal;
+    return unchangedBlocks;
   }
 
   /**
    * Shortens a block's SHA-256 to the 32-bit checksum by which sender and receiver find unchanged
    * blocks. A collision is harmless: the reused block fails its hash check, and is then sent whole.
    */
-  static int mark(PageHasher pages, BlockHashes hashes, int block) {
-    return (int) pages.hash(hashes.of(block), 0, BlockHash.LENGTH);
+  static int blockChecksum(PageHasher hasher, BlockHashes hashes, int block) {
+    return (int) hasher.hash(hashes.of(block), 0, BlockHash.LENGTH);
   }
 
   /**
@@ -257,62 +270,65 @@ public final class FingerprintExchange implements AutoCloseable {
    * changed blocks is recorded, so a receiver cannot exhaust the sender's memory by claiming a
    * large disk.
    */
-  private void note(BlockSet replaced, BlockSet equal) {
-    if (!replaced.isEmpty()
-        && wantedBytes < OLD_BYTES_PER_CHANGED * newerBytes
-        && wanted.size() < maxSegments) {
-      wanted.add(replaced);
-      wantedBytes += replaced.bytes();
+  private void recordComparison(BlockSet changedBlocks, BlockSet unchangedBlocks) {
+    if (!changedBlocks.isEmpty()
+        && pendingBytes < BASE_BYTES_PER_CHANGED_BYTE * newDataBytes
+        && pendingBlocks.size() < maxSegments) {
+      pendingBlocks.add(changedBlocks);
+      pendingBytes += changedBlocks.bytes();
     }
-    if (!equal.isEmpty()) {
-      unchanged.put(equal.segment(), equal);
-      unchangedBytes += equal.bytes();
-    }
-  }
-
-  private void choose() {
-    long budget = OLD_BYTES_PER_CHANGED * (newerBytes - unchangedBytes);
-    if (wantedBytes + unchangedBytes <= budget) {
-      wanted.addAll(unchanged.values());
-    }
-    while (!wanted.isEmpty() && wantedBytes - wanted.getLast().bytes() >= budget) {
-      wantedBytes -= wanted.removeLast().bytes();
+    if (!unchangedBlocks.isEmpty()) {
+      unchanged.put(unchangedBlocks.segment(), unchangedBlocks);
+      unchangedBytes += unchangedBlocks.bytes();
     }
   }
 
-  private List<BlockSet> nextBlocks() {
-    List<BlockSet> next = new ArrayList<>();
-    int room = answerBytes / PageFingerprints.length(newer.geometry(), reuse);
-    int questionRoom = MAX_OUTLINE_BYTES - 1;
-    while (room > 0 && !wanted.isEmpty()) {
-      questionRoom -= Integer.BYTES + wanted.getFirst().encode().length;
-      if (questionRoom < 0) {
+  private void fitPendingToBudget() {
+    long budget = BASE_BYTES_PER_CHANGED_BYTE * (newDataBytes - unchangedBytes);
+    if (pendingBytes + unchangedBytes <= budget) {
+      pendingBlocks.addAll(unchanged.values());
+    }
+    while (!pendingBlocks.isEmpty() && pendingBytes - pendingBlocks.getLast().bytes() >= budget) {
+      pendingBytes -= pendingBlocks.removeLast().bytes();
+    }
+  }
+
+  private List<BlockSet> takeNextBatch() {
+    List<BlockSet> batch = new ArrayList<>();
+    int remainingBlocks = maxResponseBytes / PageFingerprints.length(newHashes.geometry(), reuse);
+    int remainingRequestBytes = MAX_OUTLINE_BYTES - 1;
+    while (remainingBlocks > 0 && !pendingBlocks.isEmpty()) {
+      remainingRequestBytes -= Integer.BYTES + pendingBlocks.getFirst().encode().length;
+      if (remainingRequestBytes < 0) {
         break;
       }
-      BlockSet all = wanted.removeFirst();
-      BlockSet some = all.first((long) room * all.geometry().blockSizeBytes());
-      if (some.count() < all.count()) {
-        wanted.addFirst(all.without(some.toBitSet()));
+      BlockSet blocks = pendingBlocks.removeFirst();
+      BlockSet fittingBlocks =
+          blocks.first((long) remainingBlocks * blocks.geometry().blockSizeBytes());
+      if (fittingBlocks.count() < blocks.count()) {
+        pendingBlocks.addFirst(blocks.without(fittingBlocks.toBitSet()));
       }
-      next.add(some);
-      room -= some.count();
+      batch.add(fittingBlocks);
+      remainingBlocks -= fittingBlocks.count();
     }
-    return next;
+    return batch;
   }
 
-  private void acceptPrints(ByteBuffer in) throws FailureException, MessageFormatException {
-    byte[] prints = new byte[PageFingerprints.length(newer.geometry(), reuse)];
-    require(in.remaining() == asked.stream().mapToInt(BlockSet::count).sum() * prints.length);
-    for (BlockSet blocks : asked) {
+  private void acceptFingerprints(ByteBuffer in) throws FailureException, MessageFormatException {
+    byte[] fingerprints = new byte[PageFingerprints.length(newHashes.geometry(), reuse)];
+    require(
+        in.remaining()
+            == requestedBlocks.stream().mapToInt(BlockSet::count).sum() * fingerprints.length);
+    for (BlockSet blocks : requestedBlocks) {
       for (int block : blocks.numbers()) {
-        in.get(prints);
-        table.orElseThrow().add(blocks.segment(), block, prints);
+        in.get(fingerprints);
+        table.orElseThrow().add(blocks.segment(), block, fingerprints);
       }
     }
   }
 
-  private static void require(boolean holds) throws MessageFormatException {
-    if (!holds) {
+  private static void require(boolean condition) throws MessageFormatException {
+    if (!condition) {
       throw new MessageFormatException("the answer about the older version is malformed");
     }
   }

@@ -22,19 +22,19 @@ public final class FingerprintResponder {
    * Limits the total size of all responses to about 1/128 of the older version's data. That is
    * twice what an honest sender requests, even with the smallest blocks.
    */
-  private static final int DATA_PER_ANSWER_BYTE = 128;
+  private static final int DATA_PER_RESPONSE_BYTE = 128;
 
   /**
    * Each response counts as at least this many bytes against the limit for all responses, so that a
    * sender cannot repeat tiny requests endlessly.
    */
-  private static final int LEAST_BYTES = 4096;
+  private static final int MIN_CHARGED_BYTES = 4096;
 
-  private final DeltaBase older;
-  private final PageHasher pages;
+  private final DeltaBase base;
+  private final PageHasher hasher;
   private final ReuseGranularity reuse;
   private final StopSignal stop;
-  private long budget;
+  private long budgetBytes;
 
   /**
    * Creates a responder for one fingerprint exchange.
@@ -43,13 +43,13 @@ public final class FingerprintResponder {
    *     fingerprint
    */
   public FingerprintResponder(
-      DeltaBase older, PageHasher pages, ReuseGranularity reuse, StopSignal stop) {
-    this.older = older;
-    this.pages = pages;
+      DeltaBase base, PageHasher hasher, ReuseGranularity reuse, StopSignal stop) {
+    this.base = base;
+    this.hasher = hasher;
     this.reuse = reuse;
     this.stop = stop;
-    this.budget =
-        2L * FingerprintExchange.MAX_ANSWER_BYTES + older.maxDataBytes() / DATA_PER_ANSWER_BYTE;
+    this.budgetBytes =
+        2L * FingerprintExchange.MAX_RESPONSE_BYTES + base.maxDataBytes() / DATA_PER_RESPONSE_BYTE;
   }
 
   /**
@@ -59,31 +59,37 @@ public final class FingerprintResponder {
    * @throws MessageFormatException if the request is malformed, or the responses have reached their
    *     total size limit
    */
-  public byte[] respond(byte[] question) throws FailureException, MessageFormatException {
-    require(budget > 0, "asks about the older version again and again");
-    ByteBuffer in = ByteBuffer.wrap(question);
+  public byte[] respond(byte[] request) throws FailureException, MessageFormatException {
+    require(budgetBytes > 0, "asks about the older version again and again");
+    ByteBuffer in = ByteBuffer.wrap(request);
     try {
       byte kind = in.get();
       require(
-          kind == FingerprintExchange.OUTLINE
-              || (kind == FingerprintExchange.PRINTS && older.maxDataBytes() > 0),
+          kind == FingerprintExchange.OUTLINE_REQUEST
+              || (kind == FingerprintExchange.FINGERPRINTS_REQUEST && base.maxDataBytes() > 0),
           "asks an unknown question");
-      byte[] answer = kind == FingerprintExchange.OUTLINE ? outline(in.getInt()) : prints(in);
-      budget -= Math.max(LEAST_BYTES, answer.length);
-      return answer;
+      byte[] response =
+          kind == FingerprintExchange.OUTLINE_REQUEST
+              ? encodeOutline(in.getInt())
+              : encodeFingerprints(in);
+      budgetBytes -= Math.max(MIN_CHARGED_BYTES, response.length);
+      return response;
     } catch (BufferUnderflowException e) {
       throw new MessageFormatException("the question about the older version ends too early", e);
     }
   }
 
-  private byte[] outline(int first) throws FailureException, MessageFormatException {
-    require(first >= 0, "asks for an unknown segment");
+  private byte[] encodeOutline(int firstSegment) throws FailureException, MessageFormatException {
+    require(firstSegment >= 0, "asks for an unknown segment");
     ByteBuffer out = ByteBuffer.allocate(FingerprintExchange.MAX_OUTLINE_BYTES);
-    boolean isPresent = older.isPresent();
-    out.putLong(isPresent ? older.geometry().sizeBytes() : 0).putInt(0);
-    for (int segment = first; isPresent && segment < older.geometry().segmentCount(); segment++) {
+    boolean isPresent = base.isPresent();
+    out.putLong(isPresent ? base.geometry().sizeBytes() : 0).putInt(0);
+    for (int segment = firstSegment;
+        isPresent && segment < base.geometry().segmentCount();
+        segment++) {
       stop.check();
-      Optional<BlockHashes> hashes = older.hashes(segment).filter(own -> !own.blocks().isEmpty());
+      Optional<BlockHashes> hashes =
+          base.hashes(segment).filter(segmentHashes -> !segmentHashes.blocks().isEmpty());
       if (hashes.isEmpty()) {
         continue;
       }
@@ -94,14 +100,14 @@ public final class FingerprintResponder {
       }
       out.putInt(segment).put(blocks.encode());
       for (int block : blocks.numbers()) {
-        out.putInt(FingerprintExchange.mark(pages, hashes.get(), block));
+        out.putInt(FingerprintExchange.blockChecksum(hasher, hashes.get(), block));
       }
     }
     return Arrays.copyOf(out.array(), out.position());
   }
 
-  private byte[] prints(ByteBuffer in) throws FailureException, MessageFormatException {
-    SnapshotGeometry geometry = older.geometry();
+  private byte[] encodeFingerprints(ByteBuffer in) throws FailureException, MessageFormatException {
+    SnapshotGeometry geometry = base.geometry();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     byte[] plain = new byte[geometry.blockSizeBytes()];
     try {
@@ -112,9 +118,9 @@ public final class FingerprintResponder {
           stop.check();
           out.writeBytes(
               PageFingerprints.of(
-                  older, geometry.blockOffset(segment, block), plain, pages, reuse));
+                  base, geometry.blockOffset(segment, block), plain, hasher, reuse));
           require(
-              out.size() <= FingerprintExchange.MAX_ANSWER_BYTES,
+              out.size() <= FingerprintExchange.MAX_RESPONSE_BYTES,
               "asks for too many blocks at once");
         }
       }
@@ -124,9 +130,9 @@ public final class FingerprintResponder {
     }
   }
 
-  private static void require(boolean holds, String complaint) throws MessageFormatException {
-    if (!holds) {
-      throw new MessageFormatException("the sender " + complaint);
+  private static void require(boolean condition, String violation) throws MessageFormatException {
+    if (!condition) {
+      throw new MessageFormatException("the sender " + violation);
     }
   }
 }

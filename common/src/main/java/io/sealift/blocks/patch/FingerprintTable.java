@@ -34,21 +34,21 @@ import org.slf4j.LoggerFactory;
 public final class FingerprintTable implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(FingerprintTable.class);
   private static final SecureRandom RANDOM = new SecureRandom();
-  private static final byte[] UNKNOWN = {};
+  private static final byte[] EMPTY = {};
 
   private final SnapshotGeometry geometry;
-  private final PageHasher pages;
+  private final PageHasher hasher;
   private final ReuseGranularity reuse;
   private final FileChannel file;
   private final AeadCipher cipher;
-  private final int printBytes;
+  private final int bytesPerBlock;
 
   /**
    * For each segment, the blocks whose fingerprints are in the encrypted file. Each block's
    * fingerprints are written only once: the block number is the encryption nonce, which must never
    * be reused.
    */
-  private final NavigableMap<Integer, BitSet> known = new TreeMap<>();
+  private final NavigableMap<Integer, BitSet> storedBlocks = new TreeMap<>();
 
   /**
    * Creates an empty table, in an unlinked temporary file of this directory.
@@ -56,12 +56,12 @@ public final class FingerprintTable implements AutoCloseable {
    * @throws FailureException with {@code FILE_REFUSED} if the file cannot be created
    */
   public FingerprintTable(
-      SnapshotGeometry geometry, PageHasher pages, ReuseGranularity reuse, Path directory)
+      SnapshotGeometry geometry, PageHasher hasher, ReuseGranularity reuse, Path directory)
       throws FailureException {
     this.geometry = geometry;
-    this.pages = pages;
+    this.hasher = hasher;
     this.reuse = reuse;
-    this.printBytes = PageFingerprints.length(geometry, reuse);
+    this.bytesPerBlock = PageFingerprints.length(geometry, reuse);
     try {
       this.file =
           FileChannel.open(
@@ -70,7 +70,7 @@ public final class FingerprintTable implements AutoCloseable {
               StandardOpenOption.WRITE,
               StandardOpenOption.DELETE_ON_CLOSE);
     } catch (IOException e) {
-      throw failed(e);
+      throw fileFailure(e);
     }
     byte[] key = new byte[AeadCipher.KEY_LENGTH];
     RANDOM.nextBytes(key);
@@ -82,15 +82,15 @@ public final class FingerprintTable implements AutoCloseable {
    * Estimates the size of the table's temporary file for {@code dataBytes} of disk data, in bytes.
    */
   public static long bytesFor(long dataBytes) {
-    return dataBytes / PageHasher.BYTES * (2 * PageHasher.PRINT_BYTES + 1);
+    return dataBytes / PageHasher.PAGE_BYTES * (2 * PageHasher.FINGERPRINT_BYTES + 1);
   }
 
   SnapshotGeometry geometry() {
     return geometry;
   }
 
-  PageHasher pages() {
-    return pages;
+  PageHasher hasher() {
+    return hasher;
   }
 
   ReuseGranularity reuse() {
@@ -99,32 +99,32 @@ public final class FingerprintTable implements AutoCloseable {
 
   /** The length of one block's fingerprints, in bytes. */
   public int bytesPerBlock() {
-    return printBytes;
+    return bytesPerBlock;
   }
 
   /**
    * Adds the fingerprints of these blocks of the older version. Threads may add different blocks
    * concurrently.
    *
-   * @param prints {@link #bytesPerBlock} bytes for each block, in order. If they are zeros, the
-   *     block is read, and they are replaced with its fingerprints
+   * @param fingerprints {@link #bytesPerBlock} bytes for each block, in order. If they are zeros,
+   *     the block is read, and they are replaced with its fingerprints
    * @throws FailureException with {@code FILE_REFUSED} if the temporary file cannot be written
    */
-  public void add(BlockSet blocks, byte[] prints, DeltaBase older, StopSignal stop)
+  public void add(BlockSet blocks, byte[] fingerprints, DeltaBase base, StopSignal stop)
       throws FailureException {
     byte[] plain = new byte[geometry.blockSizeBytes()];
     try {
       int offset = 0;
       for (int block : blocks.numbers()) {
         stop.check();
-        byte[] ofBlock = Arrays.copyOfRange(prints, offset, offset + printBytes);
-        if (Disk.isZero(ofBlock, printBytes)) {
+        byte[] blockFingerprints = Arrays.copyOfRange(fingerprints, offset, offset + bytesPerBlock);
+        if (Disk.isZero(blockFingerprints, bytesPerBlock)) {
           long position = geometry.blockOffset(blocks.segment(), block);
-          ofBlock = PageFingerprints.of(older, position, plain, pages, reuse);
-          System.arraycopy(ofBlock, 0, prints, offset, printBytes);
+          blockFingerprints = PageFingerprints.of(base, position, plain, hasher, reuse);
+          System.arraycopy(blockFingerprints, 0, fingerprints, offset, bytesPerBlock);
         }
-        add(blocks.segment(), block, ofBlock);
-        offset += printBytes;
+        add(blocks.segment(), block, blockFingerprints);
+        offset += bytesPerBlock;
       }
     } finally {
       Arrays.fill(plain, (byte) 0);
@@ -132,29 +132,29 @@ public final class FingerprintTable implements AutoCloseable {
   }
 
   /** Stores a block's fingerprints, unless the table already contains them. */
-  synchronized void add(int segment, int block, byte[] prints) throws FailureException {
-    BitSet blocks = known.computeIfAbsent(segment, number -> new BitSet());
+  synchronized void add(int segment, int block, byte[] fingerprints) throws FailureException {
+    BitSet blocks = storedBlocks.computeIfAbsent(segment, key -> new BitSet());
     if (blocks.get(block)) {
       return;
     }
     blocks.set(block);
-    long number = geometry.firstBlock(segment) + block;
-    ByteBuffer sealed = ByteBuffer.allocate(printBytes + AeadCipher.TAG_LENGTH);
+    long blockNumber = geometry.firstBlock(segment) + block;
+    ByteBuffer sealed = ByteBuffer.allocate(bytesPerBlock + AeadCipher.TAG_LENGTH);
     try {
-      begin(number);
-      cipher.seal(prints, 0, printBytes, sealed.array(), 0);
-      cipher.copyTag(sealed.array(), printBytes);
+      initCipher(blockNumber);
+      cipher.seal(fingerprints, 0, bytesPerBlock, sealed.array(), 0);
+      cipher.copyTag(sealed.array(), bytesPerBlock);
       while (sealed.hasRemaining()) {
-        file.write(sealed, number * sealed.capacity() + sealed.position());
+        file.write(sealed, blockNumber * sealed.capacity() + sealed.position());
       }
     } catch (IOException e) {
-      throw failed(e);
+      throw fileFailure(e);
     }
   }
 
   /** The numbers of the blocks in the table, counted over the whole disk, in ascending order. */
   synchronized long[] blocks() {
-    return known.entrySet().stream()
+    return storedBlocks.entrySet().stream()
         .flatMapToLong(
             entry ->
                 entry.getValue().stream()
@@ -164,47 +164,50 @@ public final class FingerprintTable implements AutoCloseable {
 
   /** Returns the total size of the disk blocks that have fingerprints in this table, in bytes. */
   public synchronized long dataBytes() {
-    return known.values().stream().mapToLong(BitSet::cardinality).sum() * geometry.blockSizeBytes();
+    return storedBlocks.values().stream().mapToLong(BitSet::cardinality).sum()
+        * geometry.blockSizeBytes();
   }
 
   /**
    * Returns the fingerprints of the block with this disk-wide number. Empty if the table lacks it.
    */
-  synchronized byte[] read(long number) throws FailureException {
-    long perSegment = geometry.segmentSizeBytes() / geometry.blockSizeBytes();
-    @Nullable BitSet blocks = known.get((int) (number / perSegment));
-    if (blocks == null || !blocks.get((int) (number % perSegment))) {
-      return UNKNOWN;
+  synchronized byte[] read(long blockNumber) throws FailureException {
+    long blocksPerSegment = geometry.segmentSizeBytes() / geometry.blockSizeBytes();
+    @Nullable BitSet blocks = storedBlocks.get((int) (blockNumber / blocksPerSegment));
+    if (blocks == null || !blocks.get((int) (blockNumber % blocksPerSegment))) {
+      return EMPTY;
     }
-    ByteBuffer sealed = ByteBuffer.allocate(printBytes + AeadCipher.TAG_LENGTH);
+    ByteBuffer sealed = ByteBuffer.allocate(bytesPerBlock + AeadCipher.TAG_LENGTH);
     try {
       while (sealed.hasRemaining()) {
-        if (file.read(sealed, number * sealed.capacity() + sealed.position()) < 0) {
+        if (file.read(sealed, blockNumber * sealed.capacity() + sealed.position()) < 0) {
           throw new EOFException("it is too short");
         }
       }
-      byte[] prints = new byte[printBytes];
-      byte[] tag = Arrays.copyOfRange(sealed.array(), printBytes, sealed.capacity());
-      begin(number);
-      if (!cipher.open(sealed.array(), 0, printBytes, tag, prints, 0)) {
+      byte[] fingerprints = new byte[bytesPerBlock];
+      byte[] tag = Arrays.copyOfRange(sealed.array(), bytesPerBlock, sealed.capacity());
+      initCipher(blockNumber);
+      if (!cipher.open(sealed.array(), 0, bytesPerBlock, tag, fingerprints, 0)) {
         throw new IOException("it was altered");
       }
-      return prints;
+      return fingerprints;
     } catch (IOException e) {
-      throw failed(e);
+      throw fileFailure(e);
     }
   }
 
-  private void begin(long number) throws IOException {
+  private void initCipher(long blockNumber) throws IOException {
     if (!file.isOpen()) {
       throw new IOException("it is closed");
     }
-    cipher.begin(ByteBuffer.allocate(AeadCipher.NONCE_LENGTH).putLong(number).array(), UNKNOWN);
+    cipher.begin(ByteBuffer.allocate(AeadCipher.NONCE_LENGTH).putLong(blockNumber).array(), EMPTY);
   }
 
-  private static FailureException failed(IOException cause) {
+  private static FailureException fileFailure(IOException cause) {
     String reason =
-        cause instanceof FileSystemException named ? named.getReason() : cause.getMessage();
+        cause instanceof FileSystemException fileSystemError
+            ? fileSystemError.getReason()
+            : cause.getMessage();
     return new FailureException(
         FailureCode.FILE_REFUSED,
         "cannot use a temporary file for the older version's fingerprints: "

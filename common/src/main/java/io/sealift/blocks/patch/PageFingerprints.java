@@ -12,8 +12,8 @@ final class PageFingerprints {
 
   /** Returns the encoded length of one block's fingerprints and anchors, in bytes. */
   static int length(SnapshotGeometry geometry, ReuseGranularity reuse) {
-    return PageHasher.count(geometry.blockSizeBytes())
-        * PageHasher.PRINT_BYTES
+    return PageHasher.pageCount(geometry.blockSizeBytes())
+        * PageHasher.FINGERPRINT_BYTES
         * (reuse == ReuseGranularity.ANY_BYTES ? 2 : 1);
   }
 
@@ -24,35 +24,42 @@ final class PageFingerprints {
    * @param plain a scratch buffer of one block's size; the caller must wipe it
    */
   static byte[] of(
-      DeltaBase older, long position, byte[] plain, PageHasher pages, ReuseGranularity reuse)
+      DeltaBase base, long position, byte[] plain, PageHasher hasher, ReuseGranularity reuse)
       throws FailureException {
-    int length = older.read(position, plain, 0, plain.length);
-    int count = PageHasher.count(plain.length);
-    byte[] prints =
-        new byte[count * PageHasher.PRINT_BYTES * (reuse == ReuseGranularity.ANY_BYTES ? 2 : 1)];
-    for (int page = 0; page < count; page++) {
-      long fingerprint = pages.fingerprint(plain, length, page * PageHasher.BYTES);
-      put(prints, page, fingerprint);
+    int length = base.read(position, plain, 0, plain.length);
+    int pageCount = PageHasher.pageCount(plain.length);
+    byte[] fingerprints =
+        new byte
+            [pageCount
+                * PageHasher.FINGERPRINT_BYTES
+                * (reuse == ReuseGranularity.ANY_BYTES ? 2 : 1)];
+    for (int page = 0; page < pageCount; page++) {
+      long fingerprint = hasher.fingerprint(plain, length, page * PageHasher.PAGE_BYTES);
+      put(fingerprints, page, fingerprint);
       if (reuse == ReuseGranularity.ANY_BYTES && fingerprint != PageHasher.NONE) {
-        put(prints, count + page, ContentAnchors.shortOf(pages, plain, length, page));
+        put(
+            fingerprints,
+            pageCount + page,
+            ContentAnchors.truncatedOf(hasher, plain, length, page));
       }
     }
-    return prints;
+    return fingerprints;
   }
 
   /** Returns the fingerprint or anchor at this index, or 0 beyond the end of the array. */
-  static long get(byte[] prints, int index) {
+  static long get(byte[] fingerprints, int index) {
     long value = 0;
-    int end = Math.min(prints.length, (index + 1) * PageHasher.PRINT_BYTES);
-    for (int at = index * PageHasher.PRINT_BYTES; at < end; at++) {
-      value = (value << Byte.SIZE) | Byte.toUnsignedInt(prints[at]);
+    int end = Math.min(fingerprints.length, (index + 1) * PageHasher.FINGERPRINT_BYTES);
+    for (int position = index * PageHasher.FINGERPRINT_BYTES; position < end; position++) {
+      value = (value << Byte.SIZE) | Byte.toUnsignedInt(fingerprints[position]);
     }
     return value;
   }
 
-  private static void put(byte[] prints, int index, long value) {
-    for (int i = 0; i < PageHasher.PRINT_BYTES; i++) {
-      prints[(index + 1) * PageHasher.PRINT_BYTES - 1 - i] = (byte) (value >>> (i * Byte.SIZE));
+  private static void put(byte[] fingerprints, int index, long value) {
+    for (int i = 0; i < PageHasher.FINGERPRINT_BYTES; i++) {
+      fingerprints[(index + 1) * PageHasher.FINGERPRINT_BYTES - 1 - i] =
+          (byte) (value >>> (i * Byte.SIZE));
     }
   }
 }

@@ -16,18 +16,18 @@ import java.util.Arrays;
  */
 public final class PageHasher {
   /** Size of a page in bytes. Only the last page of a disk may be shorter. */
-  public static final int BYTES = 4096;
+  public static final int PAGE_BYTES = 4096;
 
   /**
    * The length of a fingerprint or an anchor, in bytes. At this length, comparing two disks of 100
    * GiB yields about two collisions. Each collision only causes one block to be sent whole.
    */
-  static final int PRINT_BYTES = 6;
+  static final int FINGERPRINT_BYTES = 6;
 
   /** The placeholder fingerprint for a page that is all zeros, incomplete or unknown. */
   static final long NONE = 0;
 
-  private static final byte[] ZEROS = new byte[BYTES];
+  private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
   private final Hasher64 hasher;
 
@@ -49,27 +49,28 @@ public final class PageHasher {
   }
 
   /** Returns the number of pages for this number of bytes. */
-  static int count(long bytes) {
-    return Math.toIntExact((bytes + BYTES - 1) / BYTES);
+  static int pageCount(long bytes) {
+    return Math.toIntExact((bytes + PAGE_BYTES - 1) / PAGE_BYTES);
   }
 
   /**
-   * Returns the fingerprint of the {@value #BYTES} bytes at {@code offset}, which need not be
+   * Returns the fingerprint of the {@value #PAGE_BYTES} bytes at {@code offset}, which need not be
    * page-aligned. Returns {@link #NONE} if they are all zero, or not within the array's first
    * {@code length} bytes.
    */
   long fingerprint(byte[] plain, int length, int offset) {
     if (offset < 0
-        || offset > length - BYTES
-        || Arrays.equals(plain, offset, offset + BYTES, ZEROS, 0, BYTES)) {
+        || offset > length - PAGE_BYTES
+        || Arrays.equals(plain, offset, offset + PAGE_BYTES, ZEROS, 0, PAGE_BYTES)) {
       return NONE;
     }
-    return Math.max(1, hash(plain, offset, BYTES) >>> (Long.SIZE - PRINT_BYTES * Byte.SIZE));
+    return Math.max(
+        1, hash(plain, offset, PAGE_BYTES) >>> (Long.SIZE - FINGERPRINT_BYTES * Byte.SIZE));
   }
 
   static boolean isZero(byte[] plain, int length, int page) {
     int bytes = lengthOf(page, length);
-    return Arrays.equals(plain, page * BYTES, page * BYTES + bytes, ZEROS, 0, bytes);
+    return Arrays.equals(plain, page * PAGE_BYTES, page * PAGE_BYTES + bytes, ZEROS, 0, bytes);
   }
 
   /**
@@ -77,7 +78,7 @@ public final class PageHasher {
    * be short.
    */
   static int lengthOf(int page, int length) {
-    return Math.min(BYTES, length - page * BYTES);
+    return Math.min(PAGE_BYTES, length - page * PAGE_BYTES);
   }
 
   /** Hashes an arbitrary byte range, using the same seed as the page fingerprints. */

@@ -18,14 +18,14 @@ final class PageIndex {
   private static final int ENTRY_BYTES = 7;
 
   private static final long ENTRY_MASK = 0xFF_FFFF_FFFF_FFFFL;
-  private static final long NUMBER_MASK = 0xFFFF_FFFFL;
+  private static final long PAGE_NUMBER_MASK = 0xFFFF_FFFFL;
 
   /**
    * The most slots that one lookup probes. The keys can be fingerprints sent by the patch's
    * receiver, which could choose colliding ones to slow the sender down. Honest keys almost never
    * reach the limit.
    */
-  private static final int MAX_TRIES = 1024;
+  private static final int MAX_PROBES = 1024;
 
   /**
    * The packed entries, plus one byte of padding, because each 7-byte entry is read as a long. An
@@ -33,30 +33,30 @@ final class PageIndex {
    */
   private final byte[] entries;
 
-  private final int places;
+  private final int slotCount;
 
-  private int free;
+  private int remainingCapacity;
 
   /** Creates an index for up to this number of keys. */
-  PageIndex(int keys) {
-    this.free = keys;
+  PageIndex(int maxKeys) {
+    this.remainingCapacity = maxKeys;
     // One slot in eight stays free, which keeps probe sequences short.
-    this.places = (int) (keys * (long) BYTES_PER_KEY / ENTRY_BYTES) + 2;
-    this.entries = new byte[places * ENTRY_BYTES + 1];
+    this.slotCount = (int) (maxKeys * (long) BYTES_PER_KEY / ENTRY_BYTES) + 2;
+    this.entries = new byte[slotCount * ENTRY_BYTES + 1];
   }
 
   /** Maps the key to a page number. Does nothing if the key is 0 or already present. */
   void add(long key, long page) {
-    if (key == 0 || page > NUMBER_MASK) {
+    if (key == 0 || page > PAGE_NUMBER_MASK) {
       return;
     }
-    long mixed = key * ContentAnchors.MIXER;
-    int place = place(mixed);
-    long entry = ((mixed << Integer.SIZE) | page) & ENTRY_MASK;
-    if (place >= 0 && entry(place) == 0 && free > 0) {
-      int at = place * ENTRY_BYTES;
-      LONGS.set(entries, at, ((long) LONGS.get(entries, at) & ~ENTRY_MASK) | entry);
-      free--;
+    long hash = key * ContentAnchors.HASH_MULTIPLIER;
+    int slot = findSlot(hash);
+    long entry = ((hash << Integer.SIZE) | page) & ENTRY_MASK;
+    if (slot >= 0 && entry(slot) == 0 && remainingCapacity > 0) {
+      int offset = slot * ENTRY_BYTES;
+      LONGS.set(entries, offset, ((long) LONGS.get(entries, offset) & ~ENTRY_MASK) | entry);
+      remainingCapacity--;
     }
   }
 
@@ -65,30 +65,30 @@ final class PageIndex {
    * hash, so the result can be a false match.
    */
   long find(long key) {
-    int place = place(key * ContentAnchors.MIXER);
-    long entry = place < 0 ? 0 : entry(place);
-    return entry == 0 ? -1 : entry & NUMBER_MASK;
+    int slot = findSlot(key * ContentAnchors.HASH_MULTIPLIER);
+    long entry = slot < 0 ? 0 : entry(slot);
+    return entry == 0 ? -1 : entry & PAGE_NUMBER_MASK;
   }
 
-  private long entry(int place) {
-    return (long) LONGS.get(entries, place * ENTRY_BYTES) & ENTRY_MASK;
+  private long entry(int slot) {
+    return (long) LONGS.get(entries, slot * ENTRY_BYTES) & ENTRY_MASK;
   }
 
   /**
-   * Returns the slot that holds the hashed key {@code mixed}, or else the free slot in which it
+   * Returns the slot that holds the hashed key {@code hash}, or else the free slot in which it
    * belongs. Returns -1 after too many probes.
    */
-  private int place(long mixed) {
+  private int findSlot(long hash) {
     // The upper 32 bits of the hashed key select the first slot to probe. Entries store only the
     // lowest 3 bytes of the hashed key, so only those are compared.
-    long wanted = (mixed << Integer.SIZE) & ENTRY_MASK;
-    int place = (int) (((mixed >>> Integer.SIZE) * places) >>> Integer.SIZE);
-    for (int tries = 0; tries < MAX_TRIES; tries++) {
-      long entry = entry(place);
-      if (entry == 0 || (entry & ~NUMBER_MASK) == wanted) {
-        return place;
+    long keyBits = (hash << Integer.SIZE) & ENTRY_MASK;
+    int slot = (int) (((hash >>> Integer.SIZE) * slotCount) >>> Integer.SIZE);
+    for (int probes = 0; probes < MAX_PROBES; probes++) {
+      long entry = entry(slot);
+      if (entry == 0 || (entry & ~PAGE_NUMBER_MASK) == keyBits) {
+        return slot;
       }
-      place = place + 1 == places ? 0 : place + 1;
+      slot = slot + 1 == slotCount ? 0 : slot + 1;
     }
     return -1;
   }

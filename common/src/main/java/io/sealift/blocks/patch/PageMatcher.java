@@ -10,7 +10,7 @@ import java.util.List;
  * offset. Needs only the older version's fingerprints, not its data. Confined to one thread.
  */
 final class PageMatcher {
-  private final DeltaBaseIndex older;
+  private final DeltaBaseIndex baseIndex;
   private final DeltaBaseIndex.Search search;
   private final byte[] plain;
   private final int length;
@@ -22,118 +22,122 @@ final class PageMatcher {
    * {@link PatchInstruction#ZEROS} for a page of zeros, and {@link PatchInstruction#NEW} if there
    * is no match.
    */
-  private final long[] equal;
+  private final long[] exactMatches;
 
   /**
    * For each new page without an exact match: the number of an old page with the same anchor, or
    * -1.
    */
-  private final long[] similar;
+  private final long[] anchorMatches;
 
-  private final List<PatchInstruction> steps = new ArrayList<>();
+  private final List<PatchInstruction> instructions = new ArrayList<>();
 
   /**
    * Matches each page of the new data, the first {@code length} bytes of {@code plain}, against the
    * older version.
    *
-   * @param places for each of these pages, its page number on the newer disk
+   * @param diskPages for each of these pages, its page number on the newer disk
    */
-  PageMatcher(DeltaBaseIndex older, byte[] plain, int length, long[] places)
+  PageMatcher(DeltaBaseIndex baseIndex, byte[] plain, int length, long[] diskPages)
       throws FailureException {
-    this.older = older;
-    this.search = older.new Search();
+    this.baseIndex = baseIndex;
+    this.search = baseIndex.new Search();
     this.plain = plain;
     this.length = length;
-    this.fingerprints = new long[places.length];
-    this.anchors = new long[places.length];
-    this.equal = new long[places.length];
-    this.similar = new long[places.length];
-    for (int page = 0; page < places.length; page++) {
-      fingerprints[page] = older.pages().fingerprint(plain, length, page * PageHasher.BYTES);
-      equal[page] =
+    this.fingerprints = new long[diskPages.length];
+    this.anchors = new long[diskPages.length];
+    this.exactMatches = new long[diskPages.length];
+    this.anchorMatches = new long[diskPages.length];
+    for (int page = 0; page < diskPages.length; page++) {
+      fingerprints[page] =
+          baseIndex.hasher().fingerprint(plain, length, page * PageHasher.PAGE_BYTES);
+      exactMatches[page] =
           PageHasher.isZero(plain, length, page) ? PatchInstruction.ZEROS : PatchInstruction.NEW;
     }
-    findEqual(places);
-    if (search.widen(equal)) {
-      findEqual(places);
+    findExactMatches(diskPages);
+    if (search.widen(exactMatches)) {
+      findExactMatches(diskPages);
     }
-    findSimilar();
-    if (search.widen(similar)) {
-      findEqual(places);
-      findSimilar();
+    findAnchorMatches();
+    if (search.widen(anchorMatches)) {
+      findExactMatches(diskPages);
+      findAnchorMatches();
     }
-    addSteps();
+    addInstructions();
   }
 
   /**
    * Returns the patch instructions that, in order, rebuild the new data passed to the constructor.
    */
-  List<PatchInstruction> steps() {
-    return steps;
+  List<PatchInstruction> instructions() {
+    return instructions;
   }
 
   /**
    * Returns the number of an older version's page that has the same anchor as this new page, and so
    * shares some of its bytes. Returns -1 if none was found.
    */
-  long similar(int page) {
-    return similar[page];
+  long anchorMatch(int page) {
+    return anchorMatches[page];
   }
 
   /** Whether this page exists in the older version and is not all zeros. */
-  boolean isKnown(long oldPage) throws FailureException {
-    return search.fingerprint(oldPage) != PageHasher.NONE;
+  boolean hasBasePage(long basePage) throws FailureException {
+    return search.fingerprint(basePage) != PageHasher.NONE;
   }
 
-  private void findEqual(long[] places) throws FailureException {
-    for (int page = 0; page < equal.length; page++) {
+  private void findExactMatches(long[] diskPages) throws FailureException {
+    for (int page = 0; page < exactMatches.length; page++) {
       // First try the old page that follows the previous match, because contiguous ranges are cheap
       // to encode and to read.
-      long next = page > 0 && equal[page - 1] >= 0 ? equal[page - 1] + 1 : -1;
-      if (isOpen(page) && !take(page, next) && !take(page, places[page])) {
-        var unused = take(page, search.withFingerprint(fingerprints[page]));
+      long successor = page > 0 && exactMatches[page - 1] >= 0 ? exactMatches[page - 1] + 1 : -1;
+      if (isUnmatched(page) && !tryMatch(page, successor) && !tryMatch(page, diskPages[page])) {
+        var unused = tryMatch(page, search.findByFingerprint(fingerprints[page]));
       }
     }
-    for (int page = equal.length - 2; page >= 0; page--) {
-      if (isOpen(page)) {
-        var unused = take(page, equal[page + 1] - 1);
+    for (int page = exactMatches.length - 2; page >= 0; page--) {
+      if (isUnmatched(page)) {
+        var unused = tryMatch(page, exactMatches[page + 1] - 1);
       }
     }
   }
 
-  private boolean isOpen(int page) {
-    return equal[page] == PatchInstruction.NEW && fingerprints[page] != PageHasher.NONE;
+  private boolean isUnmatched(int page) {
+    return exactMatches[page] == PatchInstruction.NEW && fingerprints[page] != PageHasher.NONE;
   }
 
-  private boolean take(int page, long oldPage) throws FailureException {
-    boolean isEqual = search.fingerprint(oldPage) == fingerprints[page];
-    equal[page] = isEqual ? oldPage : PatchInstruction.NEW;
+  private boolean tryMatch(int page, long basePage) throws FailureException {
+    boolean isEqual = search.fingerprint(basePage) == fingerprints[page];
+    exactMatches[page] = isEqual ? basePage : PatchInstruction.NEW;
     return isEqual;
   }
 
-  private void findSimilar() throws FailureException {
-    Arrays.fill(similar, -1);
-    for (int page = 0; page < equal.length && older.hasAnchors(); page++) {
-      if (equal[page] == PatchInstruction.NEW) {
+  private void findAnchorMatches() throws FailureException {
+    Arrays.fill(anchorMatches, -1);
+    for (int page = 0; page < exactMatches.length && baseIndex.hasAnchors(); page++) {
+      if (exactMatches[page] == PatchInstruction.NEW) {
         if (anchors[page] == ContentAnchors.NONE) {
-          anchors[page] = ContentAnchors.shortOf(older.pages(), plain, length, page);
+          anchors[page] = ContentAnchors.truncatedOf(baseIndex.hasher(), plain, length, page);
         }
-        similar[page] = search.withAnchor(ContentAnchors.key(anchors[page]));
+        anchorMatches[page] = search.findByAnchor(ContentAnchors.key(anchors[page]));
       }
     }
   }
 
-  private void addSteps() throws FailureException {
-    for (int page = 0; page < equal.length; ) {
+  private void addInstructions() throws FailureException {
+    for (int page = 0; page < exactMatches.length; ) {
       int end = page + 1;
-      if (equal[page] == PatchInstruction.NEW) {
-        while (end < equal.length && equal[end] == PatchInstruction.NEW) {
+      if (exactMatches[page] == PatchInstruction.NEW) {
+        while (end < exactMatches.length && exactMatches[end] == PatchInstruction.NEW) {
           end++;
         }
         addGap(page, end);
       } else {
-        long from = equal[page] < 0 ? equal[page] : equal[page] * PageHasher.BYTES;
-        new PatchInstruction(PageHasher.lengthOf(page, length), from).addTo(steps);
+        long from =
+            exactMatches[page] < 0
+                ? exactMatches[page]
+                : exactMatches[page] * PageHasher.PAGE_BYTES;
+        new PatchInstruction(PageHasher.lengthOf(page, length), from).addTo(instructions);
       }
       page = end;
     }
@@ -144,43 +148,45 @@ final class PageMatcher {
    * pages at unaligned offsets in the run; all other bytes are sent as new.
    */
   private void addGap(int firstPage, int endPage) throws FailureException {
-    int done = firstPage * PageHasher.BYTES;
-    int end = Math.min(length, endPage * PageHasher.BYTES);
+    int emittedEnd = firstPage * PageHasher.PAGE_BYTES;
+    int end = Math.min(length, endPage * PageHasher.PAGE_BYTES);
     for (int page = firstPage; page < endPage; page++) {
-      if (similar[page] < 0) {
+      if (anchorMatches[page] < 0) {
         continue;
       }
-      int at =
-          page * PageHasher.BYTES
+      int matchOffset =
+          page * PageHasher.PAGE_BYTES
               + ContentAnchors.offset(anchors[page])
-              - ContentAnchors.offset(search.anchor(similar[page]));
-      long shift = similar[page] * PageHasher.BYTES - at;
-      if (at + PageHasher.BYTES <= done || done == end || !isOldPage(at, shift)) {
+              - ContentAnchors.offset(search.anchor(anchorMatches[page]));
+      long shift = anchorMatches[page] * PageHasher.PAGE_BYTES - matchOffset;
+      if (matchOffset + PageHasher.PAGE_BYTES <= emittedEnd
+          || emittedEnd == end
+          || !matchesBasePage(matchOffset, shift)) {
         continue;
       }
-      int from = at;
-      int to = at + PageHasher.BYTES;
-      while (from > done && isOldPage(from - PageHasher.BYTES, shift)) {
-        from -= PageHasher.BYTES;
+      int from = matchOffset;
+      int to = matchOffset + PageHasher.PAGE_BYTES;
+      while (from > emittedEnd && matchesBasePage(from - PageHasher.PAGE_BYTES, shift)) {
+        from -= PageHasher.PAGE_BYTES;
       }
-      while (to < end && isOldPage(to, shift)) {
-        to += PageHasher.BYTES;
+      while (to < end && matchesBasePage(to, shift)) {
+        to += PageHasher.PAGE_BYTES;
       }
-      from = Math.max(from, done);
-      new PatchInstruction(from - done, PatchInstruction.NEW).addTo(steps);
-      done = Math.min(to, end);
-      new PatchInstruction(done - from, from + shift).addTo(steps);
+      from = Math.max(from, emittedEnd);
+      new PatchInstruction(from - emittedEnd, PatchInstruction.NEW).addTo(instructions);
+      emittedEnd = Math.min(to, end);
+      new PatchInstruction(emittedEnd - from, from + shift).addTo(instructions);
     }
-    new PatchInstruction(end - done, PatchInstruction.NEW).addTo(steps);
+    new PatchInstruction(end - emittedEnd, PatchInstruction.NEW).addTo(instructions);
   }
 
   /**
    * Whether the 4 KiB at this offset of the new data match the older version's page at the disk
    * offset {@code offset + shift}.
    */
-  private boolean isOldPage(int offset, long shift) throws FailureException {
-    long fingerprint = older.pages().fingerprint(plain, length, offset);
+  private boolean matchesBasePage(int offset, long shift) throws FailureException {
+    long fingerprint = baseIndex.hasher().fingerprint(plain, length, offset);
     return fingerprint != PageHasher.NONE
-        && search.fingerprint(Math.floorDiv(offset + shift, PageHasher.BYTES)) == fingerprint;
+        && search.fingerprint(Math.floorDiv(offset + shift, PageHasher.PAGE_BYTES)) == fingerprint;
   }
 }

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
  *
  * @param reuse whether a patch may copy any bytes of the older version, or only whole pages
  */
-public record PatchApplier(DeltaBase older, ReuseGranularity reuse, StopSignal stop) {
+public record PatchApplier(DeltaBase base, ReuseGranularity reuse, StopSignal stop) {
   /**
    * Reconstructs the blocks of a patch window. Returns an array that belongs to {@code buffers},
    * with the blocks concatenated at its start.
@@ -22,29 +22,29 @@ public record PatchApplier(DeltaBase older, ReuseGranularity reuse, StopSignal s
    * @throws MessageFormatException if the window is malformed, exceeds a limit, or copies parts of
    *     pages although its {@link ReuseGranularity} allows only whole ones
    */
-  public byte[] apply(PatchWindow unit, PatchBuffers buffers)
+  public byte[] apply(PatchWindow window, PatchBuffers buffers)
       throws FailureException, MessageFormatException {
-    ByteBuffer frame = ByteBuffer.wrap(unit.bytes());
-    PatchWindowHeader plan = PatchWindowHeader.decode(frame, unit.blocks(), reuse);
-    byte[] plain = buffers.plain.zeros((int) unit.blocks().bytes());
+    ByteBuffer frame = ByteBuffer.wrap(window.bytes());
+    PatchWindowHeader header = PatchWindowHeader.decode(frame, window.blocks(), reuse);
+    byte[] plain = buffers.plain.zeros((int) window.blocks().bytes());
     DeltaBaseReadBatch reads = new DeltaBaseReadBatch();
-    byte[] dictionary = reads.addDictionary(plan, buffers);
-    int at = 0;
-    for (PatchInstruction step : plan.steps()) {
-      if (step.isCopy()) {
-        reads.add(step, plain, at);
+    byte[] dictionary = reads.addDictionary(header, buffers);
+    int offset = 0;
+    for (PatchInstruction instruction : header.instructions()) {
+      if (instruction.isCopy()) {
+        reads.add(instruction, plain, offset);
       }
-      at += step.length();
+      offset += instruction.length();
     }
-    reads.run(older, stop);
+    reads.run(base, stop);
 
-    ByteBuffer fresh = ByteBuffer.wrap(decompress(frame, plan, dictionary, buffers));
-    at = 0;
-    for (PatchInstruction step : plan.steps()) {
-      if (step.from() == PatchInstruction.NEW) {
-        fresh.get(plain, at, step.length());
+    ByteBuffer newBytes = ByteBuffer.wrap(decompress(frame, header, dictionary, buffers));
+    offset = 0;
+    for (PatchInstruction instruction : header.instructions()) {
+      if (instruction.sourceOffset() == PatchInstruction.NEW) {
+        newBytes.get(plain, offset, instruction.length());
       }
-      at += step.length();
+      offset += instruction.length();
     }
     return plain;
   }
@@ -56,25 +56,25 @@ public record PatchApplier(DeltaBase older, ReuseGranularity reuse, StopSignal s
    */
   @SuppressWarnings("ByteBufferBackingArray") // The buffer wraps the whole patch window.
   private static byte[] decompress(
-      ByteBuffer frame, PatchWindowHeader plan, byte[] dictionary, PatchBuffers buffers)
+      ByteBuffer frame, PatchWindowHeader header, byte[] dictionary, PatchBuffers buffers)
       throws MessageFormatException {
-    int length = plan.newBytes();
-    byte[] fresh = buffers.fresh.zeros(length);
+    int length = header.newBytes();
+    byte[] newBytes = buffers.newBytes.zeros(length);
     if (length == 0) {
-      return fresh;
+      return newBytes;
     }
-    try (ZstdDictDecompress old =
+    try (ZstdDictDecompress zstdDictionary =
             new ZstdDictDecompress(
-                dictionary, 0, DeltaBaseReadBatch.DICTIONARY_START + plan.dictionaryBytes());
+                dictionary, 0, DeltaBaseReadBatch.DICTIONARY_START + header.dictionaryBytes());
         ZstdDecompressCtx zstd = new ZstdDecompressCtx()) {
-      int got =
-          zstd.loadDict(old)
+      int decompressedBytes =
+          zstd.loadDict(zstdDictionary)
               .decompressByteArray(
-                  fresh, 0, length, frame.array(), frame.position(), frame.remaining());
-      if (got != length) {
+                  newBytes, 0, length, frame.array(), frame.position(), frame.remaining());
+      if (decompressedBytes != length) {
         throw new MessageFormatException("a unit of the patch has too few new bytes");
       }
-      return fresh;
+      return newBytes;
     } catch (ZstdException e) {
       throw new MessageFormatException("a unit of the patch has a malformed frame", e);
     }

@@ -17,10 +17,10 @@ import java.util.Queue;
  */
 public final class PatchBufferPool {
   private final Time time;
-  private final int count;
-  private final Deque<PatchBuffers> unused = new ArrayDeque<>();
-  private final Map<PatchBuffers, StopSignal> lent = new HashMap<>();
-  private final Queue<Thread> waiting = new ArrayDeque<>();
+  private final int capacity;
+  private final Deque<PatchBuffers> idleBuffers = new ArrayDeque<>();
+  private final Map<PatchBuffers, StopSignal> leased = new HashMap<>();
+  private final Queue<Thread> waiters = new ArrayDeque<>();
 
   /**
    * Creates a pool with one set of buffers per processor, or fewer if they would exceed {@code
@@ -28,7 +28,7 @@ public final class PatchBufferPool {
    */
   public PatchBufferPool(Time time, long memoryBytes) {
     this.time = time;
-    this.count =
+    this.capacity =
         (int)
             Math.max(
                 1,
@@ -38,8 +38,8 @@ public final class PatchBufferPool {
   }
 
   /** The number of patch windows that can be worked on at once. */
-  public int count() {
-    return count;
+  public int capacity() {
+    return capacity;
   }
 
   /**
@@ -53,7 +53,7 @@ public final class PatchBufferPool {
       try {
         buffers.lend(work);
       } finally {
-        giveBack(buffers);
+        release(buffers);
       }
     };
   }
@@ -63,9 +63,9 @@ public final class PatchBufferPool {
     try {
       // Check the stop signal without holding the pool's lock, because the check may send a
       // keep-alive over the network.
-      for (Optional<PatchBuffers> got = poll(stop); ; got = poll(stop)) {
-        if (got.isPresent()) {
-          return got.get();
+      for (Optional<PatchBuffers> polled = poll(stop); ; polled = poll(stop)) {
+        if (polled.isPresent()) {
+          return polled.get();
         }
         stop.check();
       }
@@ -77,29 +77,29 @@ public final class PatchBufferPool {
   }
 
   private synchronized void enqueue() {
-    waiting.add(Thread.currentThread());
+    waiters.add(Thread.currentThread());
   }
 
   private synchronized void dequeue() {
-    waiting.remove(Thread.currentThread());
+    waiters.remove(Thread.currentThread());
     notifyAll();
   }
 
   private synchronized Optional<PatchBuffers> poll(StopSignal stop) throws InterruptedException {
-    if (Thread.currentThread().equals(waiting.peek())
-        && lent.values().stream().filter(user -> !user.isGivenUp()).count() < count) {
-      PatchBuffers buffers = unused.isEmpty() ? new PatchBuffers() : unused.pop();
-      lent.put(buffers, stop);
+    if (Thread.currentThread().equals(waiters.peek())
+        && leased.values().stream().filter(holder -> !holder.isAbandoned()).count() < capacity) {
+      PatchBuffers buffers = idleBuffers.isEmpty() ? new PatchBuffers() : idleBuffers.pop();
+      leased.put(buffers, stop);
       return Optional.of(buffers);
     }
-    time.waitOn(this, StopSignal.CHECK);
+    time.waitOn(this, StopSignal.CHECK_INTERVAL);
     return Optional.empty();
   }
 
-  private synchronized void giveBack(PatchBuffers buffers) {
-    lent.remove(buffers);
-    if (unused.size() < count) {
-      unused.push(buffers);
+  private synchronized void release(PatchBuffers buffers) {
+    leased.remove(buffers);
+    if (idleBuffers.size() < capacity) {
+      idleBuffers.push(buffers);
     }
     notifyAll();
   }

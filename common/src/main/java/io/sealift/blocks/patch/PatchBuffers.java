@@ -18,7 +18,7 @@ public final class PatchBuffers {
 
   final Buffer plain = new Buffer();
   final Buffer dictionary = new Buffer();
-  final Buffer fresh = new Buffer();
+  final Buffer newBytes = new Buffer();
   final Buffer frame = new Buffer();
 
   /** Provides buffers for as long as it takes to encode or apply one patch window. */
@@ -42,15 +42,15 @@ public final class PatchBuffers {
   /** A reusable byte array that grows on demand, and is zeroed before each use. */
   static final class Buffer {
     private byte[] bytes = {};
-    private int used;
+    private int usedBytes;
 
     /**
      * Returns the internal array, zeroed and at least {@code length} bytes long. This wipes the
      * array that the previous call returned.
      */
     byte[] zeros(int length) {
-      Arrays.fill(bytes, 0, used, (byte) 0);
-      used = length;
+      Arrays.fill(bytes, 0, usedBytes, (byte) 0);
+      usedBytes = length;
       bytes = bytes.length < length ? new byte[length] : bytes;
       return bytes;
     }
@@ -65,7 +65,7 @@ public final class PatchBuffers {
     try {
       work.run(this);
     } finally {
-      for (Buffer buffer : List.of(plain, dictionary, fresh, frame)) {
+      for (Buffer buffer : List.of(plain, dictionary, newBytes, frame)) {
         var unused = buffer.zeros(0);
       }
     }

@@ -19,23 +19,23 @@ import java.util.stream.LongStream;
  * Makes the patch windows for changed blocks of a disk. The same blocks and the same older version
  * always give the same windows. Confined to one thread, like its disks.
  *
- * @param pages the index of the older version's pages; empty without an older version. The windows
- *     are then only compressed
- * @param bytes the older version's data, if the sender has it. Similar old pages serve as the zstd
+ * @param baseIndex the index of the older version's pages; empty without an older version. The
+ *     windows are then only compressed
+ * @param base the older version's data, if the sender has it. Similar old pages serve as the zstd
  *     dictionary, which keeps the patch small for slightly changed files
  */
 public record PatchEncoder(
-    Disk newer, Optional<DeltaBaseIndex> pages, DeltaBase bytes, StopSignal stop) {
+    Disk newDisk, Optional<DeltaBaseIndex> baseIndex, DeltaBase base, StopSignal stop) {
   /**
    * When an old page resembles a new one, this many old pages before and after it also go into the
    * zstd dictionary, because edits shift a file's bytes by a few pages.
    */
-  private static final int AROUND = 8;
+  private static final int NEIGHBOR_PAGES = 8;
 
   /** A callback that receives each encoded patch window, in ascending block order. */
   @FunctionalInterface
   public interface Sink {
-    void accept(PatchWindow unit) throws FailureException;
+    void accept(PatchWindow window) throws FailureException;
   }
 
   /**
@@ -46,50 +46,53 @@ public record PatchEncoder(
    * @throws FailureException if the newer disk or the index cannot be read, the older disk's store
    *     or key service has an outage, the work is stopped, or the sink fails
    */
-  public void make(BlockSet blocks, PatchBuffers.Lender lender, Sink sink) throws FailureException {
-    for (BlockSet left = blocks; !left.isEmpty(); ) {
-      BlockSet window = left.first(PatchWindow.MAX_PLAIN_BYTES);
-      List<PatchWindow> units = new ArrayList<>();
-      lender.lend(buffers -> make(window, buffers, units));
-      for (PatchWindow unit : units) {
-        sink.accept(unit);
-      }
-      left = left.without(window.toBitSet());
-    }
-  }
-
-  private void make(BlockSet window, PatchBuffers buffers, List<PatchWindow> units)
+  public void encode(BlockSet blocks, PatchBuffers.Lender lender, Sink sink)
       throws FailureException {
-    byte[] plain = read(window, buffers);
-    PatchWindowBuilder draft = new PatchWindowBuilder();
-    for (PatchWindowBuilder.Block block : search(window, plain)) {
-      if (!draft.hasRoomFor(block, window.geometry())) {
-        finish(draft, window, plain, buffers).ifPresent(units::add);
-        draft = new PatchWindowBuilder();
+    for (BlockSet remainingBlocks = blocks; !remainingBlocks.isEmpty(); ) {
+      BlockSet window = remainingBlocks.first(PatchWindow.MAX_PLAIN_BYTES);
+      List<PatchWindow> windows = new ArrayList<>();
+      lender.lend(buffers -> encode(window, buffers, windows));
+      for (PatchWindow patchWindow : windows) {
+        sink.accept(patchWindow);
       }
-      draft.add(block);
+      remainingBlocks = remainingBlocks.without(window.toBitSet());
     }
-    finish(draft, window, plain, buffers).ifPresent(units::add);
   }
 
-  private Optional<PatchWindow> finish(
-      PatchWindowBuilder draft, BlockSet window, byte[] plain, PatchBuffers buffers)
+  private void encode(BlockSet window, PatchBuffers buffers, List<PatchWindow> windows)
+      throws FailureException {
+    byte[] plain = readBlocks(window, buffers);
+    PatchWindowBuilder builder = new PatchWindowBuilder();
+    for (PatchWindowBuilder.Block block : matchBlocks(window, plain)) {
+      if (!builder.hasRoomFor(block, window.geometry())) {
+        buildWindow(builder, window, plain, buffers).ifPresent(windows::add);
+        builder = new PatchWindowBuilder();
+      }
+      builder.add(block);
+    }
+    buildWindow(builder, window, plain, buffers).ifPresent(windows::add);
+  }
+
+  private Optional<PatchWindow> buildWindow(
+      PatchWindowBuilder builder, BlockSet window, byte[] plain, PatchBuffers buffers)
       throws FailureException {
     stop.check();
 
-    PatchWindow unit =
+    PatchWindow patchWindow =
         new PatchWindow(
-            window.and(draft.blocks()),
-            draft.compress(plain, bytes, pages.isEmpty(), buffers, stop));
-    return unit.bytes().length < unit.blocks().bytes() ? Optional.of(unit) : Optional.empty();
+            window.and(builder.blocks()),
+            builder.compress(plain, base, baseIndex.isEmpty(), buffers, stop));
+    return patchWindow.bytes().length < patchWindow.blocks().bytes()
+        ? Optional.of(patchWindow)
+        : Optional.empty();
   }
 
-  private byte[] read(BlockSet window, PatchBuffers buffers) throws FailureException {
+  private byte[] readBlocks(BlockSet window, PatchBuffers buffers) throws FailureException {
     ByteBuffer plain = ByteBuffer.wrap(buffers.plain.zeros((int) window.bytes()));
-    byte[] one = buffers.fresh.zeros(window.geometry().blockSizeBytes());
+    byte[] blockBuffer = buffers.newBytes.zeros(window.geometry().blockSizeBytes());
     for (int block : window.numbers()) {
       stop.check();
-      plain.put(one, 0, newer.read(window.segment(), block, one));
+      plain.put(blockBuffer, 0, newDisk.read(window.segment(), block, blockBuffer));
     }
     return plain.array();
   }
@@ -98,34 +101,38 @@ public record PatchEncoder(
    * Searches the older version for the content of the window's blocks. The blocks are matched
    * together, because moved data crosses block boundaries.
    */
-  private List<PatchWindowBuilder.Block> search(BlockSet window, byte[] plain)
+  private List<PatchWindowBuilder.Block> matchBlocks(BlockSet window, byte[] plain)
       throws FailureException {
     int length = (int) window.bytes();
-    long[] places = places(window);
+    long[] pageNumbers = pageNumbers(window);
     Optional<PageMatcher> matcher =
-        pages.isEmpty()
+        baseIndex.isEmpty()
             ? Optional.empty()
-            : Optional.of(new PageMatcher(pages.get(), plain, length, places));
-    Deque<PatchInstruction> steps =
+            : Optional.of(new PageMatcher(baseIndex.get(), plain, length, pageNumbers));
+    Deque<PatchInstruction> instructions =
         new ArrayDeque<>(
             matcher
-                .map(PageMatcher::steps)
+                .map(PageMatcher::instructions)
                 .orElse(List.of(new PatchInstruction(length, PatchInstruction.NEW))));
     List<PatchWindowBuilder.Block> blocks = new ArrayList<>();
     int start = 0;
     for (int number : window.numbers()) {
-      List<PatchInstruction> own = take(steps, window.length(number));
+      List<PatchInstruction> blockInstructions =
+          takeInstructions(instructions, window.length(number));
       PatchInstruction unchanged =
           new PatchInstruction(
-              window.length(number), places[start / PageHasher.BYTES] * PageHasher.BYTES);
-      if (!own.equals(List.of(unchanged))) {
-        boolean hasDictionary = matcher.isPresent() && bytes.isPresent();
+              window.length(number),
+              pageNumbers[start / PageHasher.PAGE_BYTES] * PageHasher.PAGE_BYTES);
+      if (!blockInstructions.equals(List.of(unchanged))) {
+        boolean hasDictionary = matcher.isPresent() && base.isPresent();
         blocks.add(
             new PatchWindowBuilder.Block(
                 number,
                 start,
-                own,
-                hasDictionary ? near(matcher.get(), own, start, places) : Set.of()));
+                blockInstructions,
+                hasDictionary
+                    ? dictionaryPages(matcher.get(), blockInstructions, start, pageNumbers)
+                    : Set.of()));
       }
       start += window.length(number);
     }
@@ -133,13 +140,13 @@ public record PatchEncoder(
   }
 
   /** Returns the disk-wide page numbers of all pages in these blocks. */
-  private static long[] places(BlockSet window) {
+  private static long[] pageNumbers(BlockSet window) {
     return Arrays.stream(window.numbers())
         .mapToObj(
             block -> {
               long first =
-                  window.geometry().blockOffset(window.segment(), block) / PageHasher.BYTES;
-              return LongStream.range(first, first + PageHasher.count(window.length(block)));
+                  window.geometry().blockOffset(window.segment(), block) / PageHasher.PAGE_BYTES;
+              return LongStream.range(first, first + PageHasher.pageCount(window.length(block)));
             })
         .flatMapToLong(numbers -> numbers)
         .toArray();
@@ -149,16 +156,17 @@ public record PatchEncoder(
    * Removes and returns the first patch instructions of the queue that together produce this many
    * bytes. Splits the last instruction if necessary.
    */
-  private static List<PatchInstruction> take(Deque<PatchInstruction> steps, int bytes) {
+  private static List<PatchInstruction> takeInstructions(
+      Deque<PatchInstruction> instructions, int bytes) {
     List<PatchInstruction> taken = new ArrayList<>();
-    for (int left = bytes; left > 0; ) {
-      PatchInstruction step = steps.removeFirst();
-      int length = Math.min(left, step.length());
-      taken.add(step.slice(0, length));
-      if (length < step.length()) {
-        steps.addFirst(step.slice(length, step.length() - length));
+    for (int remainingBytes = bytes; remainingBytes > 0; ) {
+      PatchInstruction instruction = instructions.removeFirst();
+      int length = Math.min(remainingBytes, instruction.length());
+      taken.add(instruction.slice(0, length));
+      if (length < instruction.length()) {
+        instructions.addFirst(instruction.slice(length, instruction.length() - length));
       }
-      left -= length;
+      remainingBytes -= length;
     }
     return taken;
   }
@@ -167,39 +175,43 @@ public record PatchEncoder(
    * Returns the numbers of the older version's pages that probably resemble a block's unmatched
    * bytes. They go into the zstd dictionary with which those bytes are compressed.
    */
-  private static Set<Long> near(
-      PageMatcher matcher, List<PatchInstruction> steps, int start, long[] places)
+  private static Set<Long> dictionaryPages(
+      PageMatcher matcher, List<PatchInstruction> instructions, int start, long[] pageNumbers)
       throws FailureException {
-    Set<Long> near = new TreeSet<>();
-    int at = start;
-    for (int i = 0; i < steps.size(); at += steps.get(i++).length()) {
-      if (steps.get(i).from() != PatchInstruction.NEW) {
+    Set<Long> candidatePages = new TreeSet<>();
+    int offset = start;
+    for (int i = 0; i < instructions.size(); offset += instructions.get(i++).length()) {
+      if (instructions.get(i).sourceOffset() != PatchInstruction.NEW) {
         continue;
       }
       // Add the old pages that adjoin the ranges copied before and after these new bytes. Changes
       // are rarely page-aligned, so those pages probably match in part.
-      if (i > 0 && steps.get(i - 1).isCopy()) {
-        near.add((steps.get(i - 1).from() + steps.get(i - 1).length()) / PageHasher.BYTES);
+      if (i > 0 && instructions.get(i - 1).isCopy()) {
+        candidatePages.add(
+            (instructions.get(i - 1).sourceOffset() + instructions.get(i - 1).length())
+                / PageHasher.PAGE_BYTES);
       }
-      if (i + 1 < steps.size() && steps.get(i + 1).isCopy()) {
-        near.add((steps.get(i + 1).from() - 1) / PageHasher.BYTES);
+      if (i + 1 < instructions.size() && instructions.get(i + 1).isCopy()) {
+        candidatePages.add((instructions.get(i + 1).sourceOffset() - 1) / PageHasher.PAGE_BYTES);
       }
-      for (int page = at / PageHasher.BYTES;
-          page < PageHasher.count(at + steps.get(i).length());
+      for (int page = offset / PageHasher.PAGE_BYTES;
+          page < PageHasher.pageCount(offset + instructions.get(i).length());
           page++) {
-        near.add(places[page]);
-        long similar = matcher.similar(page);
-        for (long old = similar - AROUND; similar >= 0 && old <= similar + AROUND; old++) {
-          near.add(old);
+        candidatePages.add(pageNumbers[page]);
+        long similarPage = matcher.anchorMatch(page);
+        for (long basePage = similarPage - NEIGHBOR_PAGES;
+            similarPage >= 0 && basePage <= similarPage + NEIGHBOR_PAGES;
+            basePage++) {
+          candidatePages.add(basePage);
         }
       }
     }
-    Set<Long> known = new TreeSet<>();
-    for (long page : near) {
-      if (matcher.isKnown(page)) {
-        known.add(page);
+    Set<Long> knownPages = new TreeSet<>();
+    for (long page : candidatePages) {
+      if (matcher.hasBasePage(page)) {
+        knownPages.add(page);
       }
     }
-    return known;
+    return knownPages;
   }
 }

@@ -37,25 +37,25 @@ public record PatchWindow(BlockSet blocks, byte[] bytes) {
    * unless one block is larger. It is small, because an interrupted window must be sent again in
    * full.
    */
-  private static final int NEW_BYTES = 2 << 20;
+  private static final int MAX_NEW_BYTES = 2 << 20;
 
   /**
    * Extra space in a patch window: for the instructions, the list of dictionary pages, and zstd's
    * overhead on incompressible data.
    */
-  private static final int PLAN_BYTES = 192 << 10;
+  private static final int OVERHEAD_BYTES = 192 << 10;
 
   /**
    * Returns the maximum number of new bytes in a patch window. New bytes are those not copied from
    * the older version.
    */
   static int maxNewBytes(SnapshotGeometry geometry) {
-    return Math.max(NEW_BYTES, geometry.blockSizeBytes());
+    return Math.max(MAX_NEW_BYTES, geometry.blockSizeBytes());
   }
 
   /** Returns the maximum encoded size of a patch window for a disk with this geometry, in bytes. */
   public static int maxBytes(SnapshotGeometry geometry) {
-    return maxNewBytes(geometry) + PLAN_BYTES;
+    return maxNewBytes(geometry) + OVERHEAD_BYTES;
   }
 
   /**

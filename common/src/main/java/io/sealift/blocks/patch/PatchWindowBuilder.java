@@ -38,17 +38,17 @@ final class PatchWindowBuilder {
   private static final int WINDOW_LOG = 24;
 
   private static final int MAX_DICTIONARY_PAGES =
-      PatchWindow.MAX_DICTIONARY_BYTES / PageHasher.BYTES;
+      PatchWindow.MAX_DICTIONARY_BYTES / PageHasher.PAGE_BYTES;
 
   private final BitSet blocks = new BitSet();
-  private final List<PatchInstruction> steps = new ArrayList<>();
+  private final List<PatchInstruction> instructions = new ArrayList<>();
   private final NavigableSet<Long> dictionary = new TreeSet<>();
 
   /**
    * The ranges of the encoder's input buffer that were not found in the older version, and so must
    * be sent.
    */
-  private final List<PatchInstruction> fresh = new ArrayList<>();
+  private final List<PatchInstruction> newRanges = new ArrayList<>();
 
   private int newBytes;
 
@@ -56,34 +56,36 @@ final class PatchWindowBuilder {
    * A block to add to the patch window, with the instructions that produce it.
    *
    * @param start the block's offset in the encoder's input buffer
-   * @param near the pages of the older version that resemble the block's changed bytes
+   * @param dictionaryPages the pages of the older version that resemble the block's changed bytes
    */
-  record Block(int number, int start, List<PatchInstruction> steps, Set<Long> near) {}
+  record Block(
+      int number, int start, List<PatchInstruction> instructions, Set<Long> dictionaryPages) {}
 
   /**
    * Whether the block can be added without exceeding the patch window's size limits. An empty
    * window accepts any block.
    */
   boolean hasRoomFor(Block block, SnapshotGeometry geometry) {
-    long morePages = block.near().stream().filter(page -> !dictionary.contains(page)).count();
+    long additionalPages =
+        block.dictionaryPages().stream().filter(page -> !dictionary.contains(page)).count();
     return blocks.isEmpty()
-        || (newBytes + new PatchWindowHeader(List.of(), block.steps()).newBytes()
+        || (newBytes + new PatchWindowHeader(List.of(), block.instructions()).newBytes()
                 <= PatchWindow.maxNewBytes(geometry)
-            && dictionary.size() + morePages <= MAX_DICTIONARY_PAGES);
+            && dictionary.size() + additionalPages <= MAX_DICTIONARY_PAGES);
   }
 
   void add(Block block) {
     blocks.set(block.number());
-    int at = block.start();
-    for (PatchInstruction step : block.steps()) {
-      step.addTo(steps);
-      if (step.from() == PatchInstruction.NEW) {
-        new PatchInstruction(step.length(), at).addTo(fresh);
-        newBytes += step.length();
+    int offset = block.start();
+    for (PatchInstruction instruction : block.instructions()) {
+      instruction.addTo(instructions);
+      if (instruction.sourceOffset() == PatchInstruction.NEW) {
+        new PatchInstruction(instruction.length(), offset).addTo(newRanges);
+        newBytes += instruction.length();
       }
-      at += step.length();
+      offset += instruction.length();
     }
-    for (long page : block.near()) {
+    for (long page : block.dictionaryPages()) {
       if (dictionary.size() < MAX_DICTIONARY_PAGES) {
         dictionary.add(page);
       }
@@ -101,30 +103,35 @@ final class PatchWindowBuilder {
    * @param isFast whether to use a faster zstd level, which compresses less
    */
   byte[] compress(
-      byte[] plain, DeltaBase older, boolean isFast, PatchBuffers buffers, StopSignal stop)
+      byte[] plain, DeltaBase base, boolean isFast, PatchBuffers buffers, StopSignal stop)
       throws FailureException {
-    List<PatchInstruction> runs = new ArrayList<>();
+    List<PatchInstruction> dictionaryRuns = new ArrayList<>();
     dictionary.forEach(
-        page -> new PatchInstruction(PageHasher.BYTES, page * PageHasher.BYTES).addTo(runs));
-    PatchWindowHeader plan = new PatchWindowHeader(runs, steps);
+        page ->
+            new PatchInstruction(PageHasher.PAGE_BYTES, page * PageHasher.PAGE_BYTES)
+                .addTo(dictionaryRuns));
+    PatchWindowHeader header = new PatchWindowHeader(dictionaryRuns, instructions);
     if (newBytes == 0) {
-      return plan.encode(new byte[0], 0);
+      return header.encode(new byte[0], 0);
     }
     DeltaBaseReadBatch reads = new DeltaBaseReadBatch();
-    byte[] old = reads.addDictionary(plan, buffers);
-    reads.run(older, stop);
-    ByteBuffer input = ByteBuffer.wrap(buffers.fresh.zeros(newBytes));
-    fresh.forEach(run -> input.put(plain, (int) run.from(), run.length()));
-    int bound = (int) Zstd.compressBound(newBytes);
-    byte[] frame = buffers.frame.zeros(bound);
+    byte[] dictionaryBuffer = reads.addDictionary(header, buffers);
+    reads.run(base, stop);
+    ByteBuffer input = ByteBuffer.wrap(buffers.newBytes.zeros(newBytes));
+    newRanges.forEach(run -> input.put(plain, (int) run.sourceOffset(), run.length()));
+    int maxFrameBytes = (int) Zstd.compressBound(newBytes);
+    byte[] frame = buffers.frame.zeros(maxFrameBytes);
     int level = isFast ? FAST_LEVEL : LEVEL;
-    try (ZstdDictCompress loaded =
+    try (ZstdDictCompress zstdDictionary =
             new ZstdDictCompress(
-                old, 0, DeltaBaseReadBatch.DICTIONARY_START + plan.dictionaryBytes(), level);
+                dictionaryBuffer,
+                0,
+                DeltaBaseReadBatch.DICTIONARY_START + header.dictionaryBytes(),
+                level);
         ZstdCompressCtx zstd = new ZstdCompressCtx()) {
-      zstd.setLevel(level).setWindowLog(WINDOW_LOG).loadDict(loaded);
-      return plan.encode(
-          frame, zstd.compressByteArray(frame, 0, bound, input.array(), 0, newBytes));
+      zstd.setLevel(level).setWindowLog(WINDOW_LOG).loadDict(zstdDictionary);
+      return header.encode(
+          frame, zstd.compressByteArray(frame, 0, maxFrameBytes, input.array(), 0, newBytes));
     }
   }
 }

@@ -21,22 +21,22 @@ import java.util.List;
  *
  * @param dictionary the ranges of the older version that form the zstd dictionary
  */
-record PatchWindowHeader(List<PatchInstruction> dictionary, List<PatchInstruction> steps) {
-  private static final int KINDS = 4;
+record PatchWindowHeader(List<PatchInstruction> dictionary, List<PatchInstruction> instructions) {
+  private static final int KIND_COUNT = 4;
   private static final int DIGIT_BITS = 7;
   private static final int DIGIT_MASK = 0x7F;
-  private static final int MORE = 0x80;
+  private static final int CONTINUATION_BIT = 0x80;
 
   /**
    * The most patch instructions that a window may have per page of output. Each instruction can
    * make the receiver read a block of the older version, so a hostile sender could waste its time
    * with many. An honest encoder stays within this limit.
    */
-  private static final int MAX_STEPS_PER_PAGE = 3;
+  private static final int MAX_INSTRUCTIONS_PER_PAGE = 3;
 
   int newBytes() {
-    return steps.stream()
-        .filter(step -> step.from() == PatchInstruction.NEW)
+    return instructions.stream()
+        .filter(instruction -> instruction.sourceOffset() == PatchInstruction.NEW)
         .mapToInt(PatchInstruction::length)
         .sum();
   }
@@ -51,35 +51,40 @@ record PatchWindowHeader(List<PatchInstruction> dictionary, List<PatchInstructio
    */
   byte[] encode(byte[] frame, int length) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    write(out, dictionary.size());
-    long end = 0;
+    writeVarint(out, dictionary.size());
+    long previousEnd = 0;
     for (PatchInstruction run : dictionary) {
-      write(out, run.length());
-      end = writeDistance(out, run, end);
+      writeVarint(out, run.length());
+      previousEnd = writeDistance(out, run, previousEnd);
     }
-    end = 0;
-    for (PatchInstruction step : steps) {
-      write(out, (long) step.length() * KINDS + (step.isCopy() ? 0 : -step.from()));
-      end = step.isCopy() ? writeDistance(out, step, end) : end;
+    previousEnd = 0;
+    for (PatchInstruction instruction : instructions) {
+      writeVarint(
+          out,
+          (long) instruction.length() * KIND_COUNT
+              + (instruction.isCopy() ? 0 : -instruction.sourceOffset()));
+      previousEnd =
+          instruction.isCopy() ? writeDistance(out, instruction, previousEnd) : previousEnd;
     }
-    write(out, length);
-    int padded =
+    writeVarint(out, length);
+    int paddedLength =
         (out.size() + length + PatchWindow.PADDING - 1) / PatchWindow.PADDING * PatchWindow.PADDING;
-    return ByteBuffer.allocate(padded).put(out.toByteArray()).put(frame, 0, length).array();
+    return ByteBuffer.allocate(paddedLength).put(out.toByteArray()).put(frame, 0, length).array();
   }
 
-  private static long writeDistance(ByteArrayOutputStream out, PatchInstruction run, long end) {
-    long distance = run.from() - end;
-    write(out, (distance << 1) ^ (distance >> (Long.SIZE - 1)));
-    return run.from() + run.length();
+  private static long writeDistance(
+      ByteArrayOutputStream out, PatchInstruction run, long previousEnd) {
+    long distance = run.sourceOffset() - previousEnd;
+    writeVarint(out, (distance << 1) ^ (distance >> (Long.SIZE - 1)));
+    return run.sourceOffset() + run.length();
   }
 
-  private static void write(ByteArrayOutputStream out, long number) {
-    long left = number;
-    for (; left > DIGIT_MASK; left >>>= DIGIT_BITS) {
-      out.write((int) (left & DIGIT_MASK) | MORE);
+  private static void writeVarint(ByteArrayOutputStream out, long number) {
+    long remainingBits = number;
+    for (; remainingBits > DIGIT_MASK; remainingBits >>>= DIGIT_BITS) {
+      out.write((int) (remainingBits & DIGIT_MASK) | CONTINUATION_BIT);
     }
-    out.write((int) left);
+    out.write((int) remainingBits);
   }
 
   /**
@@ -90,57 +95,64 @@ record PatchWindowHeader(List<PatchInstruction> dictionary, List<PatchInstructio
   static PatchWindowHeader decode(ByteBuffer in, BlockSet blocks, ReuseGranularity reuse)
       throws MessageFormatException {
     require(blocks.bytes() <= PatchWindow.MAX_PLAIN_BYTES, "has too many blocks");
-    PatchWindowHeader plan =
-        new PatchWindowHeader(readDictionary(in), readSteps(in, (int) blocks.bytes()));
+    PatchWindowHeader header =
+        new PatchWindowHeader(readDictionary(in), readInstructions(in, (int) blocks.bytes()));
     require(
-        plan.newBytes() <= PatchWindow.maxNewBytes(blocks.geometry()), "has too many new bytes");
+        header.newBytes() <= PatchWindow.maxNewBytes(blocks.geometry()), "has too many new bytes");
     require(
-        reuse == ReuseGranularity.ANY_BYTES || plan.usesWholePages(), "uses parts of old pages");
-    int frameBytes = (int) read(in, in.capacity());
+        reuse == ReuseGranularity.ANY_BYTES || header.usesWholePages(), "uses parts of old pages");
+    int frameBytes = (int) readVarint(in, in.capacity());
     require(frameBytes <= in.remaining(), "ends too early");
     in.limit(in.position() + frameBytes);
-    return plan;
+    return header;
   }
 
   private static List<PatchInstruction> readDictionary(ByteBuffer in)
       throws MessageFormatException {
     List<PatchInstruction> runs = new ArrayList<>();
-    int room = PatchWindow.MAX_DICTIONARY_BYTES;
-    long end = 0;
-    for (long left = read(in, room / PageHasher.BYTES); left > 0; left--) {
-      PatchInstruction run = readCopy(in, (int) read(in, room), end);
+    int remainingBytes = PatchWindow.MAX_DICTIONARY_BYTES;
+    long previousEnd = 0;
+    for (long remainingRuns = readVarint(in, remainingBytes / PageHasher.PAGE_BYTES);
+        remainingRuns > 0;
+        remainingRuns--) {
+      PatchInstruction run = readCopy(in, (int) readVarint(in, remainingBytes), previousEnd);
       runs.add(run);
-      room -= run.length();
-      end = run.from() + run.length();
+      remainingBytes -= run.length();
+      previousEnd = run.sourceOffset() + run.length();
     }
     return runs;
   }
 
-  private static List<PatchInstruction> readSteps(ByteBuffer in, int bytes)
+  private static List<PatchInstruction> readInstructions(ByteBuffer in, int bytes)
       throws MessageFormatException {
-    List<PatchInstruction> steps = new ArrayList<>();
-    long end = 0;
-    for (int left = bytes; left > 0; left -= steps.get(steps.size() - 1).length()) {
-      require(steps.size() < MAX_STEPS_PER_PAGE * PageHasher.count(bytes), "has too many steps");
-      long number = read(in, (long) left * KINDS + KINDS - 1);
-      int length = (int) (number / KINDS);
-      long kind = -(number % KINDS);
+    List<PatchInstruction> instructions = new ArrayList<>();
+    long previousEnd = 0;
+    for (int remainingBytes = bytes;
+        remainingBytes > 0;
+        remainingBytes -= instructions.get(instructions.size() - 1).length()) {
+      require(
+          instructions.size() < MAX_INSTRUCTIONS_PER_PAGE * PageHasher.pageCount(bytes),
+          "has too many steps");
+      long number = readVarint(in, (long) remainingBytes * KIND_COUNT + KIND_COUNT - 1);
+      int length = (int) (number / KIND_COUNT);
+      long kind = -(number % KIND_COUNT);
       require(length > 0 && kind >= PatchInstruction.NEW, "has an unknown step");
-      PatchInstruction step =
-          kind == 0 ? readCopy(in, length, end) : new PatchInstruction(length, kind);
-      end = step.isCopy() ? step.from() + length : end;
-      steps.add(step);
+      PatchInstruction instruction =
+          kind == 0 ? readCopy(in, length, previousEnd) : new PatchInstruction(length, kind);
+      previousEnd = instruction.isCopy() ? instruction.sourceOffset() + length : previousEnd;
+      instructions.add(instruction);
     }
-    return steps;
+    return instructions;
   }
 
-  private static PatchInstruction readCopy(ByteBuffer in, int length, long end)
+  private static PatchInstruction readCopy(ByteBuffer in, int length, long previousEnd)
       throws MessageFormatException {
-    long number = read(in, 2 * SnapshotGeometry.MAX_SIZE_BYTES);
-    long from = end + ((number >>> 1) ^ -(number & 1));
+    long number = readVarint(in, 2 * SnapshotGeometry.MAX_SIZE_BYTES);
+    long sourceOffset = previousEnd + ((number >>> 1) ^ -(number & 1));
     require(
-        from >= 0 && from + length <= SnapshotGeometry.MAX_SIZE_BYTES, "reads outside of any disk");
-    return new PatchInstruction(length, from);
+        sourceOffset >= 0 && sourceOffset + length <= SnapshotGeometry.MAX_SIZE_BYTES,
+        "reads outside of any disk");
+    return new PatchInstruction(length, sourceOffset);
   }
 
   /**
@@ -149,31 +161,33 @@ record PatchWindowHeader(List<PatchInstruction> dictionary, List<PatchInstructio
    * could guess its content piece by piece.
    */
   private boolean usesWholePages() {
-    int at = 0;
-    for (PatchInstruction step : steps) {
-      if (step.isCopy() && (at | step.from() | step.length()) % PageHasher.BYTES != 0) {
+    int offset = 0;
+    for (PatchInstruction instruction : instructions) {
+      if (instruction.isCopy()
+          && (offset | instruction.sourceOffset() | instruction.length()) % PageHasher.PAGE_BYTES
+              != 0) {
         return false;
       }
-      at += step.length();
+      offset += instruction.length();
     }
     return dictionary.isEmpty();
   }
 
-  private static long read(ByteBuffer in, long most) throws MessageFormatException {
+  private static long readVarint(ByteBuffer in, long max) throws MessageFormatException {
     long number = 0;
-    int digit = MORE;
-    for (int shift = 0; digit >= MORE; shift += DIGIT_BITS) {
+    int digit = CONTINUATION_BIT;
+    for (int shift = 0; digit >= CONTINUATION_BIT; shift += DIGIT_BITS) {
       require(in.hasRemaining() && shift < Long.SIZE - DIGIT_BITS - 1, "has a malformed number");
       digit = Byte.toUnsignedInt(in.get());
       number |= (long) (digit & DIGIT_MASK) << shift;
     }
-    require(number <= most, "exceeds a limit");
+    require(number <= max, "exceeds a limit");
     return number;
   }
 
-  private static void require(boolean holds, String complaint) throws MessageFormatException {
-    if (!holds) {
-      throw new MessageFormatException("a unit of the patch " + complaint);
+  private static void require(boolean condition, String problem) throws MessageFormatException {
+    if (!condition) {
+      throw new MessageFormatException("a unit of the patch " + problem);
     }
   }
 }

@@ -71,7 +71,7 @@ public record BlockReadRequest(String sessionId, long number, int segment, Strin
   }
 
   /** Derives the encryption key for the response's {@link SealedChannel} from the session key. */
-  public byte[] answerKey(byte[] sessionKey) {
+  public byte[] responseKey(byte[] sessionKey) {
     return derive(sessionKey, "answer");
   }
 
@@ -86,16 +86,16 @@ public record BlockReadRequest(String sessionId, long number, int segment, Strin
    * @throws FailureException with {@code UNSUPPORTED} if the request names invalid blocks, too
    *     many, or blocks without data
    */
-  public void answer(
-      Disk disk, SealedChannel channel, TransferMode transfer, SegmentSender.Meter meter)
+  public void respond(
+      Disk disk, SealedChannel channel, TransferMode transferMode, SegmentSender.Meter meter)
       throws FailureException {
-    BlockSet blocks = blocks(disk.geometry());
+    BlockSet blocks = parseBlocks(disk.geometry());
     BlockHashes hashes = disk.hashes(segment);
     if (!blocks.without(hashes.blocks().toBitSet()).isEmpty()) {
       throw new FailureException(FailureCode.UNSUPPORTED, "the request names blocks without data");
     }
     channel.send(SealedChannel.Kind.BLOCK_LIST, hashes.encode());
-    SegmentSender.sendBlocks(disk, blocks, channel, transfer, meter);
+    SegmentSender.sendBlocks(disk, blocks, channel, transferMode, meter);
   }
 
   /**
@@ -105,12 +105,13 @@ public record BlockReadRequest(String sessionId, long number, int segment, Strin
    *     or with {@code TRANSFER_CORRUPT} if a message was altered
    * @throws RefusedByPeerException if the agent refuses the request
    */
-  public void receive(DiskHashes disk, SealedChannel channel, SegmentWriter writer)
+  public void receive(DiskHashes diskHashes, SealedChannel channel, SegmentWriter writer)
       throws FailureException {
-    BlockSet blocks = blocks(disk.geometry());
-    BlockHashes hashes = channel.receiveHashes(disk.geometry(), segment);
-    disk.require(hashes);
-    try (VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(disk.geometry().blockSizeBytes())) {
+    BlockSet blocks = parseBlocks(diskHashes.geometry());
+    BlockHashes hashes = channel.receiveHashes(diskHashes.geometry(), segment);
+    diskHashes.require(hashes);
+    try (VerifiedBlockBuffer buffer =
+        new VerifiedBlockBuffer(diskHashes.geometry().blockSizeBytes())) {
       for (int block : blocks.numbers()) {
         var unused =
             channel.receiveBlock(
@@ -120,7 +121,7 @@ public record BlockReadRequest(String sessionId, long number, int segment, Strin
     }
   }
 
-  private BlockSet blocks(SnapshotGeometry geometry) throws FailureException {
+  private BlockSet parseBlocks(SnapshotGeometry geometry) throws FailureException {
     try {
       if (segment >= geometry.segmentCount()) {
         throw new MessageFormatException("the disk has no segment " + segment);

@@ -57,32 +57,33 @@ public final class ChannelSegmentSource implements SegmentSource {
    * sender is allowed to read the older version: the sender learns that version's fingerprints, and
    * the patch can refer to any of its bytes.
    *
-   * @param applying the stop signal to check while a patch window is applied
+   * @param applyStop the stop signal to check while a patch window is applied
    * @throws FailureException with {@code UNSUPPORTED} if the sender violates the protocol, or with
    *     {@code TRANSFER_CORRUPT} if a message was altered
    */
-  public void patch(
+  public void receivePatch(
       SegmentReceiver receiver,
-      DeltaBase older,
-      PageHasher pages,
+      DeltaBase base,
+      PageHasher pageHasher,
       PatchBuffers.Lender lender,
-      StopSignal applying)
+      StopSignal applyStop)
       throws FailureException {
-    BlockSet open = receiver.missing();
-    FingerprintResponder answers =
-        new FingerprintResponder(older, pages, ReuseGranularity.ANY_BYTES, channel.whileWorking());
-    PatchApplier applier = new PatchApplier(older, ReuseGranularity.ANY_BYTES, applying);
-    channel.send(Kind.WANT_UNITS, open.bitmap().getBytes(StandardCharsets.US_ASCII));
+    BlockSet pendingBlocks = receiver.missing();
+    FingerprintResponder responder =
+        new FingerprintResponder(
+            base, pageHasher, ReuseGranularity.ANY_BYTES, channel.keepAliveSignal());
+    PatchApplier applier = new PatchApplier(base, ReuseGranularity.ANY_BYTES, applyStop);
+    channel.send(Kind.WANT_UNITS, pendingBlocks.bitmap().getBytes(StandardCharsets.US_ASCII));
     try {
-      for (Optional<PatchWindow> next = nextUnit(answers);
-          next.isPresent();
-          next = nextUnit(answers)) {
-        if (!next.get().blocks().without(open.toBitSet()).isEmpty()) {
+      for (Optional<PatchWindow> window = nextWindow(responder);
+          window.isPresent();
+          window = nextWindow(responder)) {
+        if (!window.get().blocks().without(pendingBlocks.toBitSet()).isEmpty()) {
           throw new MessageFormatException("a unit has blocks that are not wanted");
         }
-        open = open.without(next.get().blocks().toBitSet());
-        meter.transferred(next.get().bytes().length);
-        var unused = receiver.apply(next.get(), applier, lender);
+        pendingBlocks = pendingBlocks.without(window.get().blocks().toBitSet());
+        meter.transferred(window.get().bytes().length);
+        var unused = receiver.apply(window.get(), applier, lender);
       }
     } catch (MessageFormatException e) {
       throw SealedChannel.malformed(e);
@@ -93,22 +94,22 @@ public final class ChannelSegmentSource implements SegmentSource {
    * Returns the next patch window, or empty at the end of the patch. Answers the sender's
    * fingerprint requests while waiting.
    */
-  private Optional<PatchWindow> nextUnit(FingerprintResponder answers)
+  private Optional<PatchWindow> nextWindow(FingerprintResponder responder)
       throws FailureException, MessageFormatException {
     SnapshotGeometry geometry = hashes.blocks().geometry();
     int maxBytes = PatchWindow.maxBytes(geometry) + hashes.blocks().encode().length;
-    Message next = channel.receive(maxBytes);
-    for (; next.kind() == Kind.QUESTION; next = channel.receive(maxBytes)) {
-      byte[] answer = answers.respond(next.bytes());
-      channel.send(Kind.ANSWER, answer);
-      meter.transferred(answer.length);
+    Message message = channel.receive(maxBytes);
+    for (; message.kind() == Kind.QUESTION; message = channel.receive(maxBytes)) {
+      byte[] response = responder.respond(message.bytes());
+      channel.send(Kind.ANSWER, response);
+      meter.transferred(response.length);
     }
-    if (next.kind() != Kind.UNIT) {
-      throw SealedChannel.unexpected(next.kind());
+    if (message.kind() != Kind.UNIT) {
+      throw SealedChannel.unexpected(message.kind());
     }
-    return next.bytes().length == 0
+    return message.bytes().length == 0
         ? Optional.empty()
-        : Optional.of(PatchWindow.decode(geometry, hashes.blocks().segment(), next.bytes()));
+        : Optional.of(PatchWindow.decode(geometry, hashes.blocks().segment(), message.bytes()));
   }
 
   /**
@@ -117,7 +118,7 @@ public final class ChannelSegmentSource implements SegmentSource {
    * @param message the short payload of that message
    * @throws FailureException if the connection breaks or times out
    */
-  public void done(byte[] message) throws FailureException {
+  public void sendDone(byte[] message) throws FailureException {
     channel.send(Kind.DONE, message);
   }
 
@@ -131,19 +132,19 @@ public final class ChannelSegmentSource implements SegmentSource {
   }
 
   @Override
-  public LinkSpeedEstimator.Sample fetch(BlockSet wanted, BlockConsumer arrivals)
+  public LinkSpeedEstimator.Sample fetch(BlockSet blocks, BlockConsumer consumer)
       throws FailureException {
-    channel.send(Kind.WANT_BLOCKS, wanted.bitmap().getBytes(StandardCharsets.US_ASCII));
-    LinkSpeedEstimator.Sample all = LinkSpeedEstimator.Sample.NONE;
-    for (int block : wanted.numbers()) {
-      all =
-          all.plus(
+    channel.send(Kind.WANT_BLOCKS, blocks.bitmap().getBytes(StandardCharsets.US_ASCII));
+    LinkSpeedEstimator.Sample total = LinkSpeedEstimator.Sample.NONE;
+    for (int block : blocks.numbers()) {
+      total =
+          total.plus(
               channel.receiveBlock(
                   block,
-                  wanted.length(block),
-                  (number, frame) -> arrivals.accept(number, counted(frame))));
+                  blocks.length(block),
+                  (number, frame) -> consumer.accept(number, metered(frame))));
     }
-    return all;
+    return total;
   }
 
   /**
@@ -151,9 +152,9 @@ public final class ChannelSegmentSource implements SegmentSource {
    * writer saves this count with the block, so that an interrupted transfer can resume with the
    * right total.
    */
-  private VerifiedBlockBuffer.FrameReader counted(VerifiedBlockBuffer.FrameReader frame) {
-    return into -> {
-      int length = frame.readInto(into);
+  private VerifiedBlockBuffer.FrameReader metered(VerifiedBlockBuffer.FrameReader frame) {
+    return buffer -> {
+      int length = frame.readInto(buffer);
       meter.transferred(length);
       return length;
     };

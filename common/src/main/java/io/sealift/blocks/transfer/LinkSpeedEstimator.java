@@ -15,21 +15,21 @@ public final class LinkSpeedEstimator {
    * blocks instead of a patch. For comparison, one CPU core decrypts, compresses and encrypts at
    * about four times this rate.
    */
-  public static final long FAST = 32_000_000;
+  public static final long FAST_BYTES_PER_SECOND = 32_000_000;
 
   /** The minimum duration of a valid speed measurement. Shorter ones mostly reflect CPU load. */
-  private static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long MIN_SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /**
    * How long the result "this link is fast" stays valid. The result "slow" never expires, because
    * measuring again would send whole blocks over the slow link instead of a patch.
    */
-  private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long FAST_RESULT_TTL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private record Measured(boolean isSlow, long atNanos) {}
 
   private final Time time;
-  private volatile Optional<Measured> measured = Optional.empty();
+  private volatile Optional<Measured> lastMeasurement = Optional.empty();
 
   public LinkSpeedEstimator(Time time) {
     this.time = time;
@@ -38,24 +38,24 @@ public final class LinkSpeedEstimator {
   /**
    * Chooses between a patch and whole blocks for one transfer over this link.
    *
-   * @param transfer the mode that the user chose
+   * @param transferMode the mode that the user chose
    * @param maxBytesPerSecond the transfer's rate limit, or {@link Long#MAX_VALUE}
    */
-  public SendMode sendMode(TransferMode transfer, long maxBytesPerSecond) {
-    if (transfer != TransferMode.AUTO) {
-      return transfer == TransferMode.COMPACT ? SendMode.PATCH : SendMode.UNCHANGED;
+  public SendMode sendMode(TransferMode transferMode, long maxBytesPerSecond) {
+    if (transferMode != TransferMode.AUTO) {
+      return transferMode == TransferMode.COMPACT ? SendMode.PATCH : SendMode.UNCHANGED;
     }
-    if (maxBytesPerSecond < FAST) {
+    if (maxBytesPerSecond < FAST_BYTES_PER_SECOND) {
       return SendMode.PATCH;
     }
-    return measured
-        .filter(last -> last.isSlow() || time.nanoTime() - last.atNanos() < KEPT_NANOS)
+    return lastMeasurement
+        .filter(last -> last.isSlow() || time.nanoTime() - last.atNanos() < FAST_RESULT_TTL_NANOS)
         .map(last -> last.isSlow() ? SendMode.PATCH : SendMode.UNCHANGED)
         .orElse(SendMode.UNKNOWN);
   }
 
-  void measured(boolean isSlow) {
-    measured = Optional.of(new Measured(isSlow, time.nanoTime()));
+  void recordMeasurement(boolean isSlow) {
+    lastMeasurement = Optional.of(new Measured(isSlow, time.nanoTime()));
   }
 
   /**
@@ -68,7 +68,8 @@ public final class LinkSpeedEstimator {
     public static final Sample NONE = new Sample(0, 0);
 
     boolean isSlow() {
-      return nanos > MIN_NANOS && nanos > bytes * (TimeUnit.SECONDS.toNanos(1) / (double) FAST);
+      return nanos > MIN_SAMPLE_NANOS
+          && nanos > bytes * (TimeUnit.SECONDS.toNanos(1) / (double) FAST_BYTES_PER_SECOND);
     }
 
     public Sample plus(Sample other) {

@@ -39,10 +39,10 @@ public final class SealedChannel implements AutoCloseable {
    * The keep-alive interval. It is far below the minute after which a silent connection counts as
    * broken.
    */
-  private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long KEEP_ALIVE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** The longest wait for the peer's next message. Keep-alives do not extend it. */
-  private static final Duration MAX_WORK = Duration.ofMinutes(15);
+  private static final Duration DEFAULT_MESSAGE_TIMEOUT = Duration.ofMinutes(15);
 
   /**
    * Reads and writes the raw bytes of the underlying connection. Each call fails if the connection
@@ -59,12 +59,12 @@ public final class SealedChannel implements AutoCloseable {
     void write(ByteBuffer frame) throws FailureException;
 
     /**
-     * Reads exactly {@code length} bytes. While blocked, it polls {@code waiting}, which may send
+     * Reads exactly {@code length} bytes. While blocked, it polls {@code stop}, which may send
      * keep-alives on this connection.
      *
-     * @throws FailureException if the connection ends or times out, or {@code waiting} throws it
+     * @throws FailureException if the connection ends or times out, or {@code stop} throws it
      */
-    void read(byte[] into, int length, StopSignal waiting) throws FailureException;
+    void read(byte[] buffer, int length, StopSignal stop) throws FailureException;
 
     /**
      * Whether the peer has sent bytes that are not read yet, such as a refusal of the transfer.
@@ -113,37 +113,41 @@ public final class SealedChannel implements AutoCloseable {
   record Message(Kind kind, byte[] bytes) {}
 
   /**
-   * Describes a received message that is still encrypted, in the buffer {@link #arrived}.
+   * Describes a received message that is still encrypted, in the buffer {@link #receiveBuffer}.
    *
    * @param nanos how long its body took to arrive, for measuring the link's speed
    */
   private record Frame(Kind kind, int length, long nanos) {}
 
   final Time time;
-  private final ByteTransport wire;
+  private final ByteTransport transport;
   private final TransferCipher cipher;
   private final StopSignal stop;
-  private final Duration maxWork;
-  private byte[] arrived = {};
+  private final Duration messageTimeout;
+  private byte[] receiveBuffer = {};
   private LongConsumer storedListener = bytes -> {};
-  private long awaitedNanos;
+  private long waitStartNanos;
   private long lastSentNanos;
 
   // Double buffering: one array is filled while the connection sends the other.
-  private byte[] filled = {};
-  private byte[] sending = {};
+  private byte[] idleSendBuffer = {};
+  private byte[] activeSendBuffer = {};
 
   /** Creates a channel. Closing it closes the cipher, but not the underlying connection. */
-  public SealedChannel(Time time, ByteTransport wire, TransferCipher cipher, StopSignal stop) {
-    this(time, wire, cipher, stop, MAX_WORK);
+  public SealedChannel(Time time, ByteTransport transport, TransferCipher cipher, StopSignal stop) {
+    this(time, transport, cipher, stop, DEFAULT_MESSAGE_TIMEOUT);
   }
 
   SealedChannel(
-      Time time, ByteTransport wire, TransferCipher cipher, StopSignal stop, Duration maxWork) {
+      Time time,
+      ByteTransport transport,
+      TransferCipher cipher,
+      StopSignal stop,
+      Duration messageTimeout) {
     this.time = time;
     this.lastSentNanos = time.nanoTime();
-    this.maxWork = maxWork;
-    this.wire = wire;
+    this.messageTimeout = messageTimeout;
+    this.transport = transport;
     this.cipher = cipher;
     this.stop = stop;
   }
@@ -153,18 +157,21 @@ public final class SealedChannel implements AutoCloseable {
   }
 
   void sendBlock(int block, byte[] plain, int length) throws FailureException {
-    byte[] frame = filled.length < frameLength(length) ? new byte[frameLength(length)] : filled;
-    filled = sending;
-    sending = frame;
+    byte[] frame =
+        idleSendBuffer.length < frameLength(length)
+            ? new byte[frameLength(length)]
+            : idleSendBuffer;
+    idleSendBuffer = activeSendBuffer;
+    activeSendBuffer = frame;
     send(Kind.BLOCK, block, plain, length, frame);
   }
 
   private void send(Kind kind, int block, byte[] plain, int length, byte[] frame)
       throws FailureException {
-    byte[] associated = associated(kind, length, block);
-    System.arraycopy(associated, 0, frame, 0, HEADER_BYTES);
-    cipher.seal(associated, plain, length, frame, HEADER_BYTES);
-    wire.write(ByteBuffer.wrap(frame).position(frameLength(length)));
+    byte[] associatedData = associatedData(kind, length, block);
+    System.arraycopy(associatedData, 0, frame, 0, HEADER_BYTES);
+    cipher.seal(associatedData, plain, length, frame, HEADER_BYTES);
+    transport.write(ByteBuffer.wrap(frame).position(frameLength(length)));
     lastSentNanos = time.nanoTime();
   }
 
@@ -172,7 +179,7 @@ public final class SealedChannel implements AutoCloseable {
     return HEADER_BYTES + length + TransferCipher.TAG_LENGTH;
   }
 
-  private static byte[] associated(Kind kind, int length, int block) {
+  private static byte[] associatedData(Kind kind, int length, int block) {
     return ByteBuffer.allocate(HEADER_BYTES + Integer.BYTES)
         .put((byte) kind.code)
         .putInt(length)
@@ -198,13 +205,13 @@ public final class SealedChannel implements AutoCloseable {
    *
    * @throws FailureException if the connection breaks or times out
    */
-  public void stored(long bytes) throws FailureException {
+  public void sendStoredBytes(long bytes) throws FailureException {
     send(Kind.STORED, ByteBuffer.allocate(Long.BYTES).putLong(bytes).array());
   }
 
   /**
-   * Sets the listener for the progress that the peer reports with {@link #stored}. It is called
-   * while this side reads.
+   * Sets the listener for the progress that the peer reports with {@link #sendStoredBytes}. It is
+   * called while this side reads.
    */
   public void onStored(LongConsumer listener) {
     storedListener = listener;
@@ -220,13 +227,13 @@ public final class SealedChannel implements AutoCloseable {
    * limit is the larger of {@code maxBytes} and {@link #MAX_MESSAGE_BYTES}.
    */
   Message receive(int maxBytes) throws FailureException {
-    Frame frame = next(maxBytes);
+    Frame frame = nextFrame(maxBytes);
     return new Message(frame.kind(), open(frame));
   }
 
   /** Receives a message that must be of this kind. */
   byte[] receive(Kind kind, int maxBytes) throws FailureException {
-    Frame frame = next(maxBytes);
+    Frame frame = nextFrame(maxBytes);
     byte[] message = open(frame);
     if (frame.kind() != kind) {
       throw unexpected(frame.kind());
@@ -244,21 +251,21 @@ public final class SealedChannel implements AutoCloseable {
   }
 
   /**
-   * Receives the next message as block number {@code block}, and passes it to {@code arrivals}.
+   * Receives the next message as block number {@code block}, and passes it to {@code consumer}.
    *
    * @param length the block's uncompressed size, which the message must not exceed
    * @return the message's size and transfer time, for measuring the link's speed
    */
   LinkSpeedEstimator.Sample receiveBlock(
-      int block, int length, SegmentSource.BlockConsumer arrivals) throws FailureException {
-    Frame frame = next(length);
+      int block, int length, SegmentSource.BlockConsumer consumer) throws FailureException {
+    Frame frame = nextFrame(length);
     if (frame.kind() != Kind.BLOCK || frame.length() > length) {
-      throw altered();
+      throw corruptMessage();
     }
-    arrivals.accept(
+    consumer.accept(
         block,
-        into -> {
-          open(frame, block, into);
+        buffer -> {
+          open(frame, block, buffer);
           return frame.length();
         });
     return new LinkSpeedEstimator.Sample(frame.length(), frame.nanos());
@@ -267,20 +274,20 @@ public final class SealedChannel implements AutoCloseable {
   /** Throws if the receiver has refused the transfer. A sender calls this between two blocks. */
   void requireNoRefusal() throws FailureException {
     stop.check();
-    awaitedNanos = time.nanoTime();
-    while (wire.hasInput()) {
+    waitStartNanos = time.nanoTime();
+    while (transport.hasInput()) {
       requireProgress();
       Frame frame = read(MAX_MESSAGE_BYTES);
-      if (!isWait(frame)) {
-        throw altered();
+      if (!consumeControlFrame(frame)) {
+        throw corruptMessage();
       }
     }
   }
 
-  private Frame next(int maxBytes) throws FailureException {
-    awaitedNanos = time.nanoTime();
+  private Frame nextFrame(int maxBytes) throws FailureException {
+    waitStartNanos = time.nanoTime();
     Frame frame = read(maxBytes);
-    while (isWait(frame)) {
+    while (consumeControlFrame(frame)) {
       requireProgress();
       frame = read(maxBytes);
     }
@@ -292,10 +299,11 @@ public final class SealedChannel implements AutoCloseable {
    * waiting forever, by sending keep-alives or a trickle of bytes.
    */
   private void requireProgress() throws FailureException {
-    if (time.nanoTime() - awaitedNanos >= maxWork.toNanos()) {
+    if (time.nanoTime() - waitStartNanos >= messageTimeout.toNanos()) {
       throw new FailureException(
           FailureCode.SOURCE_UNREACHABLE,
-          "the other side has made no progress for %d minutes".formatted(maxWork.toMinutes()));
+          "the other side has made no progress for %d minutes"
+              .formatted(messageTimeout.toMinutes()));
     }
   }
 
@@ -303,7 +311,7 @@ public final class SealedChannel implements AutoCloseable {
    * Consumes a keep-alive or progress message, and returns true. Throws if the message is a
    * refusal, and returns false for all other kinds.
    */
-  private boolean isWait(Frame frame) throws FailureException {
+  private boolean consumeControlFrame(Frame frame) throws FailureException {
     if (frame.kind() != Kind.WAIT && frame.kind() != Kind.STORED && frame.kind() != Kind.REFUSAL) {
       return false;
     }
@@ -324,32 +332,32 @@ public final class SealedChannel implements AutoCloseable {
   private Frame read(int maxBytes) throws FailureException {
     stop.check();
     byte[] header = new byte[HEADER_BYTES];
-    wire.read(header, HEADER_BYTES, stop);
-    long began = time.nanoTime();
+    transport.read(header, HEADER_BYTES, stop);
+    long startNanos = time.nanoTime();
     Kind kind =
         Arrays.stream(Kind.values())
-            .filter(each -> each.code == header[0])
+            .filter(candidate -> candidate.code == header[0])
             .findFirst()
-            .orElseThrow(SealedChannel::altered);
+            .orElseThrow(SealedChannel::corruptMessage);
     int length = ByteBuffer.wrap(header).getInt(1);
     if (length < 0 || length > Math.max(maxBytes, MAX_MESSAGE_BYTES)) {
-      throw altered();
+      throw corruptMessage();
     }
-    if (arrived.length < length + TransferCipher.TAG_LENGTH) {
-      arrived = new byte[length + TransferCipher.TAG_LENGTH];
+    if (receiveBuffer.length < length + TransferCipher.TAG_LENGTH) {
+      receiveBuffer = new byte[length + TransferCipher.TAG_LENGTH];
     }
     // Send keep-alives while receiving a large message. On a slow link that can take minutes,
     // and the peer, which has finished writing, would time out waiting for our response.
-    StopSignal waiting =
-        kind == Kind.BLOCK || kind == Kind.UNIT || kind == Kind.ANSWER ? whileWorking() : stop;
-    wire.read(
-        arrived,
+    StopSignal stopSignal =
+        kind == Kind.BLOCK || kind == Kind.UNIT || kind == Kind.ANSWER ? keepAliveSignal() : stop;
+    transport.read(
+        receiveBuffer,
         length + TransferCipher.TAG_LENGTH,
         () -> {
-          waiting.check();
+          stopSignal.check();
           requireProgress();
         });
-    return new Frame(kind, length, time.nanoTime() - began);
+    return new Frame(kind, length, time.nanoTime() - startNanos);
   }
 
   private byte[] open(Frame frame) throws FailureException {
@@ -360,8 +368,11 @@ public final class SealedChannel implements AutoCloseable {
 
   private void open(Frame frame, int block, byte[] plain) throws FailureException {
     if (!cipher.open(
-        associated(frame.kind(), frame.length(), block), arrived, frame.length(), plain)) {
-      throw altered();
+        associatedData(frame.kind(), frame.length(), block),
+        receiveBuffer,
+        frame.length(),
+        plain)) {
+      throw corruptMessage();
     }
   }
 
@@ -369,16 +380,16 @@ public final class SealedChannel implements AutoCloseable {
    * Returns a stop signal for long work between two messages. Checking it also sends keep-alives,
    * so that the peer does not time out.
    */
-  public StopSignal whileWorking() {
+  public StopSignal keepAliveSignal() {
     return () -> {
       stop.check();
-      if (time.nanoTime() - lastSentNanos > SILENT_NANOS) {
+      if (time.nanoTime() - lastSentNanos > KEEP_ALIVE_INTERVAL_NANOS) {
         send(Kind.WAIT, new byte[0]);
       }
     };
   }
 
-  private static FailureException altered() {
+  private static FailureException corruptMessage() {
     return new FailureException(FailureCode.TRANSFER_CORRUPT, "a message was altered on its way");
   }
 

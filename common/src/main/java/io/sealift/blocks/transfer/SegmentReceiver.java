@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * methods in order, cheapest first:
  *
  * <ol>
- *   <li>{@link #take}: blocks of an interrupted attempt, and equal blocks of the older version.
+ *   <li>{@link #reuseLocalBlocks}: blocks of an interrupted attempt, and equal blocks of the older
+ *       version.
  *   <li>{@link #apply}: the windows of a patch.
  *   <li>{@link #fetch}: whole blocks.
  * </ol>
@@ -46,7 +47,7 @@ public final class SegmentReceiver {
    * The number of slow measurements needed before a link counts as slow. One is not enough, because
    * a busy CPU can delay a block.
    */
-  private static final int MEASUREMENTS = 2;
+  private static final int REQUIRED_SLOW_SAMPLES = 2;
 
   private final Time time;
   private final BlockHashes hashes;
@@ -62,7 +63,7 @@ public final class SegmentReceiver {
    * The blocks written so far. The set has a separate lock, so that a thread that applies a patch
    * window does not block other threads from picking their next blocks.
    */
-  private final BitSet written = new BitSet();
+  private final BitSet writtenBlocks = new BitSet();
 
   /**
    * Prepares to receive the blocks with these hashes.
@@ -85,8 +86,8 @@ public final class SegmentReceiver {
 
   /** The blocks that are not written yet. */
   public BlockSet missing() {
-    synchronized (written) {
-      return blocks.without(written);
+    synchronized (writtenBlocks) {
+      return blocks.without(writtenBlocks);
     }
   }
 
@@ -96,26 +97,30 @@ public final class SegmentReceiver {
    * @throws FailureException if the writer fails, the work is stopped, or the store or key service
    *     has an outage; a block that does not match is no failure
    */
-  public void take(LocalBlockSource local) throws FailureException {
-    take(local, BlockCheckCache.NONE);
+  public void reuseLocalBlocks(LocalBlockSource localSource) throws FailureException {
+    reuseLocalBlocks(localSource, BlockCheckCache.NONE);
   }
 
   /**
-   * Like {@link #take(LocalBlockSource)}, but does not repeat the checks that {@code checks}
-   * remembers.
+   * Like {@link #reuseLocalBlocks(LocalBlockSource)}, but does not repeat the checks that {@code
+   * checkCache} remembers.
    *
-   * @throws FailureException as {@link #take(LocalBlockSource)} does
+   * @throws FailureException as {@link #reuseLocalBlocks(LocalBlockSource)} does
    */
-  public void take(LocalBlockSource local, BlockCheckCache checks) throws FailureException {
+  public void reuseLocalBlocks(LocalBlockSource localSource, BlockCheckCache checkCache)
+      throws FailureException {
     lock();
     try {
-      for (int block : local.candidates(hashes).and(missing().toBitSet()).numbers()) {
+      for (int block : localSource.candidates(hashes).and(missing().toBitSet()).numbers()) {
         stop.check();
         // Check the block itself, instead of trusting its stored hash. Another region could have
         // forged both, if it has the older version's data key and can write to its bucket.
         if (buffer.tryLoad(
-            hashes, block, into -> local.readFrame(blocks.segment(), block, into), checks)) {
-          write();
+            hashes,
+            block,
+            frameBuffer -> localSource.readFrame(blocks.segment(), block, frameBuffer),
+            checkCache)) {
+          writeBufferedBlock();
         }
       }
     } finally {
@@ -126,23 +131,23 @@ public final class SegmentReceiver {
   /**
    * Returns whether the missing blocks should come as a patch.
    *
-   * @param way the send mode chosen so far. If it is {@code UNKNOWN}, some blocks are fetched to
-   *     measure the link
+   * @param sendMode the send mode chosen so far. If it is {@code UNKNOWN}, some blocks are fetched
+   *     to measure the link
    * @throws FailureException as {@link SegmentSource#fetch} does, while the link is measured
    */
   public boolean wantsPatch(
-      SegmentSource source, LinkSpeedEstimator link, LinkSpeedEstimator.SendMode way)
+      SegmentSource source, LinkSpeedEstimator linkSpeed, LinkSpeedEstimator.SendMode sendMode)
       throws FailureException {
-    boolean isSlow = way != LinkSpeedEstimator.SendMode.UNCHANGED;
-    if (way == LinkSpeedEstimator.SendMode.UNKNOWN) {
-      for (int i = 0; i < MEASUREMENTS && isSlow; i++) {
+    boolean isSlow = sendMode != LinkSpeedEstimator.SendMode.UNCHANGED;
+    if (sendMode == LinkSpeedEstimator.SendMode.UNKNOWN) {
+      for (int i = 0; i < REQUIRED_SLOW_SAMPLES && isSlow; i++) {
         Optional<LinkSpeedEstimator.Sample> sample = measure(source);
         if (sample.isEmpty()) {
           return false;
         }
         isSlow = sample.get().isSlow();
       }
-      link.measured(isSlow);
+      linkSpeed.recordMeasurement(isSlow);
     }
     return isSlow && !missing().isEmpty();
   }
@@ -173,14 +178,14 @@ public final class SegmentReceiver {
    * @throws FailureException if the writer fails, the work is stopped, or the store or key service
    *     has an outage; a block that does not match is no failure
    */
-  public boolean apply(PatchWindow unit, PatchApplier applier, PatchBuffers.Lender lender)
+  public boolean apply(PatchWindow window, PatchApplier applier, PatchBuffers.Lender lender)
       throws FailureException {
     lock();
     try {
       lender.lend(
           buffers -> {
             try {
-              writeMatching(unit.blocks(), applier.apply(unit, buffers));
+              writeMatching(window.blocks(), applier.apply(window, buffers));
             } catch (MessageFormatException e) {
               LOGGER
                   .atWarn()
@@ -188,24 +193,25 @@ public final class SegmentReceiver {
                   .log("a unit is refused, fetching its blocks whole");
             }
           });
-      return missing().and(unit.blocks().toBitSet()).isEmpty();
+      return missing().and(window.blocks().toBitSet()).isEmpty();
     } finally {
       lock.unlock();
     }
   }
 
-  private void writeMatching(BlockSet part, byte[] all) throws FailureException {
-    BlockSet wanted = missing();
+  private void writeMatching(BlockSet windowBlocks, byte[] patchedBytes) throws FailureException {
+    BlockSet missingBlocks = missing();
     int start = 0;
-    for (int block : part.numbers()) {
+    for (int block : windowBlocks.numbers()) {
       stop.check();
-      ByteBuffer own = ByteBuffer.wrap(all, start, part.length(block));
-      start += own.remaining();
-      if (!wanted.contains(block)) {
+      ByteBuffer blockBytes = ByteBuffer.wrap(patchedBytes, start, windowBlocks.length(block));
+      start += blockBytes.remaining();
+      if (!missingBlocks.contains(block)) {
         continue;
       }
-      if (buffer.tryLoad(hashes, block, into -> ByteBuffer.wrap(into).put(own).position())) {
-        write();
+      if (buffer.tryLoad(
+          hashes, block, frameBuffer -> ByteBuffer.wrap(frameBuffer).put(blockBytes).position())) {
+        writeBufferedBlock();
       } else {
         LOGGER
             .atInfo()
@@ -221,9 +227,9 @@ public final class SegmentReceiver {
    * @throws FailureException with {@code DIGEST_MISMATCH} if a block does not match its hash, or
    *     with the code of the source's or writer's failure
    */
-  public void fetch(BlockSet part, SegmentSource source) throws FailureException {
-    if (!part.isEmpty()) {
-      var unused = source.fetch(part, this::accept);
+  public void fetch(BlockSet requestedBlocks, SegmentSource source) throws FailureException {
+    if (!requestedBlocks.isEmpty()) {
+      var unused = source.fetch(requestedBlocks, this::accept);
     }
   }
 
@@ -231,16 +237,16 @@ public final class SegmentReceiver {
     lock();
     try {
       buffer.load(hashes, block, frame);
-      write();
+      writeBufferedBlock();
     } finally {
       lock.unlock();
     }
   }
 
-  private void write() throws FailureException {
+  private void writeBufferedBlock() throws FailureException {
     writer.write(buffer);
-    synchronized (written) {
-      written.set(buffer.number());
+    synchronized (writtenBlocks) {
+      writtenBlocks.set(buffer.number());
     }
   }
 

@@ -17,13 +17,14 @@ import java.util.Optional;
  * ChannelSegmentSource}. Confined to one thread.
  *
  * @param hashes the hashes of the segment's non-zero blocks; never empty
- * @param patch encodes patches; empty if this sender sends only whole blocks
+ * @param patchSender encodes patches; empty if this sender sends only whole blocks
  */
-public record SegmentSender(Disk disk, BlockHashes hashes, Optional<UploadPatchSender> patch) {
+public record SegmentSender(
+    Disk disk, BlockHashes hashes, Optional<UploadPatchSender> patchSender) {
   /**
    * How often a receiver may request each block: once in a patch, and once more as a whole block.
    */
-  private static final int MAX_READS = 2;
+  private static final int MAX_REQUESTS_PER_BLOCK = 2;
 
   /**
    * Counts the bytes of the blocks and patches that a sender sends, and of the fingerprints that it
@@ -38,35 +39,37 @@ public record SegmentSender(Disk disk, BlockHashes hashes, Optional<UploadPatchS
    * Sends the segment's block hashes, and then serves the receiver's requests until it has all
    * blocks. Returns the receiver's last message.
    *
-   * @param transfer the transfer mode; if it forbids compression, no patch is sent, and all blocks
-   *     are sent uncompressed
+   * @param transferMode the transfer mode; if it forbids compression, no patch is sent, and all
+   *     blocks are sent uncompressed
    * @throws RefusedByPeerException if the receiver refuses the transfer
    * @throws FailureException with {@code UNSUPPORTED} if the receiver violates the protocol, or
    *     with {@code TRANSFER_CORRUPT} if a message was altered
    */
-  public byte[] serve(SealedChannel channel, TransferMode transfer, Meter meter)
+  public byte[] serve(SealedChannel channel, TransferMode transferMode, Meter meter)
       throws FailureException {
     channel.send(Kind.BLOCK_LIST, hashes.encode());
     try {
-      for (long read = 0; ; ) {
-        Message next = channel.receive();
-        if (next.kind() == Kind.DONE) {
-          return next.bytes();
+      for (long requestedBlockCount = 0; ; ) {
+        Message request = channel.receive();
+        if (request.kind() == Kind.DONE) {
+          return request.bytes();
         }
-        boolean wantsUnits =
-            next.kind() == Kind.WANT_UNITS && patch.isPresent() && transfer.allowsCompression();
-        if (!wantsUnits && next.kind() != Kind.WANT_BLOCKS) {
-          throw SealedChannel.unexpected(next.kind());
+        boolean wantsPatch =
+            request.kind() == Kind.WANT_UNITS
+                && patchSender.isPresent()
+                && transferMode.allowsCompression();
+        if (!wantsPatch && request.kind() != Kind.WANT_BLOCKS) {
+          throw SealedChannel.unexpected(request.kind());
         }
-        BlockSet wanted = wanted(next.bytes());
-        read += wanted.count();
-        if (read > (long) MAX_READS * hashes.blocks().count()) {
+        BlockSet requestedBlocks = parseRequestedBlocks(request.bytes());
+        requestedBlockCount += requestedBlocks.count();
+        if (requestedBlockCount > (long) MAX_REQUESTS_PER_BLOCK * hashes.blocks().count()) {
           throw new MessageFormatException("the receiver asks for the same blocks again and again");
         }
-        if (wantsUnits) {
-          patch.get().send(disk, wanted, channel, meter);
+        if (wantsPatch) {
+          patchSender.get().send(disk, requestedBlocks, channel, meter);
         } else {
-          sendBlocks(disk, wanted, channel, transfer, meter);
+          sendBlocks(disk, requestedBlocks, channel, transferMode, meter);
         }
       }
     } catch (MessageFormatException e) {
@@ -74,26 +77,28 @@ public record SegmentSender(Disk disk, BlockHashes hashes, Optional<UploadPatchS
     }
   }
 
-  private BlockSet wanted(byte[] bitmap) throws MessageFormatException {
-    BlockSet data = hashes.blocks();
+  private BlockSet parseRequestedBlocks(byte[] bitmap) throws MessageFormatException {
+    BlockSet dataBlocks = hashes.blocks();
     BlockSet blocks =
         BlockSet.parse(
-            data.geometry(), data.segment(), new String(bitmap, StandardCharsets.US_ASCII));
-    if (!blocks.without(data.toBitSet()).isEmpty()) {
+            dataBlocks.geometry(),
+            dataBlocks.segment(),
+            new String(bitmap, StandardCharsets.US_ASCII));
+    if (!blocks.without(dataBlocks.toBitSet()).isEmpty()) {
       throw new MessageFormatException("the request names blocks without data");
     }
     return blocks;
   }
 
   static void sendBlocks(
-      Disk disk, BlockSet blocks, SealedChannel channel, TransferMode transfer, Meter meter)
+      Disk disk, BlockSet blocks, SealedChannel channel, TransferMode transferMode, Meter meter)
       throws FailureException {
     byte[] frame = new byte[disk.geometry().blockSizeBytes()];
     try {
       for (int block : blocks.numbers()) {
         channel.requireNoRefusal();
         int length =
-            transfer.allowsCompression()
+            transferMode.allowsCompression()
                 ? disk.readFrame(blocks.segment(), block, frame)
                 : disk.read(blocks.segment(), block, frame);
         channel.sendBlock(block, frame, length);

@@ -14,10 +14,10 @@ public interface SegmentSource {
   /**
    * Fetches one or more whole blocks in their stored form. Returns how fast they have arrived.
    *
-   * @throws FailureException if the connection fails, the sender refuses, or {@code arrivals}
+   * @throws FailureException if the connection fails, the sender refuses, or {@code consumer}
    *     rejects a block
    */
-  LinkSpeedEstimator.Sample fetch(BlockSet blocks, BlockConsumer arrivals) throws FailureException;
+  LinkSpeedEstimator.Sample fetch(BlockSet blocks, BlockConsumer consumer) throws FailureException;
 
   /** The callback to which {@link #fetch} passes each received block. */
   @FunctionalInterface

@@ -21,71 +21,74 @@ import java.util.concurrent.locks.ReentrantLock;
  * use by many threads.
  */
 public final class UploadPatchSender implements AutoCloseable {
-  private final FingerprintExchange survey;
+  private final FingerprintExchange exchange;
   private final FingerprintExchange.NewerHashes hashes;
   private final PatchBufferPool pool;
-  private final long indexBytes;
+  private final long maxIndexBytes;
 
   /** Guards the fingerprint exchange, and the index that is built from its result. */
   private final ReentrantLock lock = new ReentrantLock();
 
-  private Optional<DeltaBaseIndex> older = Optional.empty();
+  private Optional<DeltaBaseIndex> baseIndex = Optional.empty();
 
   /**
-   * @param indexBytes the memory limit for the index that finds matching data in the receiver's
+   * @param maxIndexBytes the memory limit for the index that finds matching data in the receiver's
    *     older version
    */
   public UploadPatchSender(
-      FingerprintExchange survey,
+      FingerprintExchange exchange,
       FingerprintExchange.NewerHashes hashes,
       PatchBufferPool pool,
-      long indexBytes) {
-    this.survey = survey;
+      long maxIndexBytes) {
+    this.exchange = exchange;
     this.hashes = hashes;
     this.pool = pool;
-    this.indexBytes = indexBytes;
+    this.maxIndexBytes = maxIndexBytes;
   }
 
   /**
    * Sends the patch windows for these blocks, and then an empty message that marks the end of the
    * patch.
    */
-  void send(Disk disk, BlockSet wanted, SealedChannel channel, SegmentSender.Meter meter)
+  void send(Disk disk, BlockSet blocks, SealedChannel channel, SegmentSender.Meter meter)
       throws FailureException, MessageFormatException {
-    StopSignal working = channel.whileWorking();
-    new PatchEncoder(disk, older(channel, meter), DeltaBase.none(), working)
-        .make(
-            wanted,
-            pool.lenderFor(working),
-            unit -> {
+    StopSignal keepAlive = channel.keepAliveSignal();
+    new PatchEncoder(disk, loadBaseIndex(channel, meter), DeltaBase.none(), keepAlive)
+        .encode(
+            blocks,
+            pool.lenderFor(keepAlive),
+            window -> {
               channel.requireNoRefusal();
-              channel.send(Kind.UNIT, unit.encode());
-              meter.transferred(unit.bytes().length);
+              channel.send(Kind.UNIT, window.encode());
+              meter.transferred(window.bytes().length);
             });
     channel.send(Kind.UNIT, new byte[0]);
   }
 
-  private Optional<DeltaBaseIndex> older(SealedChannel channel, SegmentSender.Meter meter)
+  private Optional<DeltaBaseIndex> loadBaseIndex(SealedChannel channel, SegmentSender.Meter meter)
       throws FailureException, MessageFormatException {
-    InterruptibleWaits.lock(channel.time, lock, channel.whileWorking());
+    InterruptibleWaits.lock(channel.time, lock, channel.keepAliveSignal());
     try {
-      for (var next = survey.nextRequest(); next.isPresent(); next = survey.nextRequest()) {
-        channel.send(Kind.QUESTION, next.get());
-        byte[] answer = channel.receive(Kind.ANSWER, FingerprintExchange.MAX_ANSWER_BYTES);
-        meter.transferred(answer.length);
-        survey.accept(
-            answer,
+      for (var request = exchange.nextRequest();
+          request.isPresent();
+          request = exchange.nextRequest()) {
+        channel.send(Kind.QUESTION, request.get());
+        byte[] response = channel.receive(Kind.ANSWER, FingerprintExchange.MAX_RESPONSE_BYTES);
+        meter.transferred(response.length);
+        exchange.accept(
+            response,
             segment -> {
-              channel.whileWorking().check();
+              channel.keepAliveSignal().check();
               return hashes.of(segment);
             });
       }
-      if (older.isEmpty() && survey.table().isPresent()) {
-        older =
+      if (baseIndex.isEmpty() && exchange.table().isPresent()) {
+        baseIndex =
             Optional.of(
-                new DeltaBaseIndex(survey.table().get(), indexBytes, channel.whileWorking()));
+                new DeltaBaseIndex(
+                    exchange.table().get(), maxIndexBytes, channel.keepAliveSignal()));
       }
-      return older;
+      return baseIndex;
     } finally {
       lock.unlock();
     }
@@ -93,6 +96,6 @@ public final class UploadPatchSender implements AutoCloseable {
 
   @Override
   public void close() {
-    survey.close();
+    exchange.close();
   }
 }

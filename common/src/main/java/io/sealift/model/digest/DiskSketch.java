@@ -17,14 +17,14 @@ import java.util.stream.Collectors;
 public record DiskSketch(long pages, String samples) {
   public static final int SAMPLES = 64;
 
-  private static final int DIGITS = 6;
+  private static final int DIGITS_PER_SAMPLE = 6;
   private static final int PAGE_BYTES = 4096;
 
   public DiskSketch {
-    if (pages < 0 || !Hex.hasDigits(samples, SAMPLES * DIGITS)) {
+    if (pages < 0 || !Hex.hasDigits(samples, SAMPLES * DIGITS_PER_SAMPLE)) {
       throw new IllegalArgumentException(
           "must have 0 or more pages, and %d lower-case hexadecimal digits"
-              .formatted(SAMPLES * DIGITS));
+              .formatted(SAMPLES * DIGITS_PER_SAMPLE));
     }
   }
 
@@ -33,12 +33,12 @@ public record DiskSketch(long pages, String samples) {
     return new DiskSketch(
         pages,
         Arrays.stream(samples)
-            .mapToObj(sample -> HexFormat.of().toHexDigits(sample, DIGITS))
+            .mapToObj(sample -> HexFormat.of().toHexDigits(sample, DIGITS_PER_SAMPLE))
             .collect(Collectors.joining()));
   }
 
   /** Returns a copy of this sketch with its page count capped at {@code dataPages}. */
-  public DiskSketch atMost(long dataPages) {
+  public DiskSketch withMaxPages(long dataPages) {
     return new DiskSketch(Math.min(pages, dataPages), samples);
   }
 
@@ -48,8 +48,9 @@ public record DiskSketch(long pages, String samples) {
   }
 
   /** Returns the MinHash sample at this index, or 0 if that sample is empty. */
-  public int sample(int number) {
-    return HexFormat.fromHexDigits(samples, number * DIGITS, (number + 1) * DIGITS);
+  public int sample(int index) {
+    return HexFormat.fromHexDigits(
+        samples, index * DIGITS_PER_SAMPLE, (index + 1) * DIGITS_PER_SAMPLE);
   }
 
   /**
@@ -57,22 +58,24 @@ public record DiskSketch(long pages, String samples) {
    * standard deviation is subtracted, so that a much larger disk with a few chance matches does not
    * outrank a truly similar disk.
    */
-  public double shareIn(DiskSketch other) {
-    int used = 0;
-    int equal = 0;
-    for (int number = 0; number < SAMPLES; number++) {
-      if (sample(number) != 0 || other.sample(number) != 0) {
-        used++;
-        equal += sample(number) == other.sample(number) ? 1 : 0;
+  public double sharedFraction(DiskSketch other) {
+    int usedSamples = 0;
+    int equalSamples = 0;
+    for (int index = 0; index < SAMPLES; index++) {
+      if (sample(index) != 0 || other.sample(index) != 0) {
+        usedSamples++;
+        equalSamples += sample(index) == other.sample(index) ? 1 : 0;
       }
     }
-    if (equal == 0 || pages == 0) {
+    if (equalSamples == 0 || pages == 0) {
       return 0;
     }
-    double jaccard = (equal - Math.sqrt(equal * (1 - (double) equal / used))) / used;
-    double common =
+    double jaccard =
+        (equalSamples - Math.sqrt(equalSamples * (1 - (double) equalSamples / usedSamples)))
+            / usedSamples;
+    double commonPages =
         Math.min((double) other.pages, jaccard / (1 + jaccard) * ((double) pages + other.pages));
-    return Math.min(1, common / pages);
+    return Math.min(1, commonPages / pages);
   }
 
   // Omits the samples, because they reveal information about the disk's content.

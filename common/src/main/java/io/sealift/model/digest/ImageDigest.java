@@ -23,7 +23,7 @@ public record ImageDigest(@JsonValue String value) {
   @JsonCreator
   public ImageDigest {
     if (!value.startsWith(PREFIX) || !Hex.hasDigits(value.substring(PREFIX.length()), 64)) {
-      NewerFormatDetector.refuse(value, PREFIX);
+      NewerFormatDetector.rejectIfNewer(value, PREFIX);
       throw new IllegalArgumentException(
           "must be %s and 64 lower-case hexadecimal digits".formatted(PREFIX));
     }

@@ -13,26 +13,26 @@ public final class NewerFormatDetector {
   /**
    * Returns an exception if the text's prefix has a higher format version than this release knows.
    *
-   * @param known the prefix of format version 1, such as {@code sl1-}
+   * @param knownPrefix the prefix of format version 1, such as {@code sl1-}
    */
-  public static Optional<NewerReleaseException> of(String text, String known) {
-    String later = Pattern.quote(known).replace("1", "\\E([2-9]|[1-9][0-9])\\Q");
-    return Pattern.compile(later).matcher(text).lookingAt()
+  public static Optional<NewerReleaseException> detect(String text, String knownPrefix) {
+    String newerPrefixRegex = Pattern.quote(knownPrefix).replace("1", "\\E([2-9]|[1-9][0-9])\\Q");
+    return Pattern.compile(newerPrefixRegex).matcher(text).lookingAt()
         ? Optional.of(new NewerReleaseException(Optional.empty()))
         : Optional.empty();
   }
 
   /**
-   * Throws if the text's prefix shows a newer format version than {@code known}. Meant for
+   * Throws if the text's prefix shows a newer format version than {@code knownPrefix}. Meant for
    * constructors that cannot throw a checked exception.
    *
-   * @param known the prefix of format version 1, such as {@code sl1-}
+   * @param knownPrefix the prefix of format version 1, such as {@code sl1-}
    * @throws IllegalArgumentException with a {@link NewerReleaseException} as its cause
    */
-  public static void refuse(String text, String known) {
-    Optional<NewerReleaseException> newer = of(text, known);
-    if (newer.isPresent()) {
-      throw new IllegalArgumentException(newer.get().getMessage(), newer.get());
+  public static void rejectIfNewer(String text, String knownPrefix) {
+    Optional<NewerReleaseException> exception = detect(text, knownPrefix);
+    if (exception.isPresent()) {
+      throw new IllegalArgumentException(exception.get().getMessage(), exception.get());
     }
   }
 }

@@ -16,27 +16,29 @@ public final class NewerReleaseException extends IOException {
    */
   public static final int HTTP_STATUS = 426;
 
-  private final transient Optional<ReleaseNumber> needed;
+  private final transient Optional<ReleaseNumber> requiredRelease;
 
   /**
    * Creates the exception.
    *
-   * @param needed the oldest Sealift release that can read the data; empty if the data does not
-   *     state it
+   * @param requiredRelease the oldest Sealift release that can read the data; empty if the data
+   *     does not state it
    */
-  public NewerReleaseException(Optional<ReleaseNumber> needed) {
+  public NewerReleaseException(Optional<ReleaseNumber> requiredRelease) {
     super(
-        needed.map("needs Sealift %s, not "::formatted).orElse("needs a newer Sealift than ")
+        requiredRelease
+                .map("needs Sealift %s, not "::formatted)
+                .orElse("needs a newer Sealift than ")
             + ProgramRelease.CURRENT.version());
-    this.needed = needed;
+    this.requiredRelease = requiredRelease;
   }
 
-  public Optional<ReleaseNumber> needed() {
-    return needed;
+  public Optional<ReleaseNumber> requiredRelease() {
+    return requiredRelease;
   }
 
   /** Finds an exception of this type in the failure's chain of causes. */
-  public static Optional<NewerReleaseException> in(Throwable failure) {
+  public static Optional<NewerReleaseException> findIn(Throwable failure) {
     return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
         .filter(NewerReleaseException.class::isInstance)
         .map(NewerReleaseException.class::cast)

@@ -13,21 +13,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReleaseHeader {
   public static final String NAME = "sealift-release";
-  public static final String OWN = ProgramRelease.CURRENT.version().text();
+  public static final String CURRENT_VALUE = ProgramRelease.CURRENT.version().text();
 
   private ReleaseHeader() {}
 
   public static Map<String, String> addedTo(Map<String, String> headers) {
-    Map<String, String> all = new TreeMap<>(headers);
-    all.put(NAME, OWN);
-    return all;
+    Map<String, String> result = new TreeMap<>(headers);
+    result.put(NAME, CURRENT_VALUE);
+    return result;
   }
 
   /**
    * Parses the value of a peer's release header. Returns the release if it is newer than this
    * program's, and empty if it is not, or the value is missing or malformed.
    */
-  public static Optional<ReleaseNumber> newer(@Nullable String value) {
+  public static Optional<ReleaseNumber> parseIfNewer(@Nullable String value) {
     return Optional.ofNullable(value)
         .flatMap(ReleaseNumber::parse)
         .filter(peer -> peer.isNewerThan(ProgramRelease.CURRENT.version()));
@@ -40,11 +40,11 @@ public final class ReleaseHeader {
    * @param server the server's name in the hint, such as {@code the head office}
    * @param value the release header of the client's request
    */
-  public static Optional<String> advice(String server, @Nullable String value) {
-    return newer(value)
+  public static Optional<String> upgradeHint(String server, @Nullable String value) {
+    return parseIfNewer(value)
         .map(
             client ->
                 "; %s has Sealift %s, and needs an upgrade to %s if the request uses a new feature"
-                    .formatted(server, OWN, client));
+                    .formatted(server, CURRENT_VALUE, client));
   }
 }

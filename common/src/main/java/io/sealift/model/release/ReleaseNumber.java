@@ -11,19 +11,21 @@ import java.util.regex.Pattern;
  * version, so an incompatibility error can name the release to install. Its text is safe to print.
  */
 public record ReleaseNumber(@JsonValue String text) {
-  private static final Pattern FORM =
+  private static final Pattern PATTERN =
       Pattern.compile("[0-9]{1,6}(\\.[0-9]{1,6}){2}(-[A-Za-z0-9.]{1,20})?");
 
   @JsonCreator
   public ReleaseNumber {
-    if (!FORM.matcher(text).matches()) {
+    if (!PATTERN.matcher(text).matches()) {
       throw new IllegalArgumentException("must be the number of a release, as 0.1.0");
     }
   }
 
   /** Parses a release number. Empty if the text has another form. */
   public static Optional<ReleaseNumber> parse(String text) {
-    return FORM.matcher(text).matches() ? Optional.of(new ReleaseNumber(text)) : Optional.empty();
+    return PATTERN.matcher(text).matches()
+        ? Optional.of(new ReleaseNumber(text))
+        : Optional.empty();
   }
 
   /**

@@ -51,14 +51,14 @@ public record DialRoute(
    * routes use different families, so that a network on which one IP version is broken costs only
    * one failed attempt.
    */
-  List<DialRoute> at(InetAddress... addresses) {
-    List<InetAddress> order = new ArrayList<>(List.of(addresses));
-    order.stream()
+  List<DialRoute> forAddresses(InetAddress... addresses) {
+    List<InetAddress> orderedAddresses = new ArrayList<>(List.of(addresses));
+    orderedAddresses.stream()
         .filter(other -> other.getClass() != addresses[0].getClass())
         .findFirst()
-        .ifPresent(other -> Collections.swap(order, 1, order.indexOf(other)));
-    return order.stream()
-        .map(each -> new DialRoute(endpoint, proxy, Optional.of(each), tunnel))
+        .ifPresent(other -> Collections.swap(orderedAddresses, 1, orderedAddresses.indexOf(other)));
+    return orderedAddresses.stream()
+        .map(ipAddress -> new DialRoute(endpoint, proxy, Optional.of(ipAddress), tunnel))
         .toList();
   }
 }

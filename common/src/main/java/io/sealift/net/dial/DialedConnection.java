@@ -14,7 +14,7 @@ import javax.net.ssl.SSLSocket;
  * @param roundTripNanos how long it took to connect, without TLS
  */
 public record DialedConnection(
-    DialRoute way, SocketChannel channel, Socket socket, long roundTripNanos)
+    DialRoute route, SocketChannel channel, Socket socket, long roundTripNanos)
     implements AutoCloseable {
   /** The server's certificate on a connection with TLS. */
   public X509Certificate certificate() throws IOException {

@@ -25,14 +25,14 @@ import javax.net.ssl.SSLSocketFactory;
  * to a server with several endpoints by TLS first, and then reach its plain ports on the verified
  * route with {@link DialRoute#toPort}.
  */
-public record Dialer(List<DialRoute> ways) {
+public record Dialer(List<DialRoute> routes) {
   private static final LastRoutes LAST_ROUTES = new LastRoutes(System::nanoTime);
 
   public Dialer {
-    ways =
-        ways.stream()
+    routes =
+        routes.stream()
             .distinct()
-            .sorted(Comparator.comparing(way -> way.tunnel().isPresent()))
+            .sorted(Comparator.comparing(route -> route.tunnel().isPresent()))
             .toList();
   }
 
@@ -52,7 +52,7 @@ public record Dialer(List<DialRoute> ways) {
   /** Returns a dialer that tries these alternative addresses of one server, without a proxy. */
   public static Dialer of(List<Endpoint> endpoints) {
     return new Dialer(
-        endpoints.stream().map(each -> DialRoute.of(each, Optional.empty())).toList());
+        endpoints.stream().map(endpoint -> DialRoute.of(endpoint, Optional.empty())).toList());
   }
 
   /**
@@ -72,37 +72,38 @@ public record Dialer(List<DialRoute> ways) {
    * Returns a dialer that falls back to the configured proxy. Direct routes are tried first,
    * because a host must be able to reach its own site without the proxy.
    */
-  public Dialer orThrough(ProxySettings proxies) {
-    List<DialRoute> all = new ArrayList<>(ways);
+  public Dialer withFallback(ProxySettings proxies) {
+    List<DialRoute> allRoutes = new ArrayList<>(routes);
     try {
-      for (DialRoute way : ways) {
-        all.add(
+      for (DialRoute route : routes) {
+        allRoutes.add(
             DialRoute.of(
-                way.endpoint(), proxies.proxyFor(URI.create("https://" + way.endpoint()))));
+                route.endpoint(), proxies.proxyFor(URI.create("https://" + route.endpoint()))));
       }
-    } catch (IOException malformed) {
+    } catch (IOException e) {
       // Use only direct routes, so that a malformed proxy setting does not cut off the local site.
       // The user still sees the error on requests to the head office.
       return this;
     }
-    return new Dialer(all);
+    return new Dialer(allRoutes);
   }
 
   /** Returns a dialer that falls back to the tunnel, after all other routes. */
-  public Dialer orThrough(Tunnel tunnel) {
+  public Dialer withFallback(Tunnel tunnel) {
     return new Dialer(
-        Stream.concat(ways.stream(), Stream.of(DialRoute.of(endpoint(), tunnel))).toList());
+        Stream.concat(routes.stream(), Stream.of(DialRoute.of(endpoint(), tunnel))).toList());
   }
 
   /**
    * Returns a dialer that also tries the loopback address, in case the server runs on this machine.
    * Its public address may not work from here, because many routers lack hairpin NAT.
    */
-  public Dialer orThisMachine() {
-    DialRoute own = DialRoute.of(new Endpoint("127.0.0.1", endpoint().port()), Optional.empty());
+  public Dialer withLoopbackFallback() {
+    DialRoute loopbackRoute =
+        DialRoute.of(new Endpoint("127.0.0.1", endpoint().port()), Optional.empty());
     return Loopback.isLoopback(endpoint().host())
         ? this
-        : new Dialer(Stream.concat(ways.stream(), Stream.of(own)).toList());
+        : new Dialer(Stream.concat(routes.stream(), Stream.of(loopbackRoute)).toList());
   }
 
   /**
@@ -110,7 +111,7 @@ public record Dialer(List<DialRoute> ways) {
    * name on every route.
    */
   public Endpoint endpoint() {
-    return ways.get(0).endpoint();
+    return routes.get(0).endpoint();
   }
 
   /**
@@ -118,64 +119,71 @@ public record Dialer(List<DialRoute> ways) {
    * has. A tunnel is forgotten after five minutes.
    */
   public Optional<DialRoute> lastRoute() {
-    return LAST_ROUTES.of(this);
+    return LAST_ROUTES.find(this);
   }
 
   /**
    * Connects without TLS. An interrupt ends the wait.
    *
-   * @param reach the connect timeout for each address
+   * @param connectTimeout the connect timeout for each address
    * @throws IOException if no route accepts the connection in time
    */
-  public DialedConnection open(Duration reach) throws IOException {
-    return open(reach, () -> {});
+  public DialedConnection open(Duration connectTimeout) throws IOException {
+    return open(connectTimeout, () -> {});
   }
 
   /**
    * Connects without TLS, and can be cancelled.
    *
-   * @param reach the TCP connect timeout for each address
-   * @param wanted polled while connecting; throws to cancel
+   * @param connectTimeout the TCP connect timeout for each address
+   * @param cancellation polled while connecting; throws to cancel
    * @throws IOException if the name does not resolve, or no address connects in time
-   * @throws E if {@code wanted} cancels the attempt
+   * @throws E if {@code cancellation} cancels the attempt
    */
-  public <E extends Exception> DialedConnection open(Duration reach, CancellationCheck<E> wanted)
-      throws IOException, E {
-    return dial(reach, socket -> socket, wanted);
+  public <E extends Exception> DialedConnection open(
+      Duration connectTimeout, CancellationCheck<E> cancellation) throws IOException, E {
+    return dial(connectTimeout, socket -> socket, cancellation);
   }
 
   /**
    * Connects with TLS. An address is chosen only after its handshake succeeds, so a wrong machine
    * at one address gets no request, and the other addresses are still tried.
    *
-   * @param reach the TCP connect timeout for each address
-   * @param timeout for each read, also after the handshake
+   * @param connectTimeout the TCP connect timeout for each address
+   * @param readTimeout for each read, also after the handshake
    * @throws IOException if no route completes the handshake
    */
-  public DialedConnection openTls(SSLSocketFactory trust, Duration reach, Duration timeout)
+  public DialedConnection openTls(
+      SSLSocketFactory socketFactory, Duration connectTimeout, Duration readTimeout)
       throws IOException {
-    return openTls(trust, reach, timeout, () -> {});
+    return openTls(socketFactory, connectTimeout, readTimeout, () -> {});
   }
 
   /**
    * Connects with TLS, and can be cancelled.
    *
-   * @param reach the TCP connect timeout for each address
-   * @param timeout the timeout for each read
-   * @param wanted polled while connecting; throws to cancel
+   * @param connectTimeout the TCP connect timeout for each address
+   * @param readTimeout the timeout for each read
+   * @param cancellation polled while connecting; throws to cancel
    * @throws IOException if no address connects and completes the handshake in time
-   * @throws E if {@code wanted} cancels the attempt
+   * @throws E if {@code cancellation} cancels the attempt
    */
   public <E extends Exception> DialedConnection openTls(
-      SSLSocketFactory trust, Duration reach, Duration timeout, CancellationCheck<E> wanted)
+      SSLSocketFactory socketFactory,
+      Duration connectTimeout,
+      Duration readTimeout,
+      CancellationCheck<E> cancellation)
       throws IOException, E {
-    return dial(reach, socket -> secure(socket, trust, timeout), wanted);
+    return dial(
+        connectTimeout, socket -> startTls(socket, socketFactory, readTimeout), cancellation);
   }
 
-  private Socket secure(Socket plain, SSLSocketFactory trust, Duration timeout) throws IOException {
-    plain.setSoTimeout(Math.toIntExact(timeout.toMillis()));
-    String name = endpoint().host().replaceAll("[\\[\\]]|\\.$", "");
-    SSLSocket socket = (SSLSocket) trust.createSocket(plain, name, endpoint().port(), true);
+  private Socket startTls(Socket plainSocket, SSLSocketFactory socketFactory, Duration readTimeout)
+      throws IOException {
+    plainSocket.setSoTimeout(Math.toIntExact(readTimeout.toMillis()));
+    String hostName = endpoint().host().replaceAll("[\\[\\]]|\\.$", "");
+    SSLSocket socket =
+        (SSLSocket) socketFactory.createSocket(plainSocket, hostName, endpoint().port(), true);
     SSLParameters parameters = socket.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
     socket.setSSLParameters(parameters);
@@ -184,11 +192,12 @@ public record Dialer(List<DialRoute> ways) {
   }
 
   private <E extends Exception> DialedConnection dial(
-      Duration reach, HappyEyeballs.Handshake handshake, CancellationCheck<E> wanted)
+      Duration connectTimeout, HappyEyeballs.Handshake handshake, CancellationCheck<E> cancellation)
       throws IOException, E {
-    HappyEyeballs race = new HappyEyeballs(this, reach, InetAddress::getAllByName, handshake);
-    DialedConnection winner = race.run(wanted);
-    LAST_ROUTES.connected(this, race.preferred(), winner.way());
+    HappyEyeballs race =
+        new HappyEyeballs(this, connectTimeout, InetAddress::getAllByName, handshake);
+    DialedConnection winner = race.run(cancellation);
+    LAST_ROUTES.recordSuccess(this, race.preferred(), winner.route());
     return winner;
   }
 

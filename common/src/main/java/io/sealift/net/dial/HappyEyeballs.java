@@ -24,181 +24,191 @@ import java.util.concurrent.TimeUnit;
  * which reports through a queue. All other state is confined to the caller's thread.
  */
 final class HappyEyeballs {
-  private static final Duration HEAD_START = Duration.ofMillis(250);
+  private static final Duration ATTEMPT_DELAY = Duration.ofMillis(250);
 
   /**
    * How long to wait before trying another address, once one address has accepted the TCP
    * connection. That address is most likely right, and a parallel TLS handshake would slow it down.
    */
-  private static final Duration HANDSHAKE_HEAD_START = Duration.ofMillis(1500);
+  private static final Duration HANDSHAKE_ATTEMPT_DELAY = Duration.ofMillis(1500);
 
   /**
    * The minimum timeout for opening a tunnel through a proxy. It overrides a shorter connect
    * timeout, because the proxy must first resolve the name and connect to the server.
    */
-  private static final int LEAST_TUNNEL_MILLIS = 5_000;
+  private static final int MIN_PROXY_TIMEOUT_MILLIS = 5_000;
 
   /** The further head start of all other routes over a tunnel. It lets TCP repeat a lost packet. */
-  private static final Duration BEFORE_TUNNEL = Duration.ofMillis(750);
+  private static final Duration TUNNEL_ATTEMPT_DELAY = Duration.ofMillis(750);
 
   private static final int POLL_MILLIS = 50;
   private static final int MAX_ADDRESSES = 16;
 
   interface NameResolver {
-    InetAddress[] find(String host) throws UnknownHostException;
+    InetAddress[] resolve(String host) throws UnknownHostException;
   }
 
   interface Handshake {
-    Socket on(Socket plain) throws IOException;
+    Socket perform(Socket plainSocket) throws IOException;
   }
 
   private final Dialer dialer;
-  private final int reachMillis;
-  private final NameResolver names;
+  private final int connectTimeoutMillis;
+  private final NameResolver resolver;
   private final Handshake handshake;
-  private final Optional<DialRoute> last;
-  private final BlockingQueue<Runnable> reports = new LinkedBlockingQueue<>();
-  private final List<DialRoute> waiting = new ArrayList<>();
-  private final List<SocketChannel> losers = new ArrayList<>();
+  private final Optional<DialRoute> lastRoute;
+  private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
+  private final List<DialRoute> pendingRoutes = new ArrayList<>();
+  private final List<SocketChannel> channelsToClose = new ArrayList<>();
   private final Map<DialRoute, IOException> failures = new HashMap<>();
   private Optional<DialedConnection> winner = Optional.empty();
   private long nextStartNanos = System.nanoTime();
-  private int running;
+  private int runningAttempts;
 
-  HappyEyeballs(Dialer dialer, Duration reach, NameResolver names, Handshake handshake) {
+  HappyEyeballs(
+      Dialer dialer, Duration connectTimeout, NameResolver resolver, Handshake handshake) {
     this.dialer = dialer;
-    this.reachMillis = Math.toIntExact(reach.toMillis());
-    this.names = names;
+    this.connectTimeoutMillis = Math.toIntExact(connectTimeout.toMillis());
+    this.resolver = resolver;
     this.handshake = handshake;
-    this.last = dialer.lastRoute();
+    this.lastRoute = dialer.lastRoute();
   }
 
   /** The route that is tried first, because it worked the last time. */
   Optional<DialRoute> preferred() {
-    return last;
+    return lastRoute;
   }
 
-  <E extends Exception> DialedConnection run(Dialer.CancellationCheck<E> wanted)
+  <E extends Exception> DialedConnection run(Dialer.CancellationCheck<E> cancellation)
       throws IOException, E {
-    enqueue(dialer.ways(), last.map(DialRoute::withoutAddress));
+    enqueue(dialer.routes(), lastRoute.map(DialRoute::withoutAddress));
     try {
       while (winner.isEmpty()) {
-        wanted.check();
-        if (!waiting.isEmpty() && isDue(waiting.get(0))) {
-          start(waiting.remove(0));
-        } else if (waiting.isEmpty() && running == 0) {
-          throw failure();
+        cancellation.check();
+        if (!pendingRoutes.isEmpty() && isDue(pendingRoutes.get(0))) {
+          start(pendingRoutes.remove(0));
+        } else if (pendingRoutes.isEmpty() && runningAttempts == 0) {
+          throw selectFailure();
         }
-        Optional.ofNullable(reports.poll(POLL_MILLIS, TimeUnit.MILLISECONDS))
+        Optional.ofNullable(events.poll(POLL_MILLIS, TimeUnit.MILLISECONDS))
             .ifPresent(Runnable::run);
       }
-      losers.remove(winner.get().channel());
+      channelsToClose.remove(winner.get().channel());
       return winner.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("the wait was interrupted", e);
     } finally {
-      losers.forEach(DialedConnection::close);
+      channelsToClose.forEach(DialedConnection::close);
     }
   }
 
-  private boolean isDue(DialRoute next) {
-    long late = System.nanoTime() - nextStartNanos;
-    if (next.tunnel().isEmpty() || running == 0) {
-      return late >= 0;
+  private boolean isDue(DialRoute route) {
+    long overdueNanos = System.nanoTime() - nextStartNanos;
+    if (route.tunnel().isEmpty() || runningAttempts == 0) {
+      return overdueNanos >= 0;
     }
     // A route that worked before must fail first. Otherwise congestion would move copies into the
     // tunnel.
-    return last.isEmpty() && late >= BEFORE_TUNNEL.toNanos();
+    return lastRoute.isEmpty() && overdueNanos >= TUNNEL_ATTEMPT_DELAY.toNanos();
   }
 
-  private void enqueue(List<DialRoute> ways, Optional<DialRoute> first) {
-    waiting.addAll(
+  private void enqueue(List<DialRoute> routes, Optional<DialRoute> preferredRoute) {
+    pendingRoutes.addAll(
         0,
-        ways.stream()
-            .sorted(Comparator.comparing(way -> !first.equals(Optional.of(way))))
+        routes.stream()
+            .sorted(Comparator.comparing(route -> !preferredRoute.equals(Optional.of(route))))
             .limit(MAX_ADDRESSES)
             .toList());
   }
 
-  private void start(DialRoute way) throws IOException {
-    Runnable work = () -> lookUp(way);
-    if (way.address().isPresent() || way.tunnel().isPresent()) {
+  private void start(DialRoute route) throws IOException {
+    Runnable task = () -> lookUp(route);
+    if (route.address().isPresent() || route.tunnel().isPresent()) {
       SocketChannel channel = SocketChannel.open();
-      losers.add(channel);
-      work = () -> attempt(way, channel);
+      channelsToClose.add(channel);
+      task = () -> attempt(route, channel);
     }
-    running++;
-    startNextAfter(way.tunnel().isPresent() ? HANDSHAKE_HEAD_START : HEAD_START);
-    Thread thread = new Thread(work, "dial");
+    runningAttempts++;
+    startNextAfter(route.tunnel().isPresent() ? HANDSHAKE_ATTEMPT_DELAY : ATTEMPT_DELAY);
+    Thread thread = new Thread(task, "dial");
     thread.setDaemon(true);
     // Unchecked exceptions also fail the attempt. For example, an IPv6 address causes one on a
     // machine without IPv6.
-    thread.setUncaughtExceptionHandler((ended, e) -> failed(way, new IOException(e), false));
+    thread.setUncaughtExceptionHandler(
+        (failedThread, e) -> recordFailure(route, new IOException(e), false));
     thread.start();
   }
 
-  private void startNextAfter(Duration pause) {
-    nextStartNanos = System.nanoTime() + pause.toNanos();
+  private void startNextAfter(Duration delay) {
+    nextStartNanos = System.nanoTime() + delay.toNanos();
   }
 
-  private void lookUp(DialRoute way) {
+  private void lookUp(DialRoute route) {
     try {
-      List<DialRoute> found = way.at(names.find(way.firstHop().host()));
-      ended(() -> enqueue(found, last));
+      List<DialRoute> resolvedRoutes =
+          route.forAddresses(resolver.resolve(route.firstHop().host()));
+      reportCompletion(() -> enqueue(resolvedRoutes, lastRoute));
     } catch (UnknownHostException e) {
-      failed(way, e, false);
+      recordFailure(route, e, false);
     }
   }
 
-  private void attempt(DialRoute way, SocketChannel channel) {
+  private void attempt(DialRoute route, SocketChannel channel) {
     boolean isAccepted = false;
     try {
       Socket socket = channel.socket();
       socket.setTcpNoDelay(true);
-      long roundTrip =
-          way.tunnel().isPresent() ? way.tunnel().get().connect(channel) : connect(way, socket);
+      long roundTripNanos =
+          route.tunnel().isPresent()
+              ? route.tunnel().get().connect(channel)
+              : connect(route, socket);
       isAccepted = true;
-      reports.add(() -> startNextAfter(HANDSHAKE_HEAD_START));
-      DialedConnection dialed = new DialedConnection(way, channel, handshake.on(socket), roundTrip);
-      ended(() -> winner = Optional.of(dialed));
+      events.add(() -> startNextAfter(HANDSHAKE_ATTEMPT_DELAY));
+      DialedConnection connection =
+          new DialedConnection(route, channel, handshake.perform(socket), roundTripNanos);
+      reportCompletion(() -> winner = Optional.of(connection));
     } catch (IOException e) {
-      failed(way, e, isAccepted);
+      recordFailure(route, e, isAccepted);
     }
   }
 
   /** Returns the time that connecting took, in nanoseconds. */
-  private long connect(DialRoute way, Socket socket) throws IOException {
-    long begin = System.nanoTime();
+  private long connect(DialRoute route, Socket socket) throws IOException {
+    long startNanos = System.nanoTime();
     socket.connect(
-        new InetSocketAddress(way.address().orElseThrow(), way.firstHop().port()), reachMillis);
-    if (way.proxy().isPresent()) {
-      socket.setSoTimeout(Math.max(reachMillis, LEAST_TUNNEL_MILLIS));
-      way.proxy().get().tunnel(socket, way.endpoint());
+        new InetSocketAddress(route.address().orElseThrow(), route.firstHop().port()),
+        connectTimeoutMillis);
+    if (route.proxy().isPresent()) {
+      socket.setSoTimeout(Math.max(connectTimeoutMillis, MIN_PROXY_TIMEOUT_MILLIS));
+      route.proxy().get().openTunnel(socket, route.endpoint());
     }
-    return System.nanoTime() - begin;
+    return System.nanoTime() - startNanos;
   }
 
   /**
    * Records a failed connection attempt. If a host name has several addresses, an error that
    * occurred after connecting is preferred, because it is the most informative.
    */
-  private void failed(DialRoute way, IOException cause, boolean isAccepted) {
+  private void recordFailure(DialRoute route, IOException cause, boolean isAccepted) {
     String reason =
         cause instanceof UnknownHostException ? "unknown host" : String.valueOf(cause.getMessage());
-    IOException problem =
-        isAccepted || way.proxy().isEmpty() || cause instanceof ProxyException
+    IOException failure =
+        isAccepted || route.proxy().isEmpty() || cause instanceof ProxyException
             ? cause
-            : way.proxy().get().failure(way.endpoint(), reason);
-    ended(
+            : route.proxy().get().failure(route.endpoint(), reason);
+    reportCompletion(
         () ->
-            failures.merge(way.withoutAddress(), problem, (old, next) -> isAccepted ? next : old));
+            failures.merge(
+                route.withoutAddress(),
+                failure,
+                (previousFailure, newFailure) -> isAccepted ? newFailure : previousFailure));
   }
 
-  private void ended(Runnable result) {
-    reports.add(
+  private void reportCompletion(Runnable result) {
+    events.add(
         () -> {
-          running--;
+          runningAttempts--;
           startNextAfter(Duration.ZERO);
           result.run();
         });
@@ -209,15 +219,16 @@ final class HappyEyeballs {
    * proxy route to the server's first endpoint. If there is no such route, or the last successful
    * connection was direct, it is the error of the first route.
    */
-  private IOException failure() {
-    boolean wasDirect = last.filter(DialRoute::isDirect).isPresent();
-    DialRoute blamed =
-        dialer.ways().stream()
+  private IOException selectFailure() {
+    boolean wasDirect = lastRoute.filter(DialRoute::isDirect).isPresent();
+    DialRoute reportedRoute =
+        dialer.routes().stream()
             .filter(
-                way -> !wasDirect && !way.isDirect() && way.endpoint().equals(dialer.endpoint()))
-            .filter(way -> failures.containsKey(way.withoutAddress()))
+                route ->
+                    !wasDirect && !route.isDirect() && route.endpoint().equals(dialer.endpoint()))
+            .filter(route -> failures.containsKey(route.withoutAddress()))
             .reduce((earlier, later) -> later)
-            .orElse(dialer.ways().get(0));
-    return Objects.requireNonNull(failures.get(blamed.withoutAddress()));
+            .orElse(dialer.routes().get(0));
+    return Objects.requireNonNull(failures.get(reportedRoute.withoutAddress()));
   }
 }

@@ -18,29 +18,39 @@ import java.util.regex.Pattern;
  */
 public record HttpProxy(Endpoint endpoint, Optional<String> authorization) {
   private static final int MAX_HEAD_CHARS = 16 << 10;
-  private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] ([0-9]{3})");
+  private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.[01] ([0-9]{3})");
 
-  private static final Pattern SCHEME =
+  private static final Pattern AUTH_SCHEME =
       Pattern.compile("(?im)(?:^Proxy-Authenticate:|,) *(Basic|NTLM|Negotiate|Digest)\\b");
 
   static HttpProxy of(URI url) {
     return new HttpProxy(
         new Endpoint(url.getHost(), Urls.port(url)),
-        Optional.ofNullable(url.getRawUserInfo()).map(Urls::credentials).map(Urls::basic));
+        Optional.ofNullable(url.getRawUserInfo())
+            .map(Urls::credentials)
+            .map(Urls::basicAuthorization));
   }
 
   /**
    * Opens an HTTP CONNECT tunnel to the target, on a socket that is connected to this proxy. The
    * proxy resolves the target's host name.
    */
-  void tunnel(Socket socket, Endpoint target) throws IOException {
-    String login = authorization.map(value -> "Proxy-Authorization: " + value + "\r\n").orElse("");
-    String request = "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n" + login + "\r\n";
+  void openTunnel(Socket socket, Endpoint target) throws IOException {
+    String authorizationHeader =
+        authorization.map(value -> "Proxy-Authorization: " + value + "\r\n").orElse("");
+    String request =
+        "CONNECT "
+            + target
+            + " HTTP/1.1\r\nHost: "
+            + target
+            + "\r\n"
+            + authorizationHeader
+            + "\r\n";
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     String head = readHead(socket.getInputStream());
-    int status = statusOf(head);
+    int status = parseStatus(head);
     List<String> schemes =
-        SCHEME.matcher(head).results().map(found -> found.group(1)).distinct().toList();
+        AUTH_SCHEME.matcher(head).results().map(match -> match.group(1)).distinct().toList();
     if (status == 407
         && !schemes.isEmpty()
         && schemes.stream().noneMatch("Basic"::equalsIgnoreCase)) {
@@ -50,7 +60,8 @@ public record HttpProxy(Endpoint endpoint, Optional<String> authorization) {
           true);
     }
     if (status == 407) {
-      throw new ProxyException("%s (proxy %s)".formatted(ProxySettings.REFUSED, this), true);
+      throw new ProxyException(
+          "%s (proxy %s)".formatted(ProxySettings.AUTH_REFUSED_MESSAGE, this), true);
     }
     if (status >= 500) {
       throw failure(target, "status " + status);
@@ -68,25 +79,25 @@ public record HttpProxy(Endpoint endpoint, Optional<String> authorization) {
    * Reads the proxy's response byte by byte, because the bytes after its headers belong to the
    * tunnel.
    */
-  private static String readHead(InputStream answer) throws IOException {
+  private static String readHead(InputStream response) throws IOException {
     StringBuilder head = new StringBuilder();
     while (head.indexOf("\n\n", head.length() - 2) < 0
         && head.indexOf("\n\r\n", head.length() - 3) < 0) {
-      int next = answer.read();
-      if (next < 0 || head.length() == MAX_HEAD_CHARS) {
+      int nextByte = response.read();
+      if (nextByte < 0 || head.length() == MAX_HEAD_CHARS) {
         throw new IOException("its answer is incomplete");
       }
-      head.append((char) next);
+      head.append((char) nextByte);
     }
     return head.toString();
   }
 
-  private static int statusOf(String head) throws IOException {
-    Matcher status = STATUS.matcher(head);
-    if (!status.lookingAt()) {
+  private static int parseStatus(String head) throws IOException {
+    Matcher matcher = STATUS_LINE.matcher(head);
+    if (!matcher.lookingAt()) {
       throw new IOException("it is no HTTP proxy");
     }
-    return Integer.parseInt(status.group(1));
+    return Integer.parseInt(matcher.group(1));
   }
 
   ProxyException failure(Endpoint target, String reason) {

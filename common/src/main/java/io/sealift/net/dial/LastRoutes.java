@@ -11,14 +11,14 @@ import java.util.function.LongSupplier;
  * dead address. Safe for use by many threads.
  */
 final class LastRoutes {
-  private static final int MAX_REMEMBERED = 1024;
+  private static final int MAX_ENTRIES = 1024;
 
   /** After this time, direct routes are tried before a tunnel again, because they are cheaper. */
-  private static final Duration TUNNEL_REMEMBERED = Duration.ofMinutes(5);
+  private static final Duration TUNNEL_TTL = Duration.ofMinutes(5);
 
-  private record Winner(DialRoute way, long sinceNanos) {}
+  private record Winner(DialRoute route, long sinceNanos) {}
 
-  private final Map<Dialer, Winner> winners = new ConcurrentHashMap<>();
+  private final Map<Dialer, Winner> lastRoutes = new ConcurrentHashMap<>();
   private final LongSupplier nanoTime;
 
   LastRoutes(LongSupplier nanoTime) {
@@ -26,31 +26,31 @@ final class LastRoutes {
   }
 
   /** Returns the route to try first, or empty if there is none or it is an expired tunnel. */
-  Optional<DialRoute> of(Dialer server) {
-    return Optional.ofNullable(winners.get(server)).filter(this::isCurrent).map(Winner::way);
+  Optional<DialRoute> find(Dialer dialer) {
+    return Optional.ofNullable(lastRoutes.get(dialer)).filter(this::isCurrent).map(Winner::route);
   }
 
   /**
    * Records a successful connection.
    *
-   * @param preferred what {@link #of} returned when the attempt began
-   * @param way the route that connected
+   * @param preferred what {@link #find} returned when the attempt began
+   * @param route the route that connected
    */
-  void connected(Dialer server, Optional<DialRoute> preferred, DialRoute way) {
+  void recordSuccess(Dialer dialer, Optional<DialRoute> preferred, DialRoute route) {
     // A preferred tunnel wins without a contest, so its success says nothing about direct routes.
-    if (way.tunnel().isPresent() && preferred.equals(Optional.of(way))) {
+    if (route.tunnel().isPresent() && preferred.equals(Optional.of(route))) {
       return;
     }
-    if (winners.size() >= MAX_REMEMBERED) {
-      winners.clear();
+    if (lastRoutes.size() >= MAX_ENTRIES) {
+      lastRoutes.clear();
     }
-    if (!of(server).equals(Optional.of(way))) {
-      winners.put(server, new Winner(way, nanoTime.getAsLong()));
+    if (!find(dialer).equals(Optional.of(route))) {
+      lastRoutes.put(dialer, new Winner(route, nanoTime.getAsLong()));
     }
   }
 
-  private boolean isCurrent(Winner winner) {
-    return winner.way().tunnel().isEmpty()
-        || nanoTime.getAsLong() - winner.sinceNanos() < TUNNEL_REMEMBERED.toNanos();
+  private boolean isCurrent(Winner entry) {
+    return entry.route().tunnel().isEmpty()
+        || nanoTime.getAsLong() - entry.sinceNanos() < TUNNEL_TTL.toNanos();
   }
 }

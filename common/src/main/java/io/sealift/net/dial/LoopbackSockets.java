@@ -55,7 +55,7 @@ public final class LoopbackSockets {
   }
 
   /** Whether a connection from this address comes out of a tunnel. */
-  public static boolean isOfCaller(InetAddress address) {
+  public static boolean isCallerAddress(InetAddress address) {
     byte[] bytes = address.getAddress();
     return address instanceof Inet4Address
         && bytes[0] == LOOPBACK_NETWORK
@@ -66,9 +66,12 @@ public final class LoopbackSockets {
    * Returns the address at which this machine reaches its own listener, which may be bound to all
    * addresses.
    */
-  public static InetSocketAddress ofListener(Endpoint bound) throws UnknownHostException {
-    InetAddress host = InetAddress.getByName(bound.host());
-    return host.isAnyLocalAddress() ? at(bound.port()) : new InetSocketAddress(host, bound.port());
+  public static InetSocketAddress listenerAddress(Endpoint boundEndpoint)
+      throws UnknownHostException {
+    InetAddress host = InetAddress.getByName(boundEndpoint.host());
+    return host.isAnyLocalAddress()
+        ? loopbackAddress(boundEndpoint.port())
+        : new InetSocketAddress(host, boundEndpoint.port());
   }
 
   /**
@@ -76,31 +79,31 @@ public final class LoopbackSockets {
    * listener is on another machine, or uses IPv6, which has only one loopback address.
    */
   public static InetSocketAddress sourceFor(InetSocketAddress listener, String callerAddress) {
-    return listener.getAddress() instanceof Inet4Address && isOfThisMachine(listener.getAddress())
+    return listener.getAddress() instanceof Inet4Address && isLocalAddress(listener.getAddress())
         ? new InetSocketAddress(callerAddress, 0)
         : new InetSocketAddress(0);
   }
 
-  private static boolean isOfThisMachine(InetAddress address) {
+  private static boolean isLocalAddress(InetAddress address) {
     try {
       return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
-    } catch (SocketException interfacesUnknown) {
+    } catch (SocketException e) {
       return false;
     }
   }
 
   /** Returns a port of 127.0.0.1. */
   @SuppressWarnings("AddressSelection") // Only IPv4 has a loopback address for each caller.
-  public static InetSocketAddress at(int port) {
+  public static InetSocketAddress loopbackAddress(int port) {
     return new InetSocketAddress("127.0.0.1", port);
   }
 
   /** Connects to a listener of this machine, from a caller's address. */
   public static SocketChannel connect(Endpoint listener, String callerAddress) throws IOException {
-    InetSocketAddress port = ofListener(listener);
+    InetSocketAddress target = listenerAddress(listener);
     SocketChannel channel = SocketChannel.open();
     try {
-      tuned(channel).bind(sourceFor(port, callerAddress)).connect(port);
+      configure(channel).bind(sourceFor(target, callerAddress)).connect(target);
       return channel;
     } catch (IOException e) {
       channel.close();
@@ -109,7 +112,7 @@ public final class LoopbackSockets {
   }
 
   /** Gives the channel small buffers, and makes it send at once. */
-  public static SocketChannel tuned(SocketChannel channel) throws IOException {
+  public static SocketChannel configure(SocketChannel channel) throws IOException {
     return channel
         .setOption(StandardSocketOptions.TCP_NODELAY, true)
         .setOption(StandardSocketOptions.SO_SNDBUF, BUFFER_BYTES)
@@ -117,15 +120,15 @@ public final class LoopbackSockets {
   }
 
   /** Connects the channel to a new one, and returns that. Java has no {@code socketpair}. */
-  public static SocketChannel otherEndOf(SocketChannel channel) throws IOException {
+  public static SocketChannel connectPair(SocketChannel channel) throws IOException {
     try (ServerSocketChannel listener = ServerSocketChannel.open()) {
-      listener.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES).bind(at(0));
-      tuned(channel).connect(listener.getLocalAddress());
-      SocketAddress own = channel.getLocalAddress();
+      listener.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES).bind(loopbackAddress(0));
+      configure(channel).connect(listener.getLocalAddress());
+      SocketAddress localAddress = channel.getLocalAddress();
       while (true) {
         SocketChannel accepted = listener.accept();
-        if (accepted.getRemoteAddress().equals(own)) {
-          return tuned(accepted);
+        if (accepted.getRemoteAddress().equals(localAddress)) {
+          return configure(accepted);
         }
         accepted.close(); // Another program of this machine was faster.
       }

@@ -20,7 +20,7 @@ public final class MachineAddresses {
    * Matches the interfaces of local container and VM networks. They are skipped, because their
    * guests can also reach the machine's other addresses.
    */
-  private static final Pattern INNER =
+  private static final Pattern VIRTUAL_INTERFACE =
       Pattern.compile(
           "(docker|virbr|lxcbr|lxdbr|incusbr|podman|cni|flannel|cali|kube-).*|br-[0-9a-f]{12}");
 
@@ -33,12 +33,14 @@ public final class MachineAddresses {
   public static List<String> list() {
     List<String> hosts = new ArrayList<>();
     try {
-      for (NetworkInterface each :
+      for (NetworkInterface networkInterface :
           NetworkInterface.networkInterfaces()
               .sorted(Comparator.comparing(NetworkInterface::getIndex))
               .toList()) {
-        if (each.isUp()) {
-          hosts.addAll(usable(each.getName(), each.inetAddresses().toList()));
+        if (networkInterface.isUp()) {
+          hosts.addAll(
+              usableAddresses(
+                  networkInterface.getName(), networkInterface.inetAddresses().toList()));
         }
       }
     } catch (SocketException e) {
@@ -51,14 +53,14 @@ public final class MachineAddresses {
    * Returns an interface's addresses that are worth advertising. IPv6 addresses are included only
    * if it has no IPv4 address, because they are long and change daily.
    */
-  static List<String> usable(String interfaceName, List<InetAddress> addresses) {
-    List<InetAddress> outer = addresses.stream().filter(OtherAddresses::isUsable).toList();
-    boolean hasVersion4 = outer.stream().anyMatch(Inet4Address.class::isInstance);
-    return INNER.matcher(interfaceName).matches()
+  static List<String> usableAddresses(String interfaceName, List<InetAddress> addresses) {
+    List<InetAddress> usable = addresses.stream().filter(OtherAddresses::isUsable).toList();
+    boolean hasIpv4 = usable.stream().anyMatch(Inet4Address.class::isInstance);
+    return VIRTUAL_INTERFACE.matcher(interfaceName).matches()
         ? List.of()
-        : outer.stream()
-            .filter(address -> !hasVersion4 || address instanceof Inet4Address)
-            .map(address -> Endpoint.inUrl(address.getHostAddress()))
+        : usable.stream()
+            .filter(address -> !hasIpv4 || address instanceof Inet4Address)
+            .map(address -> Endpoint.toUrlHost(address.getHostAddress()))
             .sorted()
             .toList();
   }

@@ -59,8 +59,8 @@ public record NetworkPathFault(Cause cause, String finding) {
     return finding + "; " + remedy();
   }
 
-  public static NetworkPathFault otherMachine(String sign) {
+  public static NetworkPathFault otherMachine(String evidence) {
     return new NetworkPathFault(
-        Cause.OTHER_MACHINE, "another machine or program answers there (%s)".formatted(sign));
+        Cause.OTHER_MACHINE, "another machine or program answers there (%s)".formatted(evidence));
   }
 }

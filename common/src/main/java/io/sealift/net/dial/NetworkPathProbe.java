@@ -50,10 +50,10 @@ import javax.net.ssl.X509TrustManager;
  */
 public record NetworkPathProbe(
     Endpoint server, PortKind kind, Optional<SSLSocketFactory> tls, Duration timeout) {
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
   /** Matches host names. TLS allows a name in SNI, but no IP address. */
-  private static final Pattern NAME = Pattern.compile("(?=.*[A-Za-z])[\\w.-]+");
+  private static final Pattern HOST_NAME = Pattern.compile("(?=.*[A-Za-z])[\\w.-]+");
 
   /**
    * A port that no real server uses. If a connection to it succeeds, a device on the path is
@@ -65,31 +65,31 @@ public record NetworkPathProbe(
    * The deadline for a whole probe connection, as a multiple of the timeout. It applies even if
    * bytes still trickle in.
    */
-  private static final int MAX_TIMEOUTS = 3;
+  private static final int DEADLINE_MULTIPLIER = 3;
 
   private static final NetworkPathFault STALLED =
       new NetworkPathFault(Cause.SILENT, "it accepts the connection, but does not answer");
 
   public NetworkPathProbe(Endpoint server, PortKind kind, Optional<SSLSocketFactory> tls) {
-    this(server, kind, tls, TIMEOUT);
+    this(server, kind, tls, DEFAULT_TIMEOUT);
   }
 
   /**
    * Probes each address of the server. Returns empty if any address works. Otherwise returns the
    * fault of the probe that came closest to succeeding.
    */
-  public Optional<NetworkPathFault> fault() {
+  public Optional<NetworkPathFault> findFault() {
     try {
-      return fault(List.of(InetAddress.getAllByName(server.host())));
+      return findFault(List.of(InetAddress.getAllByName(server.host())));
     } catch (UnknownHostException e) {
-      return Optional.of(unconnected(e));
+      return Optional.of(connectFault(e));
     }
   }
 
-  Optional<NetworkPathFault> fault(List<InetAddress> addresses) {
+  Optional<NetworkPathFault> findFault(List<InetAddress> addresses) {
     List<NetworkPathFault> faults = new ArrayList<>();
     for (InetAddress address : addresses) {
-      Optional<NetworkPathFault> fault = faultAt(address);
+      Optional<NetworkPathFault> fault = probeAddress(address);
       if (fault.isPresent()) {
         faults.add(fault.get());
       } else if (kind == PortKind.KAFKA && address.getClass() != addresses.get(0).getClass()) {
@@ -105,22 +105,23 @@ public record NetworkPathProbe(
     return faults.stream().max(Comparator.comparing(NetworkPathFault::cause));
   }
 
-  private Optional<NetworkPathFault> faultAt(InetAddress address) {
+  private Optional<NetworkPathFault> probeAddress(InetAddress address) {
     Optional<NetworkPathFault> fault = exchange(address, true);
     if (fault.equals(Optional.of(STALLED))) {
       fault =
           new NetworkPathProbe(server, kind, tls, timeout.dividedBy(2)).exchange(address, false);
       if (fault.isEmpty()) {
-        NetworkPathFault lost =
+        NetworkPathFault packetLossFault =
             new NetworkPathFault(Cause.LARGE_PACKETS_LOST, "the path loses large packets");
-        return exchange(address, true).map(again -> again.equals(STALLED) ? lost : again);
+        return exchange(address, true)
+            .map(repeatedFault -> repeatedFault.equals(STALLED) ? packetLossFault : repeatedFault);
       }
     }
     return fault.map(
-        found ->
-            found.cause() == Cause.SILENT && acceptsEveryPort(address)
+        detectedFault ->
+            detectedFault.cause() == Cause.SILENT && acceptsEveryPort(address)
                 ? NetworkPathFault.otherMachine("it accepts connections on every port")
-                : found);
+                : detectedFault);
   }
 
   private Optional<NetworkPathFault> exchange(InetAddress address, boolean isLarge) {
@@ -128,31 +129,31 @@ public record NetworkPathProbe(
     try {
       socket = connect(address, server.port(), isLarge);
     } catch (IOException e) {
-      return Optional.of(unconnected(e));
+      return Optional.of(connectFault(e));
     }
     boolean isSecured = false;
     try (socket) {
-      Socket used = tls.isPresent() ? secure(socket, tls.get()) : socket;
+      Socket probeSocket = tls.isPresent() ? startTls(socket, tls.get()) : socket;
       isSecured = tls.isPresent();
-      return kind.ask(used, server, isLarge).map(NetworkPathFault::otherMachine);
+      return kind.probe(probeSocket, server, isLarge).map(NetworkPathFault::otherMachine);
     } catch (IOException e) {
       // Count an error after the handshake as a refused certificate too: TLS 1.3 reports it late.
       boolean isRefused =
           kind == PortKind.KAFKA
               && (isSecured
                   || String.valueOf(e.getMessage()).matches(".*fatal alert: .*certificate.*"))
-              && !has(e, SocketTimeoutException.class);
+              && !hasCause(e, SocketTimeoutException.class);
       return Optional.of(
           isRefused
               ? new NetworkPathFault(
                   Cause.NOT_ADMITTED,
                   "it ends the connection, as it does for a certificate that it refuses")
-              : broken(address, e));
+              : exchangeFault(address, e));
     }
   }
 
   /** Converts the exception from a failed connection attempt into a network fault. */
-  public static NetworkPathFault unconnected(IOException e) {
+  public static NetworkPathFault connectFault(IOException e) {
     if (e instanceof UnknownHostException) {
       return new NetworkPathFault(Cause.UNKNOWN_NAME, "the name is unknown here");
     }
@@ -163,16 +164,16 @@ public record NetworkPathProbe(
             Cause.NO_ANSWER, e instanceof SocketTimeoutException ? "no answer" : "no route");
   }
 
-  private NetworkPathFault broken(InetAddress address, IOException e) {
-    if (has(e, SocketTimeoutException.class)) {
+  private NetworkPathFault exchangeFault(InetAddress address, IOException e) {
+    if (hasCause(e, SocketTimeoutException.class)) {
       return STALLED;
-    } else if (has(e, CertificateExpiredException.class)) {
+    } else if (hasCause(e, CertificateExpiredException.class)) {
       return new NetworkPathFault(Cause.CERTIFICATE_DATES, "its certificate has expired");
-    } else if (has(e, CertificateNotYetValidException.class)) {
+    } else if (hasCause(e, CertificateNotYetValidException.class)) {
       return new NetworkPathFault(Cause.CERTIFICATE_DATES, "its certificate is not valid yet");
-    } else if (has(e, CertificateException.class)) {
+    } else if (hasCause(e, CertificateException.class)) {
       return NetworkPathFault.otherMachine(
-          "its certificate is from " + new IssuerRecorder().at(this, address));
+          "its certificate is from " + new IssuerRecorder().readIssuer(this, address));
     } else if (e instanceof SSLException
         && String.valueOf(e.getMessage()).matches("(?i).*unrecognized (SSL|record).*")) {
       return NetworkPathFault.otherMachine("it has no TLS");
@@ -180,8 +181,9 @@ public record NetworkPathProbe(
     return new NetworkPathFault(Cause.SILENT, "it accepts the connection, and closes it");
   }
 
-  private static boolean has(Throwable error, Class<?> cause) {
-    return Stream.iterate(error, Objects::nonNull, Throwable::getCause).anyMatch(cause::isInstance);
+  private static boolean hasCause(Throwable error, Class<?> causeType) {
+    return Stream.iterate(error, Objects::nonNull, Throwable::getCause)
+        .anyMatch(causeType::isInstance);
   }
 
   private boolean acceptsEveryPort(InetAddress address) {
@@ -193,10 +195,10 @@ public record NetworkPathProbe(
   }
 
   private Socket connect(InetAddress address, int port, boolean isLarge) throws IOException {
-    int millis = Math.toIntExact(timeout.toMillis());
+    int timeoutMillis = Math.toIntExact(timeout.toMillis());
     Socket socket = new Socket();
     CompletableFuture.delayedExecutor(
-            MAX_TIMEOUTS * timeout.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+            DEADLINE_MULTIPLIER * timeout.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
         .execute(() -> close(socket));
     if (!isLarge) {
       // Force the server to send small packets. Linux rounds this up to a receive window of about 1
@@ -204,8 +206,8 @@ public record NetworkPathProbe(
       socket.setReceiveBufferSize(1);
     }
     socket.setTcpNoDelay(true);
-    socket.setSoTimeout(millis);
-    socket.connect(new InetSocketAddress(address, port), millis);
+    socket.setSoTimeout(timeoutMillis);
+    socket.connect(new InetSocketAddress(address, port), timeoutMillis);
     return socket;
   }
 
@@ -217,17 +219,18 @@ public record NetworkPathProbe(
     }
   }
 
-  private Socket secure(Socket socket, SSLSocketFactory trust) throws IOException {
+  private Socket startTls(Socket socket, SSLSocketFactory socketFactory) throws IOException {
     // A unique peer name prevents TLS session resumption, which would begin with a large packet.
-    SSLSocket secured =
-        (SSLSocket) trust.createSocket(socket, "check" + System.nanoTime(), server.port(), true);
-    if (NAME.matcher(server.host()).matches()) {
-      SSLParameters parameters = secured.getSSLParameters();
+    SSLSocket tlsSocket =
+        (SSLSocket)
+            socketFactory.createSocket(socket, "check" + System.nanoTime(), server.port(), true);
+    if (HOST_NAME.matcher(server.host()).matches()) {
+      SSLParameters parameters = tlsSocket.getSSLParameters();
       parameters.setServerNames(List.of(new SNIHostName(server.host().replaceFirst("\\.$", ""))));
-      secured.setSSLParameters(parameters);
+      tlsSocket.setSSLParameters(parameters);
     }
-    secured.startHandshake();
-    return secured;
+    tlsSocket.startHandshake();
+    return tlsSocket;
   }
 
   /**
@@ -235,28 +238,28 @@ public record NetworkPathProbe(
    * certificate.
    */
   private static final class IssuerRecorder implements X509TrustManager {
-    private String name = "an unknown authority";
+    private String issuerName = "an unknown authority";
 
-    String at(NetworkPathProbe check, InetAddress address) {
-      try (Socket socket = check.connect(address, check.server.port(), true)) {
+    String readIssuer(NetworkPathProbe probe, InetAddress address) {
+      try (Socket socket = probe.connect(address, probe.server.port(), true)) {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {this}, null);
-        check.secure(socket, context.getSocketFactory()).close();
+        probe.startTls(socket, context.getSocketFactory()).close();
       } catch (IOException | GeneralSecurityException expected) {
         // Expected: this trust manager rejects the certificate after recording its issuer.
       }
-      return name;
+      return issuerName;
     }
 
     @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type)
+    public void checkServerTrusted(X509Certificate[] chain, String authType)
         throws CertificateException {
-      name = PortKind.shown(chain[0].getIssuerX500Principal().getName());
+      issuerName = PortKind.quote(chain[0].getIssuerX500Principal().getName());
       throw new CertificateException("only read");
     }
 
     @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type)
+    public void checkClientTrusted(X509Certificate[] chain, String authType)
         throws CertificateException {
       throw new CertificateException("not a server");
     }

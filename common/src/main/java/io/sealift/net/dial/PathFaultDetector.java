@@ -16,8 +16,8 @@ import javax.net.ssl.SSLSocketFactory;
  * Thread-safe.
  */
 public final class PathFaultDetector {
-  private static final long KEPT_NANOS = Duration.ofSeconds(30).toNanos();
-  private static final Map<Endpoint, Result> RESULTS = new ConcurrentHashMap<>();
+  private static final long CACHE_TTL_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final Map<Endpoint, Result> CACHE = new ConcurrentHashMap<>();
 
   private record Result(Optional<NetworkPathFault> fault, long atNanos) {}
 
@@ -28,23 +28,29 @@ public final class PathFaultDetector {
    * working route, or else the first route, and may take 15 seconds. Returns empty for a loopback
    * address or a route through a proxy or a tunnel.
    */
-  public static Optional<NetworkPathFault> of(
-      Dialer server, PortKind kind, Optional<SSLSocketFactory> tls) {
-    DialRoute way =
-        server
+  public static Optional<NetworkPathFault> detect(
+      Dialer dialer, PortKind kind, Optional<SSLSocketFactory> tls) {
+    DialRoute route =
+        dialer
             .lastRoute()
-            .or(() -> server.ways().stream().filter(each -> each.tunnel().isPresent()).findAny())
-            .orElse(server.ways().get(0));
-    if (!way.isDirect()
-        || Loopback.isLoopback(way.endpoint().host())
+            .or(
+                () ->
+                    dialer.routes().stream()
+                        .filter(candidate -> candidate.tunnel().isPresent())
+                        .findAny())
+            .orElse(dialer.routes().get(0));
+    if (!route.isDirect()
+        || Loopback.isLoopback(route.endpoint().host())
         || Thread.currentThread().isInterrupted()) {
       return Optional.empty();
     }
-    RESULTS.values().removeIf(old -> System.nanoTime() - old.atNanos() > KEPT_NANOS);
-    return RESULTS
+    CACHE.values().removeIf(cached -> System.nanoTime() - cached.atNanos() > CACHE_TTL_NANOS);
+    return CACHE
         .computeIfAbsent(
-            way.endpoint(),
-            port -> new Result(new NetworkPathProbe(port, kind, tls).fault(), System.nanoTime()))
+            route.endpoint(),
+            endpoint ->
+                new Result(
+                    new NetworkPathProbe(endpoint, kind, tls).findFault(), System.nanoTime()))
         .fault()
         .filter(NetworkPathFault::isHidden);
   }
@@ -56,12 +62,12 @@ public final class PathFaultDetector {
    * @throws IOException if a fault is found; it is an {@code SSLException} if {@code failure} is an
    *     {@code SSLException}
    */
-  public static void requireNone(
-      Exception failure, Dialer server, PortKind kind, Optional<SSLSocketFactory> tls)
+  public static void throwIfFaulty(
+      Exception failure, Dialer dialer, PortKind kind, Optional<SSLSocketFactory> tls)
       throws IOException {
-    Optional<NetworkPathFault> fault = of(server, kind, tls);
+    Optional<NetworkPathFault> fault = detect(dialer, kind, tls);
     if (fault.isPresent()) {
-      String message = "cannot reach %s: %s".formatted(server.endpoint(), fault.get());
+      String message = "cannot reach %s: %s".formatted(dialer.endpoint(), fault.get());
       // Keep the exception's type, because callers give up sooner after a TLS failure.
       throw failure instanceof SSLException
           ? new SSLException(message, failure)

@@ -21,7 +21,7 @@ public final class ProxySettings {
   public static final ProxySettings NONE = new ProxySettings(Map.of());
 
   /** The error message for HTTP status 407 (Proxy Authentication Required). */
-  public static final String REFUSED =
+  public static final String AUTH_REFUSED_MESSAGE =
       "the proxy refuses access; check the user and password in HTTPS_PROXY or HTTP_PROXY";
 
   private static final String IP_ADDRESS =
@@ -42,7 +42,7 @@ public final class ProxySettings {
    *
    * @throws IOException if the proxy variable is malformed
    */
-  public String route(URI target) throws IOException {
+  public String describeRoute(URI target) throws IOException {
     return proxyFor(target).map(proxy -> " through the proxy " + proxy).orElse("");
   }
 
@@ -90,8 +90,8 @@ public final class ProxySettings {
   }
 
   private String variable(String name) {
-    String lower = environment.getOrDefault(name.toLowerCase(Locale.ROOT), "");
-    return (lower.isBlank() ? environment.getOrDefault(name, "") : lower).strip();
+    String lowerCaseValue = environment.getOrDefault(name.toLowerCase(Locale.ROOT), "");
+    return (lowerCaseValue.isBlank() ? environment.getOrDefault(name, "") : lowerCaseValue).strip();
   }
 
   private boolean isExempt(URI target) {
@@ -123,11 +123,13 @@ public final class ProxySettings {
       return false;
     }
     try {
-      byte[] own = InetAddress.getByName(host).getAddress();
-      byte[] other = InetAddress.getByName(parts[0]).getAddress();
-      int freeBits = parts.length > 1 ? own.length * Byte.SIZE - Integer.parseInt(parts[1]) : 0;
-      return own.length == other.length
-          && new BigInteger(1, own).xor(new BigInteger(1, other)).bitLength() <= freeBits;
+      byte[] hostBytes = InetAddress.getByName(host).getAddress();
+      byte[] networkBytes = InetAddress.getByName(parts[0]).getAddress();
+      int hostBits =
+          parts.length > 1 ? hostBytes.length * Byte.SIZE - Integer.parseInt(parts[1]) : 0;
+      return hostBytes.length == networkBytes.length
+          && new BigInteger(1, hostBytes).xor(new BigInteger(1, networkBytes)).bitLength()
+              <= hostBits;
     } catch (UnknownHostException e) {
       return false;
     }

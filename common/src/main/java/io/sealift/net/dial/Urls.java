@@ -47,13 +47,13 @@ public final class Urls {
    *
    * @throws IllegalArgumentException if an escape is malformed
    */
-  public static String decoded(String text) {
+  public static String decode(String text) {
     return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
   }
 
   /** Returns {@code USER:PASSWORD} from a URL's encoded credentials. The password may be empty. */
   public static String credentials(String encoded) {
-    String decoded = decoded(encoded);
+    String decoded = decode(encoded);
     return decoded.contains(":") ? decoded : decoded + ":";
   }
 
@@ -61,7 +61,7 @@ public final class Urls {
    * Returns the header value for Basic authentication (RFC 7617): {@code Basic} and the base64 of
    * {@code credentials}, which are {@code USER:PASSWORD}.
    */
-  public static String basic(String credentials) {
+  public static String basicAuthorization(String credentials) {
     return "Basic "
         + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
   }

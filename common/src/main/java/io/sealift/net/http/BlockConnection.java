@@ -43,7 +43,7 @@ public final class BlockConnection implements PullConnection {
   private static final int MAX_WRITE_BYTES = 256 << 10;
 
   /** How many keep-alives of the peer may extend one write's timeout: 15 minutes at one per 5 s. */
-  private static final int MAX_SIGNS_OF_LIFE = 180;
+  private static final int MAX_KEEP_ALIVES = 180;
 
   /** How long to wait for a connection, and for the next byte in either direction. */
   public record Timeouts(Duration connect, Duration progress) {
@@ -56,28 +56,28 @@ public final class BlockConnection implements PullConnection {
   private final SocketChannel channel;
   private final Selector selector;
   private final Duration progress;
-  private final ByteBuffer arrived = ByteBuffer.allocate(ResponseHead.MAX_BYTES).limit(0);
+  private final ByteBuffer receiveBuffer = ByteBuffer.allocate(ResponseHead.MAX_BYTES).limit(0);
   private final long roundTripNanos;
-  private boolean answered;
+  private boolean hasResponse;
   private boolean broken;
 
   /** The number of unread bytes of the response's body, or of its current chunk. */
-  private long bodyBytes;
+  private long remainingBodyBytes;
 
   private boolean chunked;
   private boolean inChunk;
 
-  private BlockConnection(DialedConnection dialed, Duration progress) throws IOException {
-    this.endpoint = dialed.way().endpoint();
-    this.isTunnel = dialed.way().tunnel().isPresent();
+  private BlockConnection(DialedConnection connection, Duration progress) throws IOException {
+    this.endpoint = connection.route().endpoint();
+    this.isTunnel = connection.route().tunnel().isPresent();
     this.progress = progress;
-    this.channel = dialed.channel();
-    this.roundTripNanos = dialed.roundTripNanos();
+    this.channel = connection.channel();
+    this.roundTripNanos = connection.roundTripNanos();
     try {
       channel.configureBlocking(false);
       this.selector = Selector.open();
     } catch (IOException e) {
-      dialed.close();
+      connection.close();
       throw e;
     }
   }
@@ -97,12 +97,12 @@ public final class BlockConnection implements PullConnection {
    *
    * @throws FailureException with {@code SOURCE_UNREACHABLE}, or with the stop signal's code
    */
-  public static BlockConnection open(Dialer port, Timeouts timeouts, StopSignal stop)
+  public static BlockConnection open(Dialer dialer, Timeouts timeouts, StopSignal stop)
       throws FailureException {
     try {
-      return new BlockConnection(port.open(timeouts.connect(), stop::check), timeouts.progress());
+      return new BlockConnection(dialer.open(timeouts.connect(), stop::check), timeouts.progress());
     } catch (IOException e) {
-      throw failure(port.endpoint(), e);
+      throw failure(dialer.endpoint(), e);
     }
   }
 
@@ -123,22 +123,22 @@ public final class BlockConnection implements PullConnection {
 
   @Override
   public boolean wasStale() {
-    return broken && !answered;
+    return broken && !hasResponse;
   }
 
   /**
    * Formats the head of a request. Omits fields with an empty value.
    *
-   * @param fields a name, its value, the next name, and so on
+   * @param headers a name, its value, the next name, and so on
    * @throws IllegalArgumentException if a text has a control character
    */
-  public static String head(String method, String path, Endpoint host, String... fields) {
+  public static String formatHead(String method, String path, Endpoint host, String... headers) {
     List<String> lines =
         new ArrayList<>(List.of(method + " " + path + " HTTP/1.1", "Host: " + host));
-    lines.add(ReleaseHeader.NAME + ": " + ReleaseHeader.OWN);
-    for (int i = 0; i < fields.length; i += 2) {
-      if (!fields[i + 1].isEmpty()) {
-        lines.add(fields[i] + ": " + fields[i + 1]);
+    lines.add(ReleaseHeader.NAME + ": " + ReleaseHeader.CURRENT_VALUE);
+    for (int i = 0; i < headers.length; i += 2) {
+      if (!headers[i + 1].isEmpty()) {
+        lines.add(headers[i] + ": " + headers[i + 1]);
       }
     }
     if (lines.stream().flatMapToInt(String::chars).anyMatch(Character::isISOControl)) {
@@ -149,7 +149,7 @@ public final class BlockConnection implements PullConnection {
 
   @Override
   public void send(String heads, StopSignal stop) throws FailureException {
-    answered = false;
+    hasResponse = false;
     write(stop, ascii(heads));
   }
 
@@ -159,12 +159,12 @@ public final class BlockConnection implements PullConnection {
    * @throws FailureException with {@code SOURCE_UNREACHABLE} on a disconnect or a timeout
    */
   public void sendChunk(ByteBuffer bytes, StopSignal stop) throws FailureException {
-    ByteBuffer size = ascii(Integer.toHexString(bytes.remaining()) + LINE_END);
+    ByteBuffer sizeLine = ascii(Integer.toHexString(bytes.remaining()) + LINE_END);
     while (bytes.remaining() > MAX_WRITE_BYTES) {
-      write(stop, size, bytes.slice(bytes.position(), MAX_WRITE_BYTES));
+      write(stop, sizeLine, bytes.slice(bytes.position(), MAX_WRITE_BYTES));
       bytes.position(bytes.position() + MAX_WRITE_BYTES);
     }
-    write(stop, size, bytes, ascii(LINE_END));
+    write(stop, sizeLine, bytes, ascii(LINE_END));
   }
 
   private static ByteBuffer ascii(String text) {
@@ -173,23 +173,23 @@ public final class BlockConnection implements PullConnection {
 
   private void write(StopSignal stop, ByteBuffer... parts) throws FailureException {
     stop.check();
-    long since = System.nanoTime();
-    int unread = 0;
-    int signsOfLife = 0;
+    long sinceNanos = System.nanoTime();
+    int unreadBytes = 0;
+    int keepAlives = 0;
     try {
       while (parts[parts.length - 1].hasRemaining()) {
         if (channel.write(parts) > 0) {
-          since = System.nanoTime();
+          sinceNanos = System.nanoTime();
           continue;
         }
         // Incoming bytes extend the timeout: a rate-limited peer may read nothing for minutes, but
         // still sends keep-alives.
-        int now = channel.socket().getInputStream().available();
-        if (now > unread && signsOfLife++ < MAX_SIGNS_OF_LIFE) {
-          unread = now;
-          since = System.nanoTime();
+        int availableBytes = channel.socket().getInputStream().available();
+        if (availableBytes > unreadBytes && keepAlives++ < MAX_KEEP_ALIVES) {
+          unreadBytes = availableBytes;
+          sinceNanos = System.nanoTime();
         }
-        await(SelectionKey.OP_WRITE, since, progress, stop);
+        await(SelectionKey.OP_WRITE, sinceNanos, progress, stop);
       }
     } catch (IOException e) {
       broken = true;
@@ -200,16 +200,16 @@ public final class BlockConnection implements PullConnection {
   @Override
   public ResponseHead readHead(StopSignal stop) throws FailureException {
     // Use one deadline for all headers, so that a slow sender cannot block the caller forever.
-    long since = System.nanoTime();
-    arrived.compact();
-    Optional<ResponseHead> head = ResponseHead.parse(arrived, this::failure);
+    long sinceNanos = System.nanoTime();
+    receiveBuffer.compact();
+    Optional<ResponseHead> head = ResponseHead.parse(receiveBuffer, this::failure);
     while (head.isEmpty()) {
-      read(arrived, since, stop);
-      head = ResponseHead.parse(arrived, this::failure);
+      read(receiveBuffer, sinceNanos, stop);
+      head = ResponseHead.parse(receiveBuffer, this::failure);
     }
     chunked = head.get().contentLength() == ResponseHead.CHUNKED;
     inChunk = false;
-    bodyBytes = chunked ? 0 : head.get().contentLength();
+    remainingBodyBytes = chunked ? 0 : head.get().contentLength();
     return head.get();
   }
 
@@ -218,13 +218,13 @@ public final class BlockConnection implements PullConnection {
     int limit = target.limit();
     try {
       while (target.position() < limit) {
-        if (bodyBytes == 0) {
+        if (remainingBodyBytes == 0) {
           startChunk(stop);
         }
         int start = target.position();
-        target.limit(start + (int) Math.min(limit - start, bodyBytes));
+        target.limit(start + (int) Math.min(limit - start, remainingBodyBytes));
         readSome(target, stop);
-        bodyBytes -= target.position() - start;
+        remainingBodyBytes -= target.position() - start;
       }
     } finally {
       target.limit(limit);
@@ -232,14 +232,14 @@ public final class BlockConnection implements PullConnection {
   }
 
   private void readSome(ByteBuffer target, StopSignal stop) throws FailureException {
-    if (!arrived.hasRemaining() && target.remaining() >= arrived.capacity()) {
+    if (!receiveBuffer.hasRemaining() && target.remaining() >= receiveBuffer.capacity()) {
       read(target, System.nanoTime(), stop);
       return;
     }
     fill(stop);
-    int count = Math.min(arrived.remaining(), target.remaining());
-    target.put(arrived.array(), arrived.position(), count);
-    arrived.position(arrived.position() + count);
+    int count = Math.min(receiveBuffer.remaining(), target.remaining());
+    target.put(receiveBuffer.array(), receiveBuffer.position(), count);
+    receiveBuffer.position(receiveBuffer.position() + count);
   }
 
   /**
@@ -248,7 +248,7 @@ public final class BlockConnection implements PullConnection {
    * @throws FailureException with {@code SOURCE_UNREACHABLE} if the body does not end here
    */
   public void endChunks(StopSignal stop) throws FailureException {
-    if (bodyBytes > 0
+    if (remainingBodyBytes > 0
         || !inChunk
         || !readLine(stop).isEmpty()
         || !readLine(stop).equals("0")
@@ -259,15 +259,15 @@ public final class BlockConnection implements PullConnection {
 
   private void startChunk(StopSignal stop) throws FailureException {
     if (chunked) {
-      String size = inChunk && !readLine(stop).isEmpty() ? "" : readLine(stop);
-      if (!CHUNK_SIZE.matcher(size).matches()) {
+      String sizeLine = inChunk && !readLine(stop).isEmpty() ? "" : readLine(stop);
+      if (!CHUNK_SIZE.matcher(sizeLine).matches()) {
         throw failure("its answer is malformed");
       }
-      bodyBytes = HexFormat.fromHexDigitsToLong(size);
-      chunked = bodyBytes > 0;
+      remainingBodyBytes = HexFormat.fromHexDigitsToLong(sizeLine);
+      chunked = remainingBodyBytes > 0;
       inChunk = chunked;
     }
-    if (bodyBytes == 0) {
+    if (remainingBodyBytes == 0) {
       throw failure("its answer ended early");
     }
   }
@@ -279,24 +279,24 @@ public final class BlockConnection implements PullConnection {
         throw failure("its answer is malformed");
       }
       fill(stop);
-      line.append((char) arrived.get());
+      line.append((char) receiveBuffer.get());
     }
     return line.substring(0, line.length() - LINE_END.length());
   }
 
   private void fill(StopSignal stop) throws FailureException {
-    if (!arrived.hasRemaining()) {
+    if (!receiveBuffer.hasRemaining()) {
       try {
-        read(arrived.clear(), System.nanoTime(), stop);
+        read(receiveBuffer.clear(), System.nanoTime(), stop);
       } finally {
-        arrived.flip();
+        receiveBuffer.flip();
       }
     }
   }
 
   @Override
   public boolean hasUnreadBytes() {
-    return arrived.hasRemaining();
+    return receiveBuffer.hasRemaining();
   }
 
   /**
@@ -306,55 +306,55 @@ public final class BlockConnection implements PullConnection {
    */
   public boolean hasInput() throws FailureException {
     // Do not count the CRLF that ends the previous chunk as new input.
-    int framing = inChunk && bodyBytes == 0 ? LINE_END.length() : 0;
-    if (arrived.remaining() > framing) {
+    int framingBytes = inChunk && remainingBodyBytes == 0 ? LINE_END.length() : 0;
+    if (receiveBuffer.remaining() > framingBytes) {
       return true;
     }
     try {
-      return channel.read(arrived.compact()) < 0 || arrived.position() > framing;
+      return channel.read(receiveBuffer.compact()) < 0 || receiveBuffer.position() > framingBytes;
     } catch (IOException e) {
       throw failure(endpoint, e);
     } finally {
-      arrived.flip();
+      receiveBuffer.flip();
     }
   }
 
-  /** Reads at least one byte. The timeout counts from {@code since}, a {@code nanoTime}. */
-  private void read(ByteBuffer target, long since, StopSignal stop) throws FailureException {
+  /** Reads at least one byte. The timeout counts from {@code sinceNanos}, a {@code nanoTime}. */
+  private void read(ByteBuffer target, long sinceNanos, StopSignal stop) throws FailureException {
     try {
       int count = channel.read(target);
       while (count == 0) {
-        await(SelectionKey.OP_READ, since, progress, stop);
+        await(SelectionKey.OP_READ, sinceNanos, progress, stop);
         count = channel.read(target);
       }
       if (count < 0) {
         throw new IOException("it was closed");
       }
-      answered = true;
+      hasResponse = true;
     } catch (IOException e) {
       broken = true;
       throw failure(endpoint, e);
     }
   }
 
-  private void await(int operation, long since, Duration timeout, StopSignal stop)
+  private void await(int operation, long sinceNanos, Duration timeout, StopSignal stop)
       throws IOException, FailureException {
     stop.check();
     if (Thread.currentThread().isInterrupted()) {
       throw failure("the wait was interrupted");
     }
-    if (System.nanoTime() - since > timeout.toNanos()) {
+    if (System.nanoTime() - sinceNanos > timeout.toNanos()) {
       throw failure(
           switch (operation) {
             case SelectionKey.OP_WRITE -> "it took no byte for %d s".formatted(timeout.toSeconds());
             default ->
-                answered
+                hasResponse
                     ? "no byte came for %d s".formatted(timeout.toSeconds())
                     : "it does not answer";
           });
     }
     channel.register(selector, operation);
-    selector.select(StopSignal.CHECK_MILLIS);
+    selector.select(StopSignal.CHECK_INTERVAL_MILLIS);
     selector.selectedKeys().clear();
     stop.check();
   }

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * @param end the byte after the last one
  */
 public record ByteRange(long first, long end) {
-  private static final Pattern FORM = Pattern.compile("bytes=(\\d{1,18})-(\\d{1,18})");
+  private static final Pattern PATTERN = Pattern.compile("bytes=(\\d{1,18})-(\\d{1,18})");
 
   public ByteRange {
     if (first < 0 || end <= first) {
@@ -23,7 +23,7 @@ public record ByteRange(long first, long end) {
 
   /** Reads {@code bytes=<first>-<last>}. Empty if the header has another form. */
   public static Optional<ByteRange> parse(String header) {
-    Matcher matcher = FORM.matcher(header);
+    Matcher matcher = PATTERN.matcher(header);
     if (!matcher.matches()) {
       return Optional.empty();
     }
@@ -34,13 +34,13 @@ public record ByteRange(long first, long end) {
 
   /** Merges adjacent ranges of an ascending list. */
   public static List<ByteRange> coalesce(List<ByteRange> ranges) {
-    List<ByteRange> joined = new ArrayList<>();
+    List<ByteRange> merged = new ArrayList<>();
     for (ByteRange range : ranges) {
-      boolean follows = !joined.isEmpty() && joined.get(joined.size() - 1).end == range.first;
-      joined.add(
-          follows ? new ByteRange(joined.remove(joined.size() - 1).first, range.end) : range);
+      boolean isAdjacent = !merged.isEmpty() && merged.get(merged.size() - 1).end == range.first;
+      merged.add(
+          isAdjacent ? new ByteRange(merged.remove(merged.size() - 1).first, range.end) : range);
     }
-    return joined;
+    return merged;
   }
 
   public long length() {

@@ -37,7 +37,7 @@ public final class ClientWebSocket implements AutoCloseable {
    * The largest payload of a binary message. A message is delivered only when it is complete, so a
    * larger one would make a slow link look stalled.
    */
-  public static final int MESSAGE_BYTES = 8_000;
+  public static final int MAX_MESSAGE_BYTES = 8_000;
 
   private static final int MAX_QUEUED_BYTES = 64 << 10;
 
@@ -45,22 +45,22 @@ public final class ClientWebSocket implements AutoCloseable {
   private static final int MAX_SHORT_FRAME_BYTES = 125;
 
   private static final int NORMAL_CLOSURE = 1000;
-  private static final long SHORTEST_PAUSE_NANOS = 50_000;
-  private static final long LONGEST_PAUSE_NANOS = 20_000_000;
+  private static final long MIN_BACKOFF_NANOS = 50_000;
+  private static final long MAX_BACKOFF_NANOS = 20_000_000;
 
   /** Thrown if the server, or a proxy before it, answers with HTTP and not with a WebSocket. */
   public static final class UpgradeRefusedException extends IOException {
     private static final long serialVersionUID = 1L;
     private final int status;
 
-    UpgradeRefusedException(Response answer) {
+    UpgradeRefusedException(Response response) {
       super(
           "status "
-              + answer.code()
-              + Optional.ofNullable(answer.header("Server"))
+              + response.code()
+              + Optional.ofNullable(response.header("Server"))
                   .map(name -> " from " + UntrustedText.value("%.40s".formatted(name)))
                   .orElse(""));
-      this.status = answer.code();
+      this.status = response.code();
     }
 
     public int status() {
@@ -70,8 +70,8 @@ public final class ClientWebSocket implements AutoCloseable {
 
   private final OkHttpSocketAdapter socket;
   private final WebSocket webSocket;
-  private final BlockingQueue<Blocking<String>> texts = new ArrayBlockingQueue<>(4);
-  private final CompletableFuture<SocketChannel> local = new CompletableFuture<>();
+  private final BlockingQueue<Blocking<String>> textMessages = new ArrayBlockingQueue<>(4);
+  private final CompletableFuture<SocketChannel> localChannel = new CompletableFuture<>();
 
   /** Starts the handshake on an open connection, which this object then owns. */
   public ClientWebSocket(URI url, DialedConnection connection) throws IOException {
@@ -84,7 +84,7 @@ public final class ClientWebSocket implements AutoCloseable {
             .build();
     webSocket =
         DialerSocketFactory.clientOn(socket)
-            .addInterceptor(ClientWebSocket::uncompressed)
+            .addInterceptor(ClientWebSocket::disableCompression)
             .build()
             .newWebSocket(request, new Listener());
   }
@@ -92,7 +92,7 @@ public final class ClientWebSocket implements AutoCloseable {
   /**
    * Turns compression off. Encrypted bytes do not shrink, and a small message could fill the heap.
    */
-  private static Response uncompressed(Interceptor.Chain chain) throws IOException {
+  private static Response disableCompression(Interceptor.Chain chain) throws IOException {
     String header = "Sec-WebSocket-Extensions";
     return chain
         .proceed(chain.request().newBuilder().removeHeader(header).build())
@@ -113,11 +113,11 @@ public final class ClientWebSocket implements AutoCloseable {
    */
   public String readText(Duration timeout) throws IOException {
     try {
-      Blocking<String> next = texts.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
-      if (next == null) {
+      Blocking<String> message = textMessages.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      if (message == null) {
         throw new SocketTimeoutException("no answer within %d s".formatted(timeout.toSeconds()));
       }
-      return next.run();
+      return message.run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("the wait was interrupted", e);
@@ -130,12 +130,12 @@ public final class ClientWebSocket implements AutoCloseable {
    */
   public void relay(SocketChannel channel) {
     try (channel) {
-      local.complete(channel);
-      ByteBuffer bytes = ByteBuffer.allocate(MESSAGE_BYTES);
+      localChannel.complete(channel);
+      ByteBuffer bytes = ByteBuffer.allocate(MAX_MESSAGE_BYTES);
       while (!socket.isClosed()
           && channel.read(bytes.clear()) >= 0
           && webSocket.send(ByteString.of(bytes.flip()))) {
-        awaitRoom();
+        awaitQueueSpace();
       }
     } catch (IOException e) {
       // A reset ends the stream like a normal close. The protocol inside notices missing bytes.
@@ -144,11 +144,11 @@ public final class ClientWebSocket implements AutoCloseable {
   }
 
   // OkHttp does not report when its queue shrinks.
-  private void awaitRoom() {
-    for (long pause = SHORTEST_PAUSE_NANOS;
+  private void awaitQueueSpace() {
+    for (long backoffNanos = MIN_BACKOFF_NANOS;
         webSocket.queueSize() > MAX_QUEUED_BYTES && !socket.isClosed();
-        pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS)) {
-      LockSupport.parkNanos(pause);
+        backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS)) {
+      LockSupport.parkNanos(backoffNanos);
     }
   }
 
@@ -156,51 +156,52 @@ public final class ClientWebSocket implements AutoCloseable {
   @Override
   public void close() {
     socket.close();
-    local.cancel(false);
-    var unused = local.thenAccept(IOUtils::closeQuietly);
+    localChannel.cancel(false);
+    var unused = localChannel.thenAccept(IOUtils::closeQuietly);
   }
 
   /** Runs on the thread that reads the WebSocket. */
   private final class Listener extends WebSocketListener {
 
     @Override
-    public void onMessage(WebSocket same, String text) {
-      if (!texts.offer(() -> text)) {
+    public void onMessage(WebSocket source, String text) {
+      if (!textMessages.offer(() -> text)) {
         close();
       }
     }
 
     @Override
-    public void onMessage(WebSocket same, ByteString message) {
+    public void onMessage(WebSocket source, ByteString message) {
       // Pings stay counted, because OkHttp queues its answers without a limit.
-      socket.delivered(message.size() + (message.size() <= MAX_SHORT_FRAME_BYTES ? 2 : 4));
+      socket.recordDelivered(message.size() + (message.size() <= MAX_SHORT_FRAME_BYTES ? 2 : 4));
       try {
         for (ByteBuffer bytes = message.asByteBuffer(); bytes.hasRemaining(); ) {
-          local.join().write(bytes);
+          localChannel.join().write(bytes);
         }
       } catch (IOException | CancellationException e) {
         close();
-        same.cancel();
+        source.cancel();
       }
     }
 
     @Override
-    public void onClosing(WebSocket same, int code, String reason) {
-      same.close(NORMAL_CLOSURE, null);
-      end(new EOFException("the server closed the connection"));
+    public void onClosing(WebSocket source, int code, String reason) {
+      source.close(NORMAL_CLOSURE, null);
+      closeWithError(new EOFException("the server closed the connection"));
     }
 
     @Override
-    public void onFailure(WebSocket same, Throwable cause, @Nullable Response response) {
-      end(
+    public void onFailure(WebSocket source, Throwable cause, @Nullable Response response) {
+      closeWithError(
           response != null
               ? new UpgradeRefusedException(response)
-              : socket.explain(cause instanceof Exception known ? known : new IOException(cause)));
+              : socket.translateFailure(
+                  cause instanceof Exception exception ? exception : new IOException(cause)));
     }
 
-    private void end(IOException cause) {
+    private void closeWithError(IOException cause) {
       boolean unused =
-          texts.offer(
+          textMessages.offer(
               () -> {
                 throw cause;
               });

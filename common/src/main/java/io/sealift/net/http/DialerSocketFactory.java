@@ -26,13 +26,13 @@ import okhttp3.OkHttpClient;
  * http://}.
  */
 final class DialerSocketFactory extends SocketFactory {
-  private static final InetAddress NEVER_DIALED = InetAddress.getLoopbackAddress();
+  private static final InetAddress PLACEHOLDER_ADDRESS = InetAddress.getLoopbackAddress();
 
   /** Makes OkHttp put the whole URL into the request line, as a forwarding proxy expects. */
-  private static final Proxy FORWARDER =
-      new Proxy(Proxy.Type.HTTP, new InetSocketAddress(NEVER_DIALED, 1));
+  private static final Proxy FORWARD_PROXY =
+      new Proxy(Proxy.Type.HTTP, new InetSocketAddress(PLACEHOLDER_ADDRESS, 1));
 
-  private static final OkHttpClient SHARED =
+  private static final OkHttpClient BASE_CLIENT =
       new OkHttpClient.Builder()
           // Close idle connections after 5 s, before a NAT router can silently drop them.
           .connectionPool(new ConnectionPool(64, 5, TimeUnit.SECONDS))
@@ -57,26 +57,26 @@ final class DialerSocketFactory extends SocketFactory {
   private record PoolPartition(Object key) implements Dns {
     @Override
     public List<InetAddress> lookup(String host) {
-      return List.of(NEVER_DIALED);
+      return List.of(PLACEHOLDER_ADDRESS);
     }
   }
 
-  private final Blocking<Socket> dial;
+  private final Blocking<Socket> connector;
 
-  private DialerSocketFactory(Blocking<Socket> dial) {
-    this.dial = dial;
+  private DialerSocketFactory(Blocking<Socket> connector) {
+    this.connector = connector;
   }
 
   /**
    * Returns a builder for an OkHttp client that reuses a pooled connection to the target, or calls
-   * {@code dial} to open a new one.
+   * {@code connector} to open a new one.
    */
-  static OkHttpClient.Builder client(HttpTarget target, Blocking<DialedConnection> dial) {
-    return SHARED
+  static OkHttpClient.Builder client(HttpTarget target, Blocking<DialedConnection> connector) {
+    return BASE_CLIENT
         .newBuilder()
         .dns(new PoolPartition(target.poolKey()))
-        .proxy(target.forwarder().isPresent() ? FORWARDER : Proxy.NO_PROXY)
-        .socketFactory(new DialerSocketFactory(() -> new OkHttpSocketAdapter(dial.run())));
+        .proxy(target.forwardProxy().isPresent() ? FORWARD_PROXY : Proxy.NO_PROXY)
+        .socketFactory(new DialerSocketFactory(() -> new OkHttpSocketAdapter(connector.run())));
   }
 
   /**
@@ -84,28 +84,28 @@ final class DialerSocketFactory extends SocketFactory {
    * not keep the process alive.
    */
   static OkHttpClient.Builder clientOn(OkHttpSocketAdapter socket) {
-    var threads =
+    var executor =
         new ThreadPoolExecutor(
             0,
             1,
             0,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            work -> {
-              Thread thread = new Thread(work, "web-socket");
+            task -> {
+              Thread thread = new Thread(task, "web-socket");
               thread.setDaemon(true);
               return thread;
             });
-    return SHARED
+    return BASE_CLIENT
         .newBuilder()
         .dns(new PoolPartition(socket))
-        .dispatcher(new Dispatcher(threads))
+        .dispatcher(new Dispatcher(executor))
         .socketFactory(new DialerSocketFactory(() -> socket));
   }
 
   @Override
   public Socket createSocket() throws IOException {
-    return dial.run();
+    return connector.run();
   }
 
   @Override
@@ -119,12 +119,12 @@ final class DialerSocketFactory extends SocketFactory {
   }
 
   @Override
-  public Socket createSocket(String host, int port, InetAddress own, int ownPort) {
+  public Socket createSocket(String host, int port, InetAddress localAddress, int localPort) {
     throw new UnsupportedOperationException();
   }
 
   @Override
-  public Socket createSocket(InetAddress host, int port, InetAddress own, int ownPort) {
+  public Socket createSocket(InetAddress host, int port, InetAddress localAddress, int localPort) {
     throw new UnsupportedOperationException();
   }
 }

@@ -33,28 +33,28 @@ import okio.AsyncTimeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP/1.1 request through OkHttp: a short one with {@link #send} or {@link #fetch}, or a
+ * One HTTP/1.1 request through OkHttp: a short one with {@link #send} or {@link #sendAsync}, or a
  * download with {@link #open}. It follows no redirect and decompresses nothing. It repeats the
  * request only if a reused connection ends before the first byte of the response, because the
  * server has then most likely closed it as idle. Confined to one thread.
  */
 public final class HttpCall implements AutoCloseable {
   /** The deadline for reading a whole response body, as a multiple of the read timeout. */
-  private static final int MAX_ROUNDS = 15;
+  private static final int BODY_DEADLINE_MULTIPLIER = 15;
 
   /**
    * The minimum number of bytes that a download must receive per timeout period. With fewer, it
    * counts as stalled.
    */
-  private static final int LEAST_BYTES = 1 << 10;
+  private static final int MIN_PROGRESS_BYTES = 1 << 10;
 
   private final String method;
   private final URI url;
   private final Map<String, String> headers;
   private final HttpTarget target;
   private final Duration timeout;
-  private Duration reach = Duration.ofSeconds(5);
-  private Optional<Duration> connectLimit = Optional.empty();
+  private Duration tcpConnectTimeout = Duration.ofSeconds(5);
+  private Optional<Duration> connectTimeout = Optional.empty();
   private boolean hasDeadlines = true;
   private volatile boolean isCancelled;
   private volatile @Nullable Call call;
@@ -76,14 +76,14 @@ public final class HttpCall implements AutoCloseable {
   }
 
   /** Limits the time for the name lookup, TCP, a proxy's tunnel and TLS together. */
-  public HttpCall connectingWithin(Duration limit) {
-    connectLimit = Optional.of(limit);
+  public HttpCall withConnectTimeout(Duration limit) {
+    connectTimeout = Optional.of(limit);
     return this;
   }
 
   /** Sets the timeout for the TCP connect alone, without the name lookup and TLS. */
-  public HttpCall reachingWithin(Duration limit) {
-    reach = limit;
+  public HttpCall withTcpConnectTimeout(Duration limit) {
+    tcpConnectTimeout = limit;
     return this;
   }
 
@@ -93,14 +93,17 @@ public final class HttpCall implements AutoCloseable {
    * @throws NoResponseException if the server closes the connection without a response
    * @throws IOException if the dialer fails, or the response is late, malformed, cut or too long
    */
-  public BufferedResponse send(byte[] body, int maxAnswerBytes)
+  public BufferedResponse send(byte[] body, int maxResponseBytes)
       throws IOException, InterruptedException {
     try {
-      execute(request(body).build());
-      byte[] answer = within(timeout.multipliedBy(MAX_ROUNDS), () -> readAll(maxAnswerBytes));
-      return new BufferedResponse(status(), answer, header(ReleaseHeader.NAME), header("Location"));
+      execute(newRequest(body).build());
+      byte[] responseBody =
+          withDeadline(
+              timeout.multipliedBy(BODY_DEADLINE_MULTIPLIER), () -> readAll(maxResponseBytes));
+      return new BufferedResponse(
+          status(), responseBody, header(ReleaseHeader.NAME), header("Location"));
     } catch (IOException e) {
-      throw unlessInterrupted(e);
+      throw checkInterrupted(e);
     } finally {
       close();
     }
@@ -110,23 +113,23 @@ public final class HttpCall implements AutoCloseable {
    * Runs {@link #send} on a new thread. The timeout limits only each read, so the caller needs its
    * own deadline. The request ends when the result is cancelled or times out.
    */
-  public CompletableFuture<BufferedResponse> fetch(byte[] body, int maxAnswerBytes) {
+  public CompletableFuture<BufferedResponse> sendAsync(byte[] body, int maxResponseBytes) {
     hasDeadlines = false;
-    CompletableFuture<BufferedResponse> answer = new CompletableFuture<>();
-    var unused = answer.whenComplete((result, problem) -> abort());
-    Runnable work =
+    CompletableFuture<BufferedResponse> future = new CompletableFuture<>();
+    var unused = future.whenComplete((result, failure) -> abort());
+    Runnable task =
         () -> {
           try {
-            answer.complete(send(body, maxAnswerBytes));
+            future.complete(send(body, maxResponseBytes));
           } catch (IOException | InterruptedException e) {
-            answer.completeExceptionally(e);
+            future.completeExceptionally(e);
           }
         };
-    Thread thread = new Thread(work, "http-call");
+    Thread thread = new Thread(task, "http-call");
     thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler((ended, e) -> answer.completeExceptionally(e));
+    thread.setUncaughtExceptionHandler((failedThread, e) -> future.completeExceptionally(e));
     thread.start();
-    return answer;
+    return future;
   }
 
   /**
@@ -136,17 +139,17 @@ public final class HttpCall implements AutoCloseable {
    *     truncated
    */
   public void open() throws IOException, InterruptedException {
-    reach = timeout;
+    tcpConnectTimeout = timeout;
     try {
-      execute(request(new byte[0]).header("Connection", "close").build());
+      execute(newRequest(new byte[0]).header("Connection", "close").build());
     } catch (IOException e) {
-      throw unlessInterrupted(e);
+      throw checkInterrupted(e);
     }
   }
 
   /** Tells how the server was reached, and which certificate it has shown. */
   public DialedConnection connection() {
-    return requireNonNull(socket).dialed;
+    return requireNonNull(socket).connection;
   }
 
   /** Whether {@link #send} has reached the server, even if it failed afterwards. */
@@ -178,17 +181,17 @@ public final class HttpCall implements AutoCloseable {
    *
    * @throws IOException if the body stalls, or a chunked body is malformed or cut
    */
-  public ByteBuffer read(byte[] piece) throws IOException, InterruptedException {
+  public ByteBuffer read(byte[] buffer) throws IOException, InterruptedException {
     try {
-      return ByteBuffer.wrap(piece, 0, within(timeout, () -> fill(piece)));
+      return ByteBuffer.wrap(buffer, 0, withDeadline(timeout, () -> fill(buffer)));
     } catch (IOException e) {
-      throw unlessInterrupted(e);
+      throw checkInterrupted(e);
     }
   }
 
-  private Request.Builder request(byte[] body) throws IOException {
+  private Request.Builder newRequest(byte[] body) throws IOException {
     // Use a dummy host unless a proxy needs the real one: OkHttp refuses IPv6 addresses with zones.
-    String host = target.forwarder().isPresent() ? Urls.hostHeader(url) : "0.0.0.0";
+    String host = target.forwardProxy().isPresent() ? Urls.hostHeader(url) : "0.0.0.0";
     String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
     boolean hasBody = body.length > 0 || method.equals("POST");
     try {
@@ -202,9 +205,9 @@ public final class HttpCall implements AutoCloseable {
               .header("Accept-Encoding", "identity");
       headers.forEach(request::header);
       target
-          .forwarder()
+          .forwardProxy()
           .flatMap(HttpProxy::authorization)
-          .ifPresent(login -> request.header("Proxy-Authorization", login));
+          .ifPresent(authorization -> request.header("Proxy-Authorization", authorization));
       return request;
     } catch (IllegalArgumentException mayQuoteASecret) {
       throw new IOException("the head of the request has a control character, or is not ASCII");
@@ -213,8 +216,9 @@ public final class HttpCall implements AutoCloseable {
 
   private void execute(Request request) throws IOException {
     OkHttpClient.Builder client =
-        DialerSocketFactory.client(target, () -> within(connectLimit.orElse(timeout), this::dial))
-            .addNetworkInterceptor(chain -> within(timeout, () -> exchange(chain)));
+        DialerSocketFactory.client(
+                target, () -> withDeadline(connectTimeout.orElse(timeout), this::dial))
+            .addNetworkInterceptor(chain -> withDeadline(timeout, () -> exchange(chain)));
     try {
       execute(client, request);
     } catch (IOException e) {
@@ -232,45 +236,49 @@ public final class HttpCall implements AutoCloseable {
   private void execute(OkHttpClient.Builder client, Request request) throws IOException {
     Call attempt = client.build().newCall(request);
     call = attempt;
-    requireWanted();
+    requireNotCancelled();
     attempt.execute();
   }
 
   private DialedConnection dial() throws IOException {
-    return target.trust().isPresent()
-        ? target.dialer().openTls(target.trust().get(), reach, timeout, this::requireWanted)
-        : target.dialer().open(reach, this::requireWanted);
+    return target.tlsFactory().isPresent()
+        ? target
+            .dialer()
+            .openTls(
+                target.tlsFactory().get(), tcpConnectTimeout, timeout, this::requireNotCancelled)
+        : target.dialer().open(tcpConnectTimeout, this::requireNotCancelled);
   }
 
   /** Sends the request on the connection that OkHttp has chosen, and stores the response. */
   private Response exchange(Interceptor.Chain chain) throws IOException {
-    OkHttpSocketAdapter chosen = (OkHttpSocketAdapter) requireNonNull(chain.connection()).socket();
-    socket = chosen;
-    chosen.startRequest();
-    chosen.setSoTimeout(Math.toIntExact(timeout.toMillis()));
+    OkHttpSocketAdapter chosenSocket =
+        (OkHttpSocketAdapter) requireNonNull(chain.connection()).socket();
+    socket = chosenSocket;
+    chosenSocket.startRequest();
+    chosenSocket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
     try {
-      Response head = chain.proceed(chain.request());
-      chosen.requireNewResponse();
-      requireClearFraming(head);
-      response = head;
+      Response networkResponse = chain.proceed(chain.request());
+      chosenSocket.requireNewResponse();
+      requireUnambiguousFraming(networkResponse);
+      response = networkResponse;
       // Hide the real status from OkHttp, which repeats even a POST on 503 with "Retry-After: 0".
-      return head.newBuilder().code(HttpURLConnection.HTTP_OK).build();
+      return networkResponse.newBuilder().code(HttpURLConnection.HTTP_OK).build();
     } catch (IOException | IllegalStateException e) { // OkHttp's error for a negative status.
-      throw chosen.explain(e);
+      throw chosenSocket.translateFailure(e);
     }
   }
 
   /**
    * Rejects a response with an ambiguous body length, where OkHttp would guess and may be wrong.
    */
-  private static void requireClearFraming(Response head) throws IOException {
-    Set<String> encodings = Set.copyOf(head.headers("Transfer-Encoding"));
-    if (encodings.size() > 1 || Set.copyOf(head.headers("Content-Length")).size() > 1) {
+  private static void requireUnambiguousFraming(Response networkResponse) throws IOException {
+    Set<String> encodings = Set.copyOf(networkResponse.headers("Transfer-Encoding"));
+    if (encodings.size() > 1 || Set.copyOf(networkResponse.headers("Content-Length")).size() > 1) {
       throw new IOException("the server announces different lengths");
     }
-    if (head.body().contentLength() < -1
+    if (networkResponse.body().contentLength() < -1
         || !encodings.stream().allMatch("chunked"::equalsIgnoreCase)
-        || head.headers().names().stream().anyMatch(HttpCall::isPaddedFramingHeader)) {
+        || networkResponse.headers().names().stream().anyMatch(HttpCall::isPaddedFramingHeader)) {
       throw new ProtocolException();
     }
   }
@@ -281,22 +289,23 @@ public final class HttpCall implements AutoCloseable {
   }
 
   private byte[] readAll(int maxBytes) throws IOException {
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
-    byte[] piece = new byte[8 << 10];
-    for (int count = readSome(piece, 0); count >= 0; count = readSome(piece, 0)) {
-      if (count > maxBytes - all.size()) {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    byte[] buffer = new byte[8 << 10];
+    for (int count = readSome(buffer, 0); count >= 0; count = readSome(buffer, 0)) {
+      if (count > maxBytes - body.size()) {
         throw new IOException("the answer has more than %d bytes".formatted(maxBytes));
       }
-      all.write(piece, 0, count);
+      body.write(buffer, 0, count);
     }
-    return all.toByteArray();
+    return body.toByteArray();
   }
 
-  private int fill(byte[] piece) throws IOException {
+  private int fill(byte[] buffer) throws IOException {
     int filled = 0;
     try {
-      while (filled < LEAST_BYTES || (filled < piece.length && requireNonNull(socket).hasInput())) {
-        int count = readSome(piece, filled);
+      while (filled < MIN_PROGRESS_BYTES
+          || (filled < buffer.length && requireNonNull(socket).hasInput())) {
+        int count = readSome(buffer, filled);
         if (count < 0) {
           break;
         }
@@ -312,13 +321,13 @@ public final class HttpCall implements AutoCloseable {
     return filled;
   }
 
-  private int readSome(byte[] into, int offset) throws IOException {
+  private int readSome(byte[] buffer, int offset) throws IOException {
     OkHttpSocketAdapter source = requireNonNull(socket);
     source.resetFramingLimit();
     try {
-      return requireNonNull(response).body().source().read(into, offset, into.length - offset);
+      return requireNonNull(response).body().source().read(buffer, offset, buffer.length - offset);
     } catch (IOException e) {
-      throw source.explain(e);
+      throw source.translateFailure(e);
     }
   }
 
@@ -326,7 +335,7 @@ public final class HttpCall implements AutoCloseable {
    * Runs a step with a deadline. The socket's read timeout does not limit writes, or a response
    * that arrives byte by byte.
    */
-  private <T> T within(Duration limit, Blocking<T> step) throws IOException {
+  private <T> T withDeadline(Duration limit, Blocking<T> step) throws IOException {
     if (!hasDeadlines) {
       return step.run();
     }
@@ -343,34 +352,36 @@ public final class HttpCall implements AutoCloseable {
       return step.run();
     } catch (IOException e) {
       boolean isLate = System.nanoTime() - watchdog.deadlineNanoTime() >= 0;
-      throw isLate || (isConnected() && e instanceof SocketTimeoutException) ? stalled(e) : e;
+      throw isLate || (isConnected() && e instanceof SocketTimeoutException)
+          ? abortOnTimeout(e)
+          : e;
     } finally {
       watchdog.exit();
     }
   }
 
-  private IOException stalled(IOException cause) {
+  private IOException abortOnTimeout(IOException cause) {
     abort();
-    if (!isConnected() && connectLimit.isPresent()) {
+    if (!isConnected() && connectTimeout.isPresent()) {
       return new SocketTimeoutException("the connection timed out");
     }
     long seconds = timeout.toSeconds();
-    String time = seconds % 60 == 0 ? timeout.toMinutes() + " min" : seconds + " s";
+    String timeoutText = seconds % 60 == 0 ? timeout.toMinutes() + " min" : seconds + " s";
     return new IOException(
-        "nothing has moved for " + (seconds > 0 ? time : timeout.toMillis() + " ms"), cause);
+        "nothing has moved for " + (seconds > 0 ? timeoutText : timeout.toMillis() + " ms"), cause);
   }
 
   /**
    * Returns the I/O failure, or throws if its real cause is an interrupt that closed the socket.
    */
-  private static IOException unlessInterrupted(IOException failure) throws InterruptedException {
+  private static IOException checkInterrupted(IOException failure) throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
     return failure;
   }
 
-  private void requireWanted() throws IOException {
+  private void requireNotCancelled() throws IOException {
     if (isCancelled || Thread.currentThread().isInterrupted()) {
       throw new IOException("the request was cancelled");
     }
@@ -379,9 +390,9 @@ public final class HttpCall implements AutoCloseable {
   /** Closes the connection, unless it is back in the pool. Any thread may call this. */
   private void abort() {
     isCancelled = true;
-    Call running = call;
-    if (running != null) {
-      running.cancel();
+    Call currentCall = call;
+    if (currentCall != null) {
+      currentCall.cancel();
     }
   }
 

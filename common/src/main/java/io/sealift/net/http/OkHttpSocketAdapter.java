@@ -24,15 +24,15 @@ final class OkHttpSocketAdapter extends Socket {
    */
   private static final int MAX_FRAMING_BYTES = 256 << 10;
 
-  final DialedConnection dialed;
-  private int requests;
+  final DialedConnection connection;
+  private int requestCount;
   private long framingBytes;
   private boolean hasResponse;
-  private boolean hasEnded;
+  private boolean reachedEof;
 
-  OkHttpSocketAdapter(DialedConnection dialed) throws SocketException {
+  OkHttpSocketAdapter(DialedConnection connection) throws SocketException {
     super((SocketImpl) null);
-    this.dialed = dialed;
+    this.connection = connection;
   }
 
   /**
@@ -41,7 +41,7 @@ final class OkHttpSocketAdapter extends Socket {
    * @throws ProtocolException if bytes have arrived since the previous response
    */
   void startRequest() throws IOException {
-    requests++;
+    requestCount++;
     hasResponse = false;
     resetFramingLimit();
     if (mayBeStale() && hasInput()) {
@@ -74,7 +74,7 @@ final class OkHttpSocketAdapter extends Socket {
    * Takes delivered bytes off that count. Unlike a reset, this also limits what arrives between
    * them.
    */
-  void delivered(int bytes) {
+  void recordDelivered(int bytes) {
     framingBytes -= bytes;
   }
 
@@ -83,40 +83,40 @@ final class OkHttpSocketAdapter extends Socket {
    * response has arrived.
    */
   boolean mayBeStale() {
-    return requests > 1 && !hasResponse;
+    return requestCount > 1 && !hasResponse;
   }
 
   boolean hasInput() throws IOException {
-    return !isClosed() && dialed.socket().getInputStream().available() > 0;
+    return !isClosed() && connection.socket().getInputStream().available() > 0;
   }
 
   /**
    * Returns the exception to report for a failed read. Network errors are kept. Errors of OkHttp's
    * parser get a fixed message, because theirs quote the server's untrusted text.
    */
-  IOException explain(Exception failure) {
-    if (hasEnded) {
+  IOException translateFailure(Exception failure) {
+    if (reachedEof) {
       return hasResponse ? new EOFException("its answer ended early") : new NoResponseException();
     }
     // The socket has not reached EOF, so OkHttp's EOFException means that a line was too long.
-    return failure instanceof IOException other
-            && !(other instanceof ProtocolException
-                || other instanceof EOFException
-                || other.getCause() instanceof EOFException)
-        ? other
+    return failure instanceof IOException ioException
+            && !(ioException instanceof ProtocolException
+                || ioException instanceof EOFException
+                || ioException.getCause() instanceof EOFException)
+        ? ioException
         : new IOException("the answer is malformed");
   }
 
   @Override
   public InputStream getInputStream() throws IOException {
-    return new FilterInputStream(dialed.socket().getInputStream()) {
+    return new FilterInputStream(connection.socket().getInputStream()) {
       @Override
-      public int read(byte[] into, int offset, int length) throws IOException {
+      public int read(byte[] buffer, int offset, int length) throws IOException {
         if (framingBytes > MAX_FRAMING_BYTES) {
           throw new ProtocolException();
         }
-        int count = in.read(into, offset, length);
-        hasEnded = count < 0;
+        int count = in.read(buffer, offset, length);
+        reachedEof = count < 0;
         hasResponse |= count > 0;
         framingBytes += count;
         return count;
@@ -126,7 +126,7 @@ final class OkHttpSocketAdapter extends Socket {
 
   @Override
   public OutputStream getOutputStream() throws IOException {
-    return dialed.socket().getOutputStream();
+    return connection.socket().getOutputStream();
   }
 
   @Override
@@ -134,21 +134,21 @@ final class OkHttpSocketAdapter extends Socket {
 
   @Override
   public synchronized int getSoTimeout() throws SocketException {
-    return dialed.socket().getSoTimeout();
+    return connection.socket().getSoTimeout();
   }
 
   @Override
   public synchronized void setSoTimeout(int millis) throws SocketException {
-    dialed.socket().setSoTimeout(millis);
+    connection.socket().setSoTimeout(millis);
   }
 
   @Override
   public boolean isClosed() {
-    return !dialed.channel().isOpen();
+    return !connection.channel().isOpen();
   }
 
   @Override
   public synchronized void close() {
-    dialed.close();
+    connection.close();
   }
 }

@@ -22,20 +22,22 @@ public final class PinnedTlsClientCache {
 
   private static final int MAX_CLIENTS = 64;
 
-  private final Function<AgentRegistered, AgentDialers> routes;
-  private final KeyManager[] own;
+  private final Function<AgentRegistered, AgentDialers> dialerFactory;
+  private final KeyManager[] keyManagers;
   private final Cache<String, SSLSocketFactory> clients =
       Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_CLIENTS).build();
 
   /**
    * Creates an empty cache.
    *
-   * @param routes tells how to reach an agent
-   * @param own supplies this process's TLS client certificate; omit it to connect without one
+   * @param dialerFactory tells how to reach an agent
+   * @param keyManagers supplies this process's TLS client certificate; omit it to connect without
+   *     one
    */
-  public PinnedTlsClientCache(Function<AgentRegistered, AgentDialers> routes, KeyManager... own) {
-    this.routes = routes;
-    this.own = own.clone();
+  public PinnedTlsClientCache(
+      Function<AgentRegistered, AgentDialers> dialerFactory, KeyManager... keyManagers) {
+    this.dialerFactory = dialerFactory;
+    this.keyManagers = keyManagers.clone();
   }
 
   /** Prepares a request to the agent's control port, which must show the registered certificate. */
@@ -45,15 +47,15 @@ public final class PinnedTlsClientCache {
       String path,
       Map<String, String> headers,
       Duration timeout) {
-    SSLSocketFactory trust =
+    SSLSocketFactory socketFactory =
         clients.get(
             agent.certificateSha256(),
-            sha256 -> LeafCertificateChecker.pinned(sha256, own).getSocketFactory());
+            sha256 -> LeafCertificateChecker.pinned(sha256, keyManagers).getSocketFactory());
     return new HttpCall(
         method,
         URI.create("https://" + agent.controlEndpoint() + path),
         ReleaseHeader.addedTo(headers),
-        new HttpTarget(routes.apply(agent).control(), trust),
+        new HttpTarget(dialerFactory.apply(agent).control(), socketFactory),
         timeout);
   }
 }

@@ -11,7 +11,7 @@ public interface PullConnection extends AutoCloseable {
   /** Opens connections to block ports. */
   @FunctionalInterface
   interface Connector {
-    PullConnection open(Dialer port, BlockConnection.Timeouts timeouts, StopSignal stop)
+    PullConnection open(Dialer dialer, BlockConnection.Timeouts timeouts, StopSignal stop)
         throws FailureException;
   }
 
@@ -29,7 +29,8 @@ public interface PullConnection extends AutoCloseable {
   boolean wasStale();
 
   /**
-   * Sends the {@linkplain BlockConnection#head request line and headers} of one or more requests.
+   * Sends the {@linkplain BlockConnection#formatHead request line and headers} of one or more
+   * requests.
    *
    * @throws FailureException with {@code SOURCE_UNREACHABLE} on a disconnect or a timeout
    */

@@ -22,9 +22,11 @@ public record ResponseHead(int status, long contentLength, Map<String, String> f
   public static final long CHUNKED = -1;
   static final int MAX_BYTES = 8 << 10;
 
-  private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 (\\d{3})( [\\x20-\\x7e]*)?");
-  private static final Pattern FIELD = Pattern.compile("([A-Za-z0-9-]{1,64}):([\\t\\x20-\\x7e]*+)");
-  private static final Pattern LENGTH = Pattern.compile("\\d{1,18}");
+  private static final Pattern STATUS_LINE =
+      Pattern.compile("HTTP/1\\.1 (\\d{3})( [\\x20-\\x7e]*)?");
+  private static final Pattern HEADER_LINE =
+      Pattern.compile("([A-Za-z0-9-]{1,64}):([\\t\\x20-\\x7e]*+)");
+  private static final Pattern CONTENT_LENGTH = Pattern.compile("\\d{1,18}");
 
   public ResponseHead {
     fields = Map.copyOf(fields);
@@ -40,51 +42,51 @@ public record ResponseHead(int status, long contentLength, Map<String, String> f
    * success, the buffer is left with the bytes that follow the headers. If the headers are
    * incomplete, returns empty, and the buffer can receive more bytes.
    *
-   * @param complaint creates the exception for a malformed response
+   * @param failureFactory creates the exception for a malformed response
    */
   static Optional<ResponseHead> parse(
-      ByteBuffer arrived, Function<String, FailureException> complaint) throws FailureException {
+      ByteBuffer buffer, Function<String, FailureException> failureFactory)
+      throws FailureException {
     String text =
         new String(
-            arrived.array(),
-            arrived.arrayOffset(),
-            arrived.position(),
-            StandardCharsets.ISO_8859_1);
+            buffer.array(), buffer.arrayOffset(), buffer.position(), StandardCharsets.ISO_8859_1);
     int end = text.indexOf("\r\n\r\n");
     if (end < 0) {
-      if (!arrived.hasRemaining()) {
-        throw complaint.apply("its answer's head is too long");
+      if (!buffer.hasRemaining()) {
+        throw failureFactory.apply("its answer's head is too long");
       }
       return Optional.empty();
     }
-    arrived.limit(arrived.position()).position(end + 4);
+    buffer.limit(buffer.position()).position(end + 4);
     String[] lines = text.substring(0, end).split("\r\n", -1);
-    Matcher status = STATUS.matcher(lines[0]);
-    if (!status.matches()) {
-      throw complaint.apply("its answer is not HTTP/1.1");
+    Matcher statusLine = STATUS_LINE.matcher(lines[0]);
+    if (!statusLine.matches()) {
+      throw failureFactory.apply("its answer is not HTTP/1.1");
     }
-    Map<String, String> fields = fields(lines, complaint);
+    Map<String, String> fields = parseFields(lines, failureFactory);
     String length = fields.getOrDefault("content-length", "");
     boolean chunked =
         "chunked".equalsIgnoreCase(fields.get("transfer-encoding"))
             && !fields.containsKey("content-length");
     if (!chunked
-        && (!LENGTH.matcher(length).matches() || fields.containsKey("transfer-encoding"))) {
-      throw complaint.apply("its answer has no content length");
+        && (!CONTENT_LENGTH.matcher(length).matches() || fields.containsKey("transfer-encoding"))) {
+      throw failureFactory.apply("its answer has no content length");
     }
     return Optional.of(
         new ResponseHead(
-            Integer.parseInt(status.group(1)), chunked ? CHUNKED : Long.parseLong(length), fields));
+            Integer.parseInt(statusLine.group(1)),
+            chunked ? CHUNKED : Long.parseLong(length),
+            fields));
   }
 
-  private static Map<String, String> fields(
-      String[] lines, Function<String, FailureException> complaint) throws FailureException {
+  private static Map<String, String> parseFields(
+      String[] lines, Function<String, FailureException> failureFactory) throws FailureException {
     Map<String, String> fields = new HashMap<>();
     for (int i = 1; i < lines.length; i++) {
-      Matcher field = FIELD.matcher(lines[i]);
+      Matcher field = HEADER_LINE.matcher(lines[i]);
       if (!field.matches()
           || fields.put(field.group(1).toLowerCase(Locale.ROOT), field.group(2).strip()) != null) {
-        throw complaint.apply("its answer's head is malformed");
+        throw failureFactory.apply("its answer's head is malformed");
       }
     }
     return fields;

@@ -11,25 +11,25 @@ import java.util.stream.Stream;
  *
  * @param accounts the accounts that have a topic for their events
  * @param users maps each Kafka principal that has access now to its account
- * @param ownTopics maps each principal that must not read its account's topic to its own one, also
- *     while the principal has no access
+ * @param dedicatedTopics maps each principal that must not read its account's topic to its own one,
+ *     also while the principal has no access
  */
 public record AccountKafkaAccess(
-    Set<AccountId> accounts, Map<String, AccountId> users, Map<String, String> ownTopics) {
+    Set<AccountId> accounts, Map<String, AccountId> users, Map<String, String> dedicatedTopics) {
   public AccountKafkaAccess {
     accounts = Set.copyOf(accounts);
     users = Map.copyOf(users);
-    ownTopics = Map.copyOf(ownTopics);
+    dedicatedTopics = Map.copyOf(dedicatedTopics);
   }
 
   /** Returns the same topics without any principal that has access. */
   public AccountKafkaAccess withoutUsers() {
-    return new AccountKafkaAccess(accounts, Map.of(), ownTopics);
+    return new AccountKafkaAccess(accounts, Map.of(), dedicatedTopics);
   }
 
   /** Returns the topic from which a principal of the account reads its events. */
   public String eventTopic(String principal, AccountId account) {
-    return ownTopics.getOrDefault(principal, Topics.jobEvents(account));
+    return dedicatedTopics.getOrDefault(principal, Topics.jobEvents(account));
   }
 
   /**
@@ -42,13 +42,13 @@ public record AccountKafkaAccess(
         : Stream.of(
                 Stream.of(Topics.UNAUTHENTICATED),
                 accounts.stream().map(Topics::jobEvents),
-                ownTopics.values().stream())
+                dedicatedTopics.values().stream())
             .flatMap(topics -> topics)
             .toList();
   }
 
   /** Whether the principal belongs to an access key that currently has no right to use Kafka. */
   public boolean excludes(String principal) {
-    return Principals.isOfAccessKey(principal) && !users.containsKey(principal);
+    return Principals.belongsToAccessKey(principal) && !users.containsKey(principal);
   }
 }

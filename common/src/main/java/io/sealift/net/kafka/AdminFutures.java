@@ -26,8 +26,8 @@ public final class AdminFutures {
     try {
       return future.get();
     } catch (ExecutionException e) {
-      throw e.getCause() instanceof KafkaException refused
-          ? refused
+      throw e.getCause() instanceof KafkaException kafkaException
+          ? kafkaException
           : new KafkaException(e.getCause());
     }
   }

@@ -8,7 +8,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The base of Kafka record handlers that need to know how long ago each record was written. */
 public abstract class AgeAwareRecordHandler implements RecordHandler {
-  private final RecordAgeEstimator age;
+  private final RecordAgeEstimator ageEstimator;
 
   /**
    * Creates the handler.
@@ -17,24 +17,24 @@ public abstract class AgeAwareRecordHandler implements RecordHandler {
    *     before the reader started
    */
   protected AgeAwareRecordHandler(InstantSource clock) {
-    this.age = new RecordAgeEstimator(clock);
+    this.ageEstimator = new RecordAgeEstimator(clock);
   }
 
   protected final Duration ageOf(ConsumerRecord<?, ?> record) {
-    return age.of(record);
+    return ageEstimator.ageOf(record);
   }
 
   protected final boolean isNew(ConsumerRecord<?, ?> record) {
-    return age.isNew(record);
+    return ageEstimator.isNew(record);
   }
 
   @Override
-  public final void readingFrom(Map<TopicPartition, Long> ends) {
-    age.readingFrom(ends);
+  public final void onReadStarted(Map<TopicPartition, Long> endOffsets) {
+    ageEstimator.recordEndOffsets(endOffsets);
   }
 
   @Override
-  public final void recordsLost(String topic) {
-    age.recreated(topic);
+  public final void onRecordsLost(String topic) {
+    ageEstimator.resetTopic(topic);
   }
 }

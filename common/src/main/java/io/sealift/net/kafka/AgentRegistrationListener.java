@@ -12,34 +12,36 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** Keeps the registry of agents up to date from the agents' registrations. */
 public final class AgentRegistrationListener extends AgeAwareRecordHandler {
-  private final RegionMessageDecoder<AgentMessage> codec =
+  private final RegionMessageDecoder<AgentMessage> decoder =
       RegionMessageDecoder.of(AgentMessage.class);
-  private final SiteTokenBucket budget = SiteTokenBucket.ofRecords();
+  private final SiteTokenBucket bucket = SiteTokenBucket.ofRecords();
   private final AgentRegistry agents;
-  private final InstantSource steady;
+  private final InstantSource monotonicClock;
   private UnaryOperator<AgentRegistered> correction = UnaryOperator.identity();
-  private BiConsumer<AgentMessage, Instant> observer = (message, at) -> {};
+  private BiConsumer<AgentMessage, Instant> observer = (message, sentAt) -> {};
 
   /**
    * Listens to the agents of all regions.
    *
-   * @param steady a monotonic clock, for the registration times that are stored in {@code agents}
+   * @param monotonicClock a monotonic clock, for the registration times that are stored in {@code
+   *     agents}
    * @param clock this machine's wall clock, for the age of records written before the reader
    *     started
    */
   public AgentRegistrationListener(
-      AgentRegistry agents, InstantSource steady, InstantSource clock) {
+      AgentRegistry agents, InstantSource monotonicClock, InstantSource clock) {
     super(clock);
     this.agents = agents;
-    this.steady = steady;
+    this.monotonicClock = monotonicClock;
   }
 
   /**
    * Adds an observer that receives every agent message with the estimated time of its sending, and
    * returns this listener. Must be called before the first record.
    */
-  public AgentRegistrationListener observedBy(BiConsumer<AgentMessage, Instant> other) {
-    observer = observer.andThen(other);
+  public AgentRegistrationListener withObserver(
+      BiConsumer<AgentMessage, Instant> additionalObserver) {
+    observer = observer.andThen(additionalObserver);
     return this;
   }
 
@@ -47,34 +49,36 @@ public final class AgentRegistrationListener extends AgeAwareRecordHandler {
    * Makes the registry and the observers receive each registration as the function returns it, and
    * returns this listener. Must be called before the first record.
    */
-  public AgentRegistrationListener correctedBy(UnaryOperator<AgentRegistered> function) {
+  public AgentRegistrationListener withCorrection(UnaryOperator<AgentRegistered> function) {
     correction = function;
     return this;
   }
 
   @Override
   public void handle(ConsumerRecord<String, byte[]> record) {
-    if (!budget.admits(record)) {
+    if (!bucket.tryAdmit(record)) {
       return;
     }
-    Instant at = steady.instant().minus(ageOf(record));
+    Instant sentAt = monotonicClock.instant().minus(ageOf(record));
     try {
       if (record.value() == null) {
-        agents.left(RegionMessageDecoder.agent(record));
+        agents.unregister(RegionMessageDecoder.agent(record));
         return;
       }
-      AgentMessage message = codec.decode(record);
+      AgentMessage message = decoder.decode(record);
 
-      if (message instanceof AgentRegistered claimed) {
-        AgentRegistered agent = correction.apply(claimed);
-        agents.recordRegistration(agent, at);
+      if (message instanceof AgentRegistered registration) {
+        AgentRegistered agent = correction.apply(registration);
+        agents.recordRegistration(agent, sentAt);
         message = agent;
       }
-      observer.accept(message, at);
+      observer.accept(message, sentAt);
     } catch (MessageFormatException e) {
       // Log nothing here: the engine reads the same record, and warns if it is malformed.
-      e.newer()
-          .ifPresent(why -> agents.recordNewerRelease(Topics.regionOf(record.topic()), why, at));
+      e.newerReleaseCause()
+          .ifPresent(
+              newerRelease ->
+                  agents.recordNewerRelease(Topics.regionOf(record.topic()), newerRelease, sentAt));
     }
   }
 }

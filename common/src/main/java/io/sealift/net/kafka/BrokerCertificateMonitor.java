@@ -40,8 +40,8 @@ public final class BrokerCertificateMonitor implements AutoCloseable {
   private final MeterRegistry meters;
   private final InstantSource clock;
   // The last certificate of each broker. It is kept while the broker does not respond.
-  private final Map<String, X509Certificate> shown = new ConcurrentHashMap<>();
-  private final Worker repeating = SystemRuntime.INSTANCE.worker("broker-certificates");
+  private final Map<String, X509Certificate> lastCertificates = new ConcurrentHashMap<>();
+  private final Worker worker = SystemRuntime.INSTANCE.worker("broker-certificates");
 
   private BrokerCertificateMonitor(
       KafkaSettings settings, MeterRegistry meters, InstantSource clock) {
@@ -56,18 +56,18 @@ public final class BrokerCertificateMonitor implements AutoCloseable {
    */
   public static BrokerCertificateMonitor start(
       KafkaSettings settings, MeterRegistry meters, InstantSource clock) {
-    BrokerCertificateMonitor certificates = new BrokerCertificateMonitor(settings, meters, clock);
+    BrokerCertificateMonitor monitor = new BrokerCertificateMonitor(settings, meters, clock);
     if (settings.hasTls()) {
-      certificates.repeating.repeat(Duration.ZERO, INTERVAL, certificates::look);
+      monitor.worker.repeat(Duration.ZERO, INTERVAL, monitor::refresh);
     }
-    return certificates;
+    return monitor;
   }
 
-  private void look() {
-    boolean first = shown.isEmpty();
+  private void refresh() {
+    boolean isFirstCheck = lastCertificates.isEmpty();
     for (String server : settings.bootstrapServers().split(",", -1)) {
       try {
-        shown.put("Kafka at " + server.strip(), read(settings, server));
+        lastCertificates.put("Kafka at " + server.strip(), fetchCertificate(settings, server));
       } catch (IOException | IllegalArgumentException e) {
         LOGGER
             .atDebug()
@@ -76,28 +76,32 @@ public final class BrokerCertificateMonitor implements AutoCloseable {
             .log("cannot see a broker's certificate");
       }
     }
-    if (first && !shown.isEmpty()) {
+    if (isFirstCheck && !lastCertificates.isEmpty()) {
       CertificateGauges.register(
           meters,
           "kafka-broker",
           clock,
-          () -> Collections.min(shown.values().stream().map(CertificateExpiry::of).toList()));
+          () ->
+              Collections.min(
+                  lastCertificates.values().stream().map(CertificateExpiry::of).toList()));
     }
   }
 
   /** Returns the last TLS certificate that each broker presented, keyed by "Kafka at HOST:PORT". */
-  public Map<String, X509Certificate> shown() {
-    return Map.copyOf(shown);
+  public Map<String, X509Certificate> certificates() {
+    return Map.copyOf(lastCertificates);
   }
 
-  private static X509Certificate read(KafkaSettings settings, String server) throws IOException {
+  private static X509Certificate fetchCertificate(KafkaSettings settings, String server)
+      throws IOException {
     Endpoint address = Endpoint.of(Utils.getHost(server.strip()), Utils.getPort(server.strip()));
-    return ServerCertificateProbe.of(address, own(settings), TIMEOUT);
+    return ServerCertificateProbe.of(address, loadClientCertificate(settings), TIMEOUT);
   }
 
   // Loads this client's certificate. Without it, brokers that require a client certificate would
   // log a failure for each check.
-  private static Optional<TlsCertificate> own(KafkaSettings settings) throws IOException {
+  private static Optional<TlsCertificate> loadClientCertificate(KafkaSettings settings)
+      throws IOException {
     Optional<Path> file = settings.clientCertificate();
     return file.isEmpty()
         ? Optional.empty()
@@ -106,6 +110,6 @@ public final class BrokerCertificateMonitor implements AutoCloseable {
 
   @Override
   public void close() {
-    repeating.close();
+    worker.close();
   }
 }

@@ -31,7 +31,7 @@ public final class BrokerDiskMonitor implements AutoCloseable {
 
   private final ClockStepSafeKafkaClient<Admin> admin;
   private final long reserveBytes;
-  private final Worker repeating = SystemRuntime.INSTANCE.worker("broker-disks");
+  private final Worker worker = SystemRuntime.INSTANCE.worker("broker-disks");
   private volatile Map<Integer, Long> freeBytes = Map.of();
 
   private BrokerDiskMonitor(KafkaSettings settings, long reserveBytes) {
@@ -46,36 +46,36 @@ public final class BrokerDiskMonitor implements AutoCloseable {
    */
   public static BrokerDiskMonitor start(
       KafkaSettings settings, long reserveBytes, MeterRegistry meters) {
-    BrokerDiskMonitor disks = new BrokerDiskMonitor(settings, reserveBytes);
+    BrokerDiskMonitor monitor = new BrokerDiskMonitor(settings, reserveBytes);
     Gauge unusedGauge =
-        Gauge.builder(MetricNames.KAFKA_DISK_FREE, disks, BrokerDiskMonitor::least)
+        Gauge.builder(MetricNames.KAFKA_DISK_FREE, monitor, BrokerDiskMonitor::minFreeBytes)
             .baseUnit("bytes")
             .register(meters);
-    disks.repeating.repeat(Duration.ZERO, INTERVAL, disks::ask);
-    return disks;
+    monitor.worker.repeat(Duration.ZERO, INTERVAL, monitor::refresh);
+    return monitor;
   }
 
-  private void ask() throws InterruptedException {
+  private void refresh() throws InterruptedException {
     try {
-      var withStopped = new DescribeClusterOptions().includeFencedBrokers(true);
-      Collection<Node> registered =
-          AdminFutures.await(admin.get().describeCluster(withStopped).nodes());
-      List<Integer> brokers =
-          registered.stream().filter(node -> !node.isFenced()).map(Node::id).toList();
-      Map<Integer, Long> now = new HashMap<>(freeBytes);
-      now.keySet().retainAll(registered.stream().map(Node::id).toList());
-      for (var answer : admin.get().describeLogDirs(brokers).descriptions().entrySet()) {
+      var includeFenced = new DescribeClusterOptions().includeFencedBrokers(true);
+      Collection<Node> registeredNodes =
+          AdminFutures.await(admin.get().describeCluster(includeFenced).nodes());
+      List<Integer> activeBrokerIds =
+          registeredNodes.stream().filter(node -> !node.isFenced()).map(Node::id).toList();
+      Map<Integer, Long> updatedFreeBytes = new HashMap<>(freeBytes);
+      updatedFreeBytes.keySet().retainAll(registeredNodes.stream().map(Node::id).toList());
+      for (var logDirs : admin.get().describeLogDirs(activeBrokerIds).descriptions().entrySet()) {
         try {
-          AdminFutures.await(answer.getValue()).values().stream()
+          AdminFutures.await(logDirs.getValue()).values().stream()
               .flatMapToLong(directory -> directory.usableBytes().stream())
               .min()
-              .ifPresent(free -> now.put(answer.getKey(), free));
+              .ifPresent(usableBytes -> updatedFreeBytes.put(logDirs.getKey(), usableBytes));
         } catch (KafkaException e) {
           // Continue with the other brokers, because their disks may be full.
           logUnknown(e);
         }
       }
-      freeBytes = Map.copyOf(now);
+      freeBytes = Map.copyOf(updatedFreeBytes);
     } catch (KafkaException e) {
       logUnknown(e);
     }
@@ -88,7 +88,7 @@ public final class BrokerDiskMonitor implements AutoCloseable {
         .log("the space on a broker's disk is unknown");
   }
 
-  private double least() {
+  private double minFreeBytes() {
     return freeBytes.values().stream().mapToDouble(Long::doubleValue).min().orElse(Double.NaN);
   }
 
@@ -109,7 +109,7 @@ public final class BrokerDiskMonitor implements AutoCloseable {
 
   @Override
   public void close() {
-    repeating.close();
+    worker.close();
     admin.close(Duration.ofSeconds(1));
   }
 }

@@ -19,30 +19,32 @@ final class ClockStepDetector {
   private static final Logger LOGGER = LoggerFactory.getLogger(ClockStepDetector.class);
 
   // Declared before SYSTEM, whose initializer reads it.
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /** The shared detector that watches this machine's system clock. */
-  static final ClockStepDetector SYSTEM = watched();
+  static final ClockStepDetector SYSTEM = startSystemDetector();
 
   private static final long TOLERANCE_MILLIS = 1_000;
 
-  private final InstantSource source;
-  private final Set<Runnable> alarms = ConcurrentHashMap.newKeySet();
-  private final AtomicInteger stepsBack = new AtomicInteger();
+  private final InstantSource wallClock;
+  private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger backwardSteps = new AtomicInteger();
 
   // The largest offset of the wall clock from the monotonic clock since the last step back, in
   // milliseconds. Used only by the thread that calls check().
-  private long highestLead;
+  private long maxOffsetMillis;
 
-  ClockStepDetector(InstantSource source) {
-    this.source = source;
-    this.highestLead = lead();
+  ClockStepDetector(InstantSource wallClock) {
+    this.wallClock = wallClock;
+    this.maxOffsetMillis = wallClockOffsetMillis();
   }
 
-  private static ClockStepDetector watched() {
-    ClockStepDetector clock = new ClockStepDetector(InstantSource.system());
-    SystemRuntime.INSTANCE.worker("wall-clock").repeat(Duration.ZERO, LOOK, clock::check);
-    return clock;
+  private static ClockStepDetector startSystemDetector() {
+    ClockStepDetector detector = new ClockStepDetector(InstantSource.system());
+    SystemRuntime.INSTANCE
+        .worker("wall-clock")
+        .repeat(Duration.ZERO, CHECK_INTERVAL, detector::check);
+    return detector;
   }
 
   /**
@@ -50,36 +52,36 @@ final class ClockStepDetector {
    * called by only one thread.
    */
   void check() {
-    long lead = lead();
-    if (lead < highestLead - TOLERANCE_MILLIS) {
+    long offsetMillis = wallClockOffsetMillis();
+    if (offsetMillis < maxOffsetMillis - TOLERANCE_MILLIS) {
       LOGGER
           .atWarn()
-          .addKeyValue("seconds", (highestLead - lead) / 1000)
+          .addKeyValue("seconds", (maxOffsetMillis - offsetMillis) / 1000)
           .log("the wall clock went back, replacing Kafka's clients");
-      highestLead = lead;
-      int unused = stepsBack.incrementAndGet();
-      alarms.forEach(Runnable::run);
+      maxOffsetMillis = offsetMillis;
+      int unused = backwardSteps.incrementAndGet();
+      listeners.forEach(Runnable::run);
     }
-    highestLead = Math.max(highestLead, lead);
+    maxOffsetMillis = Math.max(maxOffsetMillis, offsetMillis);
   }
 
-  private long lead() {
-    return source.millis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  private long wallClockOffsetMillis() {
+    return wallClock.millis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 
-  int stepsBack() {
-    return stepsBack.get();
+  int backwardSteps() {
+    return backwardSteps.get();
   }
 
   /**
    * Registers a listener that runs whenever the wall clock jumps backward, until {@link
    * #removeListener} is called. The listener must be fast and must not throw.
    */
-  void addListener(Runnable alarm) {
-    alarms.add(alarm);
+  void addListener(Runnable listener) {
+    listeners.add(listener);
   }
 
-  void removeListener(Runnable alarm) {
-    alarms.remove(alarm);
+  void removeListener(Runnable listener) {
+    listeners.remove(listener);
   }
 }

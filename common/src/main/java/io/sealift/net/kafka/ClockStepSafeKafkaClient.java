@@ -18,18 +18,18 @@ import org.slf4j.LoggerFactory;
 public final class ClockStepSafeKafkaClient<C> {
   private static final Logger LOGGER = LoggerFactory.getLogger(ClockStepSafeKafkaClient.class);
 
-  private final Supplier<C> maker;
+  private final Supplier<C> factory;
   private final BiConsumer<C, Duration> closer;
-  private final ClockStepDetector wall;
-  private final Runnable alarm = this::discard;
+  private final ClockStepDetector detector;
+  private final Runnable clockStepListener = this::discard;
   private @Nullable C client;
 
   ClockStepSafeKafkaClient(
-      Supplier<C> maker, BiConsumer<C, Duration> closer, ClockStepDetector wall) {
-    this.maker = maker;
+      Supplier<C> factory, BiConsumer<C, Duration> closer, ClockStepDetector detector) {
+    this.factory = factory;
     this.closer = closer;
-    this.wall = wall;
-    wall.addListener(alarm);
+    this.detector = detector;
+    detector.addListener(clockStepListener);
   }
 
   /**
@@ -67,7 +67,7 @@ public final class ClockStepSafeKafkaClient<C> {
   public synchronized C get() {
     C current = client;
     if (current == null) {
-      current = maker.get();
+      current = factory.get();
       client = current;
     }
     return current;
@@ -75,10 +75,10 @@ public final class ClockStepSafeKafkaClient<C> {
 
   private synchronized void discard() {
     if (client != null) {
-      C old = client;
+      C oldClient = client;
       client = null;
       try {
-        closer.accept(old, Duration.ZERO);
+        closer.accept(oldClient, Duration.ZERO);
       } catch (KafkaException e) {
         LOGGER.atDebug().addKeyValue("reason", e.toString()).log("old client not closed");
       }
@@ -87,7 +87,7 @@ public final class ClockStepSafeKafkaClient<C> {
 
   /** Closes the client. It may take up to {@code timeout} to finish its work. */
   public synchronized void close(Duration timeout) {
-    wall.removeListener(alarm);
+    detector.removeListener(clockStepListener);
     if (client != null) {
       closer.accept(client, timeout);
     }

@@ -34,62 +34,66 @@ import org.slf4j.LoggerFactory;
 public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministration {
   private static final Logger LOGGER = LoggerFactory.getLogger(ClusterProvisioner.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final String RULES_CHANGED = "the access rules were changed";
+  private static final String ACLS_CHANGED = "the access rules were changed";
 
   /**
    * The result of {@link #provision}.
    *
    * @param topics names of the created topics
-   * @param rules descriptions of the created ACLs and write quotas
-   * @param others unneeded ACLs that exist for Sealift's principals
+   * @param acls descriptions of the created ACLs and write quotas
+   * @param unneededAcls unneeded ACLs that exist for Sealift's principals
    * @param warnings broker settings that will keep agents from working
    */
   public record Outcome(
-      List<String> topics, List<String> rules, List<String> others, List<String> warnings) {
+      List<String> topics, List<String> acls, List<String> unneededAcls, List<String> warnings) {
     public Outcome {
       topics = List.copyOf(topics);
-      rules = List.copyOf(rules);
-      others = List.copyOf(others);
+      acls = List.copyOf(acls);
+      unneededAcls = List.copyOf(unneededAcls);
       warnings = List.copyOf(warnings);
     }
   }
 
   @Override
   public Outcome provision(
-      Collection<RegionId> regions, Map<RegionId, String> agents, short replicationFactor)
+      Collection<RegionId> regions, Map<RegionId, String> agentPrincipals, short replicationFactor)
       throws IOException, InterruptedException {
     try {
       List<String> topics =
           new TopicProvisioner(kafka.admin()).provision(regions, replicationFactor);
       try (Admin admin = Admin.create(kafka.admin())) {
-        return allow(
-            admin, topics, regions, agents, ShareGroupLimits.problems(admin, regions.size()));
+        return provisionAcls(
+            admin,
+            topics,
+            regions,
+            agentPrincipals,
+            ShareGroupLimits.problems(admin, regions.size()));
       }
     } catch (KafkaException | TopicMismatchException e) {
-      throw notPrepared(e);
+      throw provisioningFailure(e);
     }
   }
 
   @Override
-  public void provision(AccountKafkaAccess producers, short replicationFactor)
+  public void provision(AccountKafkaAccess access, short replicationFactor)
       throws IOException, InterruptedException {
-    if (producers.accounts().isEmpty()) {
+    if (access.accounts().isEmpty()) {
       return;
     }
     List<TopicDescription> topics =
-        producers.topics().stream()
+        access.topics().stream()
             .map(name -> TopicDescription.ofProducers(name, replicationFactor))
             .toList();
     try (Admin admin = Admin.create(kafka.admin())) {
       TopicProvisioner.createMissing(admin, topics, replicationFactor);
-      WriteQuotas.provision(admin, producers.users().keySet());
-      createRules(admin, KafkaAcls.of(producers), present(admin));
+      WriteQuotas.provision(admin, access.users().keySet());
+      createMissingAcls(admin, KafkaAcls.of(access), listAcls(admin));
     } catch (KafkaException | TopicMismatchException e) {
-      throw notPrepared(e);
+      throw provisioningFailure(e);
     }
   }
 
-  static IOException notPrepared(RuntimeException cause) {
+  static IOException provisioningFailure(RuntimeException cause) {
     return new IOException("cannot prepare Kafka: " + cause.getMessage(), cause);
   }
 
@@ -97,12 +101,12 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
    * The result of {@link #remove}.
    *
    * @param topics names of the deleted topics
-   * @param rules descriptions of the deleted ACLs
+   * @param acls descriptions of the deleted ACLs
    */
-  public record Removed(List<String> topics, List<String> rules) {
+  public record Removed(List<String> topics, List<String> acls) {
     public Removed {
       topics = List.copyOf(topics);
-      rules = List.copyOf(rules);
+      acls = List.copyOf(acls);
     }
   }
 
@@ -113,71 +117,74 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
    *
    * @throws IOException if Kafka refuses or does not answer
    */
-  public Removed remove(Collection<RegionId> gone) throws IOException, InterruptedException {
-    Set<AclBinding> ofCoordinators = new HashSet<>(KafkaAcls.of(gone, Map.of()));
-    ofCoordinators.removeAll(KafkaAcls.of(List.of()));
-    List<String> rules =
+  public Removed remove(Collection<RegionId> removedRegions)
+      throws IOException, InterruptedException {
+    Set<AclBinding> coordinatorAcls = new HashSet<>(KafkaAcls.of(removedRegions, Map.of()));
+    coordinatorAcls.removeAll(KafkaAcls.of(List.of()));
+    List<String> acls =
         new ArrayList<>(
-            revoke(user -> gone.stream().anyMatch(region -> Principals.isAgent(user, region))));
-    rules.addAll(words(deleteRules(ofCoordinators::contains)));
-    return new Removed(deleteTopics(gone), rules);
+            revoke(
+                user ->
+                    removedRegions.stream().anyMatch(region -> Principals.isAgent(user, region))));
+    acls.addAll(describeAcls(deleteAcls(coordinatorAcls::contains)));
+    return new Removed(deleteTopics(removedRegions), acls);
   }
 
   @Override
   public List<String> revoke(Predicate<String> isRevoked) throws IOException, InterruptedException {
-    List<AclBinding> rules = deleteRules(rule -> isRevoked.test(userOf(rule)));
-    if (rules.isEmpty()) {
+    List<AclBinding> acls = deleteAcls(acl -> isRevoked.test(userOf(acl)));
+    if (acls.isEmpty()) {
       return List.of();
     }
     try (Admin admin = Admin.create(kafka.admin())) {
-      WriteQuotas.remove(admin, rules.stream().map(ClusterProvisioner::userOf).distinct().toList());
-      return words(rules);
+      WriteQuotas.remove(admin, acls.stream().map(ClusterProvisioner::userOf).distinct().toList());
+      return describeAcls(acls);
     } catch (KafkaException e) {
       throw new IOException("cannot delete write limits: " + e.getMessage(), e);
     }
   }
 
   @Override
-  public List<String> agents() throws IOException, InterruptedException {
+  public List<String> agentPrincipals() throws IOException, InterruptedException {
     try (Admin admin = Admin.create(kafka.admin())) {
-      return present(admin).stream()
-          .filter(rule -> rule.pattern().name().equals(Topics.DIRECTIVES))
+      return listAcls(admin).stream()
+          .filter(acl -> acl.pattern().name().equals(Topics.DIRECTIVES))
           .map(ClusterProvisioner::userOf)
-          .filter(user -> user.startsWith(Principals.AGENTS))
+          .filter(user -> user.startsWith(Principals.AGENT_PREFIX))
           .toList();
     } catch (KafkaException e) {
       throw new IOException("cannot read access rules: " + e.getMessage(), e);
     }
   }
 
-  private static String userOf(AclBinding rule) {
-    return rule.entry().principal().replaceFirst("^" + KafkaAcls.user(""), "");
+  private static String userOf(AclBinding acl) {
+    return acl.entry().principal().replaceFirst("^" + KafkaAcls.user(""), "");
   }
 
-  private List<AclBinding> deleteRules(Predicate<AclBinding> isGone)
+  private List<AclBinding> deleteAcls(Predicate<AclBinding> shouldDelete)
       throws IOException, InterruptedException {
     try (Admin admin = Admin.create(kafka.admin())) {
-      List<AclBinding> rules = present(admin).stream().filter(isGone).toList();
-      AdminFutures.await(admin.deleteAcls(rules.stream().map(AclBinding::toFilter).toList()).all());
-      awaitBrokers(RULES_CHANGED, () -> Collections.disjoint(present(admin), rules));
-      return rules;
+      List<AclBinding> acls = listAcls(admin).stream().filter(shouldDelete).toList();
+      AdminFutures.await(admin.deleteAcls(acls.stream().map(AclBinding::toFilter).toList()).all());
+      awaitBrokers(ACLS_CHANGED, () -> Collections.disjoint(listAcls(admin), acls));
+      return acls;
     } catch (KafkaException e) {
       throw new IOException("cannot delete access rules: " + e.getMessage(), e);
     }
   }
 
   @Override
-  public List<String> deleteTopics(Collection<RegionId> gone)
+  public List<String> deleteTopics(Collection<RegionId> removedRegions)
       throws IOException, InterruptedException {
-    Set<String> topics = new TreeSet<>(topics(gone));
+    Set<String> topics = new TreeSet<>(topics(removedRegions));
     topics.removeAll(topics(List.of()));
     try (Admin admin = Admin.create(kafka.admin())) {
       // Delete the groups first, because a broker can refuse that just after deleting their topics.
-      removeGroups(admin, gone);
+      removeGroups(admin, removedRegions);
       topics.retainAll(AdminFutures.await(admin.listTopics().names()));
-      for (var answer : admin.deleteTopics(topics).topicNameValues().values()) {
+      for (var deletion : admin.deleteTopics(topics).topicNameValues().values()) {
         try {
-          AdminFutures.await(answer);
+          AdminFutures.await(deletion);
         } catch (UnknownTopicOrPartitionException e) {
           // Harmless: the client may have retried a deletion that a busy broker had already done.
           LOGGER.atDebug().addKeyValue("reason", e.toString()).log("topic is deleted already");
@@ -188,16 +195,17 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
           () -> Collections.disjoint(AdminFutures.await(admin.listTopics().names()), topics));
       return List.copyOf(topics);
     } catch (KafkaException e) {
-      throw new IOException("cannot remove %s from Kafka: %s".formatted(gone, e.getMessage()), e);
+      throw new IOException(
+          "cannot remove %s from Kafka: %s".formatted(removedRegions, e.getMessage()), e);
     }
   }
 
   private static void removeGroups(Admin admin, Collection<RegionId> regions)
       throws InterruptedException {
     List<String> groups = regions.stream().map(Topics::agentGroup).toList();
-    for (var answer : admin.deleteShareGroups(groups).deletedGroups().values()) {
+    for (var deletion : admin.deleteShareGroups(groups).deletedGroups().values()) {
       try {
-        AdminFutures.await(answer);
+        AdminFutures.await(deletion);
       } catch (GroupIdNotFoundException
           | GroupNotEmptyException
           | UnknownTopicOrPartitionException e) {
@@ -233,49 +241,50 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
     return TopicDescription.all(regions, (short) 1).stream().map(TopicDescription::name).toList();
   }
 
-  private static Outcome allow(
+  private static Outcome provisionAcls(
       Admin admin,
       List<String> topics,
       Collection<RegionId> regions,
-      Map<RegionId, String> agents,
+      Map<RegionId, String> agentPrincipals,
       List<String> warnings)
       throws InterruptedException, IOException {
-    Set<AclBinding> wanted = KafkaAcls.of(regions, agents);
-    Collection<AclBinding> present = present(admin);
-    List<AclBinding> missing = createRules(admin, wanted, present);
+    Set<AclBinding> requiredAcls = KafkaAcls.of(regions, agentPrincipals);
+    Collection<AclBinding> existingAcls = listAcls(admin);
+    List<AclBinding> missingAcls = createMissingAcls(admin, requiredAcls, existingAcls);
     Set<String> users = new HashSet<>();
-    wanted.forEach(rule -> users.add(rule.entry().principal()));
-    List<AclBinding> others = new ArrayList<>(present);
+    requiredAcls.forEach(acl -> users.add(acl.entry().principal()));
+    List<AclBinding> unneededAcls = new ArrayList<>(existingAcls);
     // Do not report the coordinators' ACLs for other existing regions as unneeded.
-    Set<AclBinding> ofAll =
+    Set<AclBinding> allRegionAcls =
         KafkaAcls.of(
             AdminFutures.await(admin.listTopics().names()).stream()
-                .filter(topic -> topic.startsWith(Topics.ALL_AGENTS))
+                .filter(topic -> topic.startsWith(Topics.AGENTS_PREFIX))
                 .map(Topics::regionOf)
                 .toList(),
             Map.of());
-    others.removeIf(
-        rule ->
-            wanted.contains(rule)
-                || ofAll.contains(rule)
-                || KafkaAcls.answersProducers(rule)
-                || !users.contains(rule.entry().principal()));
-    List<String> made = new ArrayList<>(words(missing));
-    made.addAll(WriteQuotas.provision(admin, agents.values()));
-    return new Outcome(topics, made, words(others), warnings);
+    unneededAcls.removeIf(
+        acl ->
+            requiredAcls.contains(acl)
+                || allRegionAcls.contains(acl)
+                || KafkaAcls.allowsResponsesToProducers(acl)
+                || !users.contains(acl.entry().principal()));
+    List<String> created = new ArrayList<>(describeAcls(missingAcls));
+    created.addAll(WriteQuotas.provision(admin, agentPrincipals.values()));
+    return new Outcome(topics, created, describeAcls(unneededAcls), warnings);
   }
 
   /** Creates the missing ACLs, and returns them. */
-  private static List<AclBinding> createRules(
-      Admin admin, Set<AclBinding> wanted, Collection<AclBinding> present)
+  private static List<AclBinding> createMissingAcls(
+      Admin admin, Set<AclBinding> requiredAcls, Collection<AclBinding> existingAcls)
       throws InterruptedException, IOException {
-    List<AclBinding> missing = wanted.stream().filter(rule -> !present.contains(rule)).toList();
-    AdminFutures.await(admin.createAcls(missing).all());
-    awaitBrokers(RULES_CHANGED, () -> present(admin).containsAll(missing));
-    return missing;
+    List<AclBinding> missingAcls =
+        requiredAcls.stream().filter(acl -> !existingAcls.contains(acl)).toList();
+    AdminFutures.await(admin.createAcls(missingAcls).all());
+    awaitBrokers(ACLS_CHANGED, () -> listAcls(admin).containsAll(missingAcls));
+    return missingAcls;
   }
 
-  private static Collection<AclBinding> present(Admin admin)
+  private static Collection<AclBinding> listAcls(Admin admin)
       throws InterruptedException, IOException {
     try {
       return AdminFutures.await(admin.describeAcls(AclBindingFilter.ANY).values());
@@ -292,11 +301,11 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
 
   // Waits until a change has reached the brokers, which enforce it. Kafka's controller confirms the
   // change before that.
-  private static void awaitBrokers(String change, Condition known)
+  private static void awaitBrokers(String change, Condition isPropagated)
       throws InterruptedException, IOException {
     RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, TIMEOUT);
-    while (!known.isTrue()) {
-      if (retries.isOver()) {
+    while (!isPropagated.isTrue()) {
+      if (retries.isTimedOut()) {
         throw new IOException(
             "%s, but the brokers do not know it after %d s".formatted(change, TIMEOUT.toSeconds()));
       }
@@ -304,16 +313,16 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
     }
   }
 
-  private static List<String> words(Collection<AclBinding> rules) {
-    return rules.stream()
+  private static List<String> describeAcls(Collection<AclBinding> acls) {
+    return acls.stream()
         .map(
-            rule ->
+            acl ->
                 "%s may %s %s %s"
                     .formatted(
-                        rule.entry().principal(),
-                        rule.entry().operation(),
-                        rule.pattern().resourceType(),
-                        rule.pattern().name()))
+                        acl.entry().principal(),
+                        acl.entry().operation(),
+                        acl.pattern().resourceType(),
+                        acl.pattern().name()))
         .sorted()
         .toList();
   }

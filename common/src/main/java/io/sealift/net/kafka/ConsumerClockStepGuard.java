@@ -10,9 +10,9 @@ import org.apache.kafka.common.errors.WakeupException;
  * block for an hour. Each consumer needs a separate guard.
  */
 public final class ConsumerClockStepGuard implements AutoCloseable {
-  private final ClockStepDetector wall;
+  private final ClockStepDetector detector;
   private final Runnable wakeup;
-  private final int stepsBefore;
+  private final int initialBackwardSteps;
 
   /**
    * Creates the guard of a consumer that was just created.
@@ -23,11 +23,11 @@ public final class ConsumerClockStepGuard implements AutoCloseable {
     this(wakeup, ClockStepDetector.SYSTEM);
   }
 
-  ConsumerClockStepGuard(Runnable wakeup, ClockStepDetector wall) {
-    this.wall = wall;
+  ConsumerClockStepGuard(Runnable wakeup, ClockStepDetector detector) {
+    this.detector = detector;
     this.wakeup = wakeup;
-    this.stepsBefore = wall.stepsBack();
-    wall.addListener(wakeup);
+    this.initialBackwardSteps = detector.backwardSteps();
+    detector.addListener(wakeup);
   }
 
   /**
@@ -37,22 +37,22 @@ public final class ConsumerClockStepGuard implements AutoCloseable {
    */
   public <R> R poll(Supplier<R> poll) {
     try {
-      requireSteady();
+      requireNoClockStep();
       return poll.get();
     } catch (WakeupException e) {
-      requireSteady();
+      requireNoClockStep();
       throw e;
     }
   }
 
-  private void requireSteady() {
-    if (wall.stepsBack() != stepsBefore) {
+  private void requireNoClockStep() {
+    if (detector.backwardSteps() != initialBackwardSteps) {
       throw new KafkaException("the wall clock went back: a new client is needed");
     }
   }
 
   @Override
   public void close() {
-    wall.removeListener(wakeup);
+    detector.removeListener(wakeup);
   }
 }

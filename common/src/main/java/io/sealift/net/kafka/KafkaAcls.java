@@ -24,9 +24,9 @@ import org.apache.kafka.common.resource.ResourceType;
  */
 final class KafkaAcls {
   private static final String ANY_HOST = "*";
-  private static final String ALL = ResourcePattern.WILDCARD_RESOURCE;
+  private static final String ANY_RESOURCE = ResourcePattern.WILDCARD_RESOURCE;
 
-  private final Set<AclBinding> rules = new LinkedHashSet<>();
+  private final Set<AclBinding> bindings = new LinkedHashSet<>();
 
   private KafkaAcls() {}
 
@@ -40,34 +40,35 @@ final class KafkaAcls {
    * @param users the Kafka principal of each region that gets access
    */
   static Set<AclBinding> of(Collection<RegionId> regions, Map<RegionId, String> users) {
-    KafkaAcls access = new KafkaAcls();
-    users.forEach(access::agent);
-    access.coordinator(regions);
-    access.sharedProducer();
-    access.monitor();
-    return Set.copyOf(access.rules);
+    KafkaAcls acls = new KafkaAcls();
+    users.forEach(acls::allowAgent);
+    acls.allowCoordinator(regions);
+    acls.allowSharedProducer();
+    acls.allowMonitor();
+    return Set.copyOf(acls.bindings);
   }
 
   /**
    * Returns the ACLs that the accounts' Kafka clients need, plus the ACLs that let coordinators
    * write responses to them.
    */
-  static Set<AclBinding> of(AccountKafkaAccess producers) {
-    KafkaAcls access = new KafkaAcls();
-    producers
+  static Set<AclBinding> of(AccountKafkaAccess kafkaAccess) {
+    KafkaAcls acls = new KafkaAcls();
+    kafkaAccess
         .users()
         .forEach(
-            (user, account) -> access.producer(user, account, producers.eventTopic(user, account)));
-    producers
+            (user, account) ->
+                acls.allowProducer(user, account, kafkaAccess.eventTopic(user, account)));
+    kafkaAccess
         .topics()
-        .forEach(topic -> access.topics(Principals.COORDINATOR, AclOperation.WRITE, topic));
-    return Set.copyOf(access.rules);
+        .forEach(topic -> acls.allowTopics(Principals.COORDINATOR, AclOperation.WRITE, topic));
+    return Set.copyOf(acls.bindings);
   }
 
   /** Whether this ACL lets coordinators write to a topic that accounts' Kafka clients read. */
-  static boolean answersProducers(AclBinding rule) {
-    String topic = rule.pattern().name();
-    return rule.entry().principal().equals(user(Principals.COORDINATOR))
+  static boolean allowsResponsesToProducers(AclBinding acl) {
+    String topic = acl.pattern().name();
+    return acl.entry().principal().equals(user(Principals.COORDINATOR))
         && (topic.equals(Topics.UNAUTHENTICATED) || topic.startsWith(Topics.JOB_EVENTS + "."));
   }
 
@@ -77,14 +78,14 @@ final class KafkaAcls {
    */
   static Map<String, Set<AclOperation>> topicsOf(String principal, Collection<RegionId> regions) {
     return of(regions).stream()
-        .filter(rule -> rule.entry().principal().equals(user(principal)))
-        .filter(rule -> rule.pattern().resourceType() == ResourceType.TOPIC)
-        .filter(rule -> rule.pattern().patternType() == PatternType.LITERAL)
-        .filter(rule -> rule.entry().operation() != AclOperation.DESCRIBE_CONFIGS)
+        .filter(acl -> acl.entry().principal().equals(user(principal)))
+        .filter(acl -> acl.pattern().resourceType() == ResourceType.TOPIC)
+        .filter(acl -> acl.pattern().patternType() == PatternType.LITERAL)
+        .filter(acl -> acl.entry().operation() != AclOperation.DESCRIBE_CONFIGS)
         .collect(
             Collectors.groupingBy(
-                rule -> rule.pattern().name(),
-                Collectors.mapping(rule -> rule.entry().operation(), Collectors.toSet())));
+                acl -> acl.pattern().name(),
+                Collectors.mapping(acl -> acl.entry().operation(), Collectors.toSet())));
   }
 
   /** Returns {@code User:PRINCIPAL}, the form in which Kafka's ACLs name a user. */
@@ -96,21 +97,21 @@ final class KafkaAcls {
   // topic proves its origin. They read no topic that another region writes, so no site can flood
   // another. They may configure their share group, because its first member sets the start offset
   // and the lock duration.
-  private void agent(RegionId region, String agent) {
-    topics(
-        agent,
+  private void allowAgent(RegionId region, String principal) {
+    allowTopics(
+        principal,
         AclOperation.READ,
         Topics.copyTasks(region),
         Topics.views(region),
         Topics.DIRECTIVES);
-    topics(agent, AclOperation.WRITE, Topics.reports(region), Topics.agents(region));
-    allow(agent, ResourceType.GROUP, Topics.agentGroup(region), AclOperation.READ);
-    allow(agent, ResourceType.GROUP, Topics.agentGroup(region), AclOperation.ALTER_CONFIGS);
+    allowTopics(principal, AclOperation.WRITE, Topics.reports(region), Topics.agents(region));
+    allow(principal, ResourceType.GROUP, Topics.agentGroup(region), AclOperation.READ);
+    allow(principal, ResourceType.GROUP, Topics.agentGroup(region), AclOperation.ALTER_CONFIGS);
   }
 
-  private void coordinator(Collection<RegionId> regions) {
+  private void allowCoordinator(Collection<RegionId> regions) {
     String coordinator = Principals.COORDINATOR;
-    topics(
+    allowTopics(
         coordinator,
         AclOperation.READ,
         Topics.COPY_REQUESTS,
@@ -119,7 +120,7 @@ final class KafkaAcls {
         Topics.DIRECTIVES,
         Topics.JOURNAL,
         Topics.ARCHIVE);
-    topics(
+    allowTopics(
         coordinator,
         AclOperation.WRITE,
         Topics.DEAD_LETTERS,
@@ -141,40 +142,40 @@ final class KafkaAcls {
       allow(coordinator, ResourceType.CLUSTER, Resource.CLUSTER_NAME, operation);
     }
     for (RegionId region : regions) {
-      topics(coordinator, AclOperation.READ, Topics.reports(region), Topics.agents(region));
-      topics(coordinator, AclOperation.WRITE, Topics.copyTasks(region), Topics.views(region));
+      allowTopics(coordinator, AclOperation.READ, Topics.reports(region), Topics.agents(region));
+      allowTopics(coordinator, AclOperation.WRITE, Topics.copyTasks(region), Topics.views(region));
       allow(coordinator, ResourceType.GROUP, Topics.agentGroup(region), AclOperation.DESCRIBE);
     }
     // Let coordinators read the topics' configuration, which they check at each start.
     TopicDescription.all(regions, (short) 1)
-        .forEach(topic -> topics(coordinator, AclOperation.DESCRIBE_CONFIGS, topic.name()));
+        .forEach(topic -> allowTopics(coordinator, AclOperation.DESCRIBE_CONFIGS, topic.name()));
   }
 
-  private void sharedProducer() {
-    topics(Principals.PRODUCER, AclOperation.WRITE, Topics.COPY_REQUESTS);
-    topics(Principals.PRODUCER, AclOperation.READ, Topics.JOB_EVENTS);
+  private void allowSharedProducer() {
+    allowTopics(Principals.PRODUCER, AclOperation.WRITE, Topics.COPY_REQUESTS);
+    allowTopics(Principals.PRODUCER, AclOperation.READ, Topics.JOB_EVENTS);
     allow(
         Principals.PRODUCER,
-        new ResourcePattern(ResourceType.GROUP, Topics.USER_GROUPS, PatternType.PREFIXED),
+        new ResourcePattern(ResourceType.GROUP, Topics.USER_GROUP_PREFIX, PatternType.PREFIXED),
         AclOperation.READ);
   }
 
-  private void producer(String producer, AccountId account, String eventTopic) {
-    topics(producer, AclOperation.WRITE, Topics.COPY_REQUESTS);
-    topics(producer, AclOperation.READ, eventTopic, Topics.UNAUTHENTICATED);
+  private void allowProducer(String principal, AccountId account, String eventTopic) {
+    allowTopics(principal, AclOperation.WRITE, Topics.COPY_REQUESTS);
+    allowTopics(principal, AclOperation.READ, eventTopic, Topics.UNAUTHENTICATED);
     Topics.accountGroups(account)
-        .forEach(group -> allow(producer, ResourceType.GROUP, group, AclOperation.READ));
+        .forEach(group -> allow(principal, ResourceType.GROUP, group, AclOperation.READ));
   }
 
-  private void monitor() {
+  private void allowMonitor() {
     for (AclOperation operation : List.of(AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS)) {
-      allow(Principals.MONITOR, ResourceType.TOPIC, ALL, operation);
-      allow(Principals.MONITOR, ResourceType.GROUP, ALL, operation);
+      allow(Principals.MONITOR, ResourceType.TOPIC, ANY_RESOURCE, operation);
+      allow(Principals.MONITOR, ResourceType.GROUP, ANY_RESOURCE, operation);
       allow(Principals.MONITOR, ResourceType.CLUSTER, Resource.CLUSTER_NAME, operation);
     }
   }
 
-  private void topics(String principal, AclOperation operation, String... topics) {
+  private void allowTopics(String principal, AclOperation operation, String... topics) {
     for (String topic : topics) {
       allow(principal, ResourceType.TOPIC, topic, operation);
     }
@@ -185,7 +186,7 @@ final class KafkaAcls {
   }
 
   private void allow(String principal, ResourcePattern resource, AclOperation operation) {
-    rules.add(
+    bindings.add(
         new AclBinding(
             resource,
             new AccessControlEntry(user(principal), ANY_HOST, operation, AclPermissionType.ALLOW)));

@@ -12,12 +12,12 @@ public interface KafkaAdministration {
   /**
    * Creates the missing topics and ACLs, and waits until they have reached the brokers.
    *
-   * @param agents the Kafka principal of each region that gets access
+   * @param agentPrincipals the Kafka principal of each region that gets access
    * @throws IOException if Kafka refuses or does not answer, or if an existing topic is not as
    *     required
    */
   ClusterProvisioner.Outcome provision(
-      Collection<RegionId> regions, Map<RegionId, String> agents, short replicationFactor)
+      Collection<RegionId> regions, Map<RegionId, String> agentPrincipals, short replicationFactor)
       throws IOException, InterruptedException;
 
   /**
@@ -26,7 +26,7 @@ public interface KafkaAdministration {
    *
    * @throws IOException if Kafka refuses or does not answer
    */
-  void provision(AccountKafkaAccess producers, short replicationFactor)
+  void provision(AccountKafkaAccess access, short replicationFactor)
       throws IOException, InterruptedException;
 
   /**
@@ -42,12 +42,13 @@ public interface KafkaAdministration {
    *
    * @throws IOException if Kafka refuses, does not answer, or has no authorizer
    */
-  List<String> agents() throws IOException, InterruptedException;
+  List<String> agentPrincipals() throws IOException, InterruptedException;
 
   /**
    * Deletes the topics and share groups of removed regions. Returns the topics' names.
    *
    * @throws IOException if Kafka refuses or does not answer
    */
-  List<String> deleteTopics(Collection<RegionId> gone) throws IOException, InterruptedException;
+  List<String> deleteTopics(Collection<RegionId> removedRegions)
+      throws IOException, InterruptedException;
 }

@@ -18,14 +18,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class KafkaHealth {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaHealth.class);
-  private static final long MEMORY_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long PROBLEM_TTL_NANOS = Duration.ofSeconds(10).toNanos();
   private static final String KAFKA = "Kafka";
   private final Map<String, Problem> problems = new TreeMap<>();
 
   private final Time time;
-  private Optional<NetworkPathFault> path = Optional.empty();
+  private Optional<NetworkPathFault> pathFault = Optional.empty();
 
-  private record Problem(String reason, long reportedAt, boolean lasts) {}
+  private record Problem(String reason, long reportedAtNanos, boolean isPersistent) {}
 
   /** Creates the tracker, and registers a gauge for the number of current Kafka problems. */
   public KafkaHealth(MeterRegistry meters, Time time) {
@@ -36,74 +36,77 @@ public final class KafkaHealth {
   /**
    * Records a failed Kafka operation.
    *
-   * @param part a description of the failing component, such as {@code topic sealift.directives}
+   * @param component a description of the failing component, such as {@code topic
+   *     sealift.directives}
    * @param reason why the attempt failed; logged only when the component starts to fail
    */
-  public void report(String part, String reason) {
-    report(part, new Problem(reason, time.nanoTime(), false));
+  public void report(String component, String reason) {
+    report(component, new Problem(reason, time.nanoTime(), false));
   }
 
   /**
-   * Reports a Kafka problem that stays active until {@link #resolved} is called. Meant for
+   * Reports a Kafka problem that stays active until {@link #markResolved} is called. Meant for
    * components that may not retry for a long time.
    */
-  public void reportLasting(String part, String reason) {
-    report(part, new Problem(reason, time.nanoTime(), true));
+  public void reportPersistent(String component, String reason) {
+    report(component, new Problem(reason, time.nanoTime(), true));
   }
 
-  private synchronized void report(String part, Problem problem) {
-    forgetOld();
-    if (problems.put(part, problem) == null) {
+  private synchronized void report(String component, Problem problem) {
+    removeExpired();
+    if (problems.put(component, problem) == null) {
       LOGGER
           .atWarn()
-          .addKeyValue("reason", part + ": " + problem.reason())
+          .addKeyValue("reason", component + ": " + problem.reason())
           .log("problem with Kafka");
     }
   }
 
-  public synchronized void resolved(String part) {
-    problems.remove(part);
+  public synchronized void markResolved(String component) {
+    problems.remove(component);
   }
 
-  public synchronized void unreachable() {
-    report(KAFKA, "does not answer" + path.map(fault -> ": " + fault).orElse(""));
+  public synchronized void markUnreachable() {
+    report(KAFKA, "does not answer" + pathFault.map(fault -> ": " + fault).orElse(""));
   }
 
   /** Records the result of probing the network path to Kafka, and logs each new fault. */
-  synchronized void pathHas(Optional<NetworkPathFault> fault) {
-    if (fault.isPresent() && !fault.equals(path)) {
+  synchronized void recordPathFault(Optional<NetworkPathFault> fault) {
+    if (fault.isPresent() && !fault.equals(pathFault)) {
       LOGGER.atWarn().addKeyValue("reason", KAFKA + ": " + fault.get()).log("problem with Kafka");
     }
-    path = fault;
+    pathFault = fault;
   }
 
-  public synchronized void reachable() {
-    path = Optional.empty();
-    resolved(KAFKA);
+  public synchronized void markReachable() {
+    pathFault = Optional.empty();
+    markResolved(KAFKA);
   }
 
   /** Whether no broker has answered lately. */
   public synchronized boolean isUnreachable() {
-    forgetOld();
+    removeExpired();
     return problems.containsKey(KAFKA);
   }
 
   public synchronized Optional<String> problem() {
-    forgetOld();
+    removeExpired();
     return problems.entrySet().stream()
         .findFirst()
         .map(problem -> problem.getKey() + ": " + problem.getValue().reason());
   }
 
   private synchronized int count() {
-    forgetOld();
+    removeExpired();
     return problems.size();
   }
 
-  private void forgetOld() {
+  private void removeExpired() {
     long now = time.nanoTime();
     problems
         .values()
-        .removeIf(problem -> !problem.lasts() && now - problem.reportedAt() > MEMORY_NANOS);
+        .removeIf(
+            problem ->
+                !problem.isPersistent() && now - problem.reportedAtNanos() > PROBLEM_TTL_NANOS);
   }
 }

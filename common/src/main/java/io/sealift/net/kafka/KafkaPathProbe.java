@@ -22,7 +22,7 @@ public final class KafkaPathProbe {
    *
    * @throws KafkaException if the certificates cannot be read
    */
-  public static Optional<NetworkPathFault> fault(KafkaSettings kafka) {
+  public static Optional<NetworkPathFault> findFault(KafkaSettings kafka) {
     if (kafka.tunnel().isEmpty()) {
       return directFault(kafka);
     }
@@ -30,7 +30,7 @@ public final class KafkaPathProbe {
     return kafka
         .tunnel()
         .get()
-        .fault(TunnelTarget.KAFKA)
+        .findFault(TunnelTarget.KAFKA)
         .or(
             () ->
                 directFault(kafka)
@@ -43,22 +43,23 @@ public final class KafkaPathProbe {
   }
 
   private static Optional<NetworkPathFault> directFault(KafkaSettings kafka) {
-    Optional<SSLSocketFactory> tls = kafka.hasTls() ? Optional.of(tls(kafka)) : Optional.empty();
+    Optional<SSLSocketFactory> tls =
+        kafka.hasTls() ? Optional.of(socketFactory(kafka)) : Optional.empty();
     Optional<NetworkPathFault> fault = Optional.empty();
     for (String server : kafka.bootstrapServers().split(",", -1)) {
-      fault = new NetworkPathProbe(Endpoint.parse(server.strip()), PortKind.KAFKA, tls).fault();
+      fault = new NetworkPathProbe(Endpoint.parse(server.strip()), PortKind.KAFKA, tls).findFault();
       if (fault.isEmpty()) {
         break;
       }
     }
-    return needsLogin(kafka) ? fault.filter(found -> !found.isUnanswered()) : fault;
+    return requiresSasl(kafka) ? fault.filter(directFault -> !directFault.isUnanswered()) : fault;
   }
 
   /**
    * Whether the brokers require SASL authentication. The path probe does not authenticate, so such
    * brokers never answer it.
    */
-  public static boolean needsLogin(KafkaSettings kafka) {
+  public static boolean requiresSasl(KafkaSettings kafka) {
     return String.valueOf(kafka.admin().get("security.protocol"))
         .toUpperCase(Locale.ROOT)
         .startsWith("SASL");
@@ -70,7 +71,7 @@ public final class KafkaPathProbe {
    */
   public static Optional<String> hiddenFault(KafkaSettings kafka) {
     try {
-      return fault(kafka)
+      return findFault(kafka)
           .filter(NetworkPathFault::isHidden)
           .map(fault -> "cannot reach Kafka at %s: %s".formatted(kafka.address(), fault));
     } catch (KafkaException unreadableCertificate) {
@@ -78,10 +79,10 @@ public final class KafkaPathProbe {
     }
   }
 
-  private static SSLSocketFactory tls(KafkaSettings kafka) {
-    try (DefaultSslEngineFactory engines = new DefaultSslEngineFactory()) {
-      engines.configure(AdminClientConfig.configDef().parse(kafka.admin()));
-      return engines.sslContext().getSocketFactory();
+  private static SSLSocketFactory socketFactory(KafkaSettings kafka) {
+    try (DefaultSslEngineFactory engineFactory = new DefaultSslEngineFactory()) {
+      engineFactory.configure(AdminClientConfig.configDef().parse(kafka.admin()));
+      return engineFactory.sslContext().getSocketFactory();
     }
   }
 }

@@ -16,15 +16,15 @@ import java.util.stream.Stream;
 /** Tests the connection from this machine to Kafka. Thread-safe. */
 public final class KafkaReachability {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final Set<String> WITH_DEAD_ADDRESS = ConcurrentHashMap.newKeySet();
+  private static final Set<String> SERVERS_WITH_DEAD_ADDRESS = ConcurrentHashMap.newKeySet();
 
   private KafkaReachability() {}
 
   /** Returns this machine's address on its way to Kafka, which may lead through a tunnel. */
-  public static String ownAddress(KafkaSettings kafka) throws IOException {
+  public static String localAddress(KafkaSettings kafka) throws IOException {
     return kafka.tunnel().isPresent()
-        ? kafka.tunnel().get().check(TunnelTarget.KAFKA).ownAddress()
-        : ownAddress(kafka.bootstrapServers());
+        ? kafka.tunnel().get().check(TunnelTarget.KAFKA).localAddress()
+        : localAddress(kafka.bootstrapServers());
   }
 
   /**
@@ -34,17 +34,17 @@ public final class KafkaReachability {
    * @throws IllegalArgumentException if one of them has another form
    * @throws IOException if none accepts a connection
    */
-  public static String ownAddress(String servers) throws IOException {
+  public static String localAddress(String servers) throws IOException {
     List<Endpoint> brokers =
         Stream.of(servers.split(",", -1)).map(String::strip).map(Endpoint::parse).toList();
-    try (DialedConnection broker = Dialer.of(brokers).open(TIMEOUT)) {
-      if (!broker
+    try (DialedConnection connection = Dialer.of(brokers).open(TIMEOUT)) {
+      if (!connection
           .socket()
           .getInetAddress()
-          .equals(InetAddress.getByName(broker.way().endpoint().host()))) {
-        WITH_DEAD_ADDRESS.add(servers);
+          .equals(InetAddress.getByName(connection.route().endpoint().host()))) {
+        SERVERS_WITH_DEAD_ADDRESS.add(servers);
       }
-      return broker.socket().getLocalAddress().getHostAddress();
+      return connection.socket().getLocalAddress().getHostAddress();
     } catch (IOException e) {
       String reason =
           e instanceof UnknownHostException
@@ -59,6 +59,6 @@ public final class KafkaReachability {
    * broker's host name is unreachable, while another one works. Sends nothing.
    */
   static boolean hasDeadAddress(String servers) {
-    return WITH_DEAD_ADDRESS.contains(servers);
+    return SERVERS_WITH_DEAD_ADDRESS.contains(servers);
   }
 }

@@ -44,14 +44,14 @@ public final class KafkaSettings {
    * {@code kafka.client.security.protocol}.
    */
   public static final PassThroughKeys CLIENT_KEYS =
-      new PassThroughKeys("kafka.client.", KafkaSettings::problem);
+      new PassThroughKeys("kafka.client.", KafkaSettings::validateProperty);
 
   private static final int MAX_VALUE_CHARS = 8_192;
   private static final int MAX_PEM_CHARS = 256 << 10;
-  private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,200}");
+  private static final Pattern PROPERTY_NAME = Pattern.compile("[a-zA-Z0-9._-]{1,200}");
 
   // The properties that hold PEM certificates or keys. Only these may have multi-line values.
-  private static final Set<String> PEM =
+  private static final Set<String> PEM_PROPERTIES =
       Set.of(
           SslConfigs.SSL_KEYSTORE_KEY_CONFIG,
           SslConfigs.SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG,
@@ -66,9 +66,9 @@ public final class KafkaSettings {
           "Allows connections without TLS to brokers on other machines. Anyone on the network can"
               + " then read all messages or impersonate a coordinator.");
 
-  private static final Set<String> WITH_TLS = Set.of("SSL", "SASL_SSL");
+  private static final Set<String> TLS_PROTOCOLS = Set.of("SSL", "SASL_SSL");
 
-  private static final Map<String, Object> CLIENT =
+  private static final Map<String, Object> COMMON_PROPERTIES =
       Map.of(
           CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG,
           false,
@@ -79,7 +79,7 @@ public final class KafkaSettings {
           CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG,
           100L);
 
-  private static final Map<String, Object> PRODUCER =
+  private static final Map<String, Object> PRODUCER_PROPERTIES =
       Map.of(
           ProducerConfig.ACKS_CONFIG,
           "all",
@@ -95,7 +95,7 @@ public final class KafkaSettings {
           ByteArraySerializer.class.getName());
 
   // Without "earliest", a new group or expired offsets would silently skip records.
-  private static final Map<String, Object> CONSUMER =
+  private static final Map<String, Object> CONSUMER_PROPERTIES =
       Map.of(
           ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG,
           false,
@@ -127,47 +127,50 @@ public final class KafkaSettings {
           ConsumerConfig.ISOLATION_LEVEL_CONFIG);
 
   private final String bootstrapServers;
-  private final Map<String, String> extra;
+  private final Map<String, String> extraProperties;
   private final Optional<TunnelClient> tunnel;
 
   /**
    * Creates the settings for one Kafka cluster.
    *
-   * @param extra further client properties, for example {@code security.protocol} and {@code ssl.*}
-   * @throws IllegalArgumentException if {@code extra} has a property that operators may not set, or
-   *     if a value is not one line of up to 8192 characters. Certificates and keys in text form may
-   *     have several lines and 262,144 characters
+   * @param extraProperties further client properties, for example {@code security.protocol} and
+   *     {@code ssl.*}
+   * @throws IllegalArgumentException if {@code extraProperties} has a property that operators may
+   *     not set, or if a value is not one line of up to 8192 characters. Certificates and keys in
+   *     text form may have several lines and 262,144 characters
    */
-  public KafkaSettings(String bootstrapServers, Map<String, String> extra) {
-    this(bootstrapServers, extra, Optional.empty());
+  public KafkaSettings(String bootstrapServers, Map<String, String> extraProperties) {
+    this(bootstrapServers, extraProperties, Optional.empty());
   }
 
   /** Creates settings for a local address that is forwarded through the tunnel, if there is one. */
   public KafkaSettings(
-      String bootstrapServers, Map<String, String> extra, Optional<TunnelClient> tunnel) {
+      String bootstrapServers, Map<String, String> extraProperties, Optional<TunnelClient> tunnel) {
     this.tunnel = tunnel;
-    if (bootstrapServers.isBlank() || !isLine(bootstrapServers)) {
+    if (bootstrapServers.isBlank() || !isSingleLine(bootstrapServers)) {
       throw new IllegalArgumentException(
           "bootstrap servers must be host:port, separated by commas");
     }
-    List<String> refused = extra.keySet().stream().filter(KafkaSettings::isOurs).sorted().toList();
-    if (!refused.isEmpty()) {
-      throw new IllegalArgumentException("Kafka client properties that may not be set: " + refused);
+    List<String> reservedProperties =
+        extraProperties.keySet().stream().filter(KafkaSettings::isReserved).sorted().toList();
+    if (!reservedProperties.isEmpty()) {
+      throw new IllegalArgumentException(
+          "Kafka client properties that may not be set: " + reservedProperties);
     }
-    extra.forEach(KafkaSettings::require);
+    extraProperties.forEach(KafkaSettings::requireValidProperty);
     this.bootstrapServers = bootstrapServers;
-    this.extra = Map.copyOf(extra);
+    this.extraProperties = Map.copyOf(extraProperties);
   }
 
   // Validates a client property. The error message omits the value, which may be a credential.
-  private static Optional<String> problem(String property, String value) {
-    if (isOurs(property)) {
+  private static Optional<String> validateProperty(String property, String value) {
+    if (isReserved(property)) {
       return Optional.of("may not be set");
     }
-    if (!NAME.matcher(property).matches()) {
+    if (!PROPERTY_NAME.matcher(property).matches()) {
       return Optional.of("a name is up to 200 letters, digits, dots, dashes and underscores");
     }
-    if (PEM.contains(property)) {
+    if (PEM_PROPERTIES.contains(property)) {
       return value.length() <= MAX_PEM_CHARS
           ? Optional.empty()
           : Optional.of("must have at most %d characters".formatted(MAX_PEM_CHARS));
@@ -178,20 +181,20 @@ public final class KafkaSettings {
           "must be https, or left out: otherwise anyone with a certificate of the cluster can"
               + " pose as a broker");
     }
-    return isLine(value)
+    return isSingleLine(value)
         ? Optional.empty()
         : Optional.of("must be one line of at most %d characters".formatted(MAX_VALUE_CHARS));
   }
 
-  private static void require(String property, String value) {
-    problem(property, value)
+  private static void requireValidProperty(String property, String value) {
+    validateProperty(property, value)
         .ifPresent(
             problem -> {
               throw new IllegalArgumentException("%s: %s".formatted(property, problem));
             });
   }
 
-  private static boolean isLine(String value) {
+  private static boolean isSingleLine(String value) {
     return value.length() <= MAX_VALUE_CHARS && value.chars().noneMatch(Character::isISOControl);
   }
 
@@ -202,9 +205,9 @@ public final class KafkaSettings {
 
   // Whether operators may not set this client property. That includes config providers, which would
   // let a property read files and the environment.
-  private static boolean isOurs(String property) {
-    return PRODUCER.containsKey(property)
-        || CONSUMER.containsKey(property)
+  private static boolean isReserved(String property) {
+    return PRODUCER_PROPERTIES.containsKey(property)
+        || CONSUMER_PROPERTIES.containsKey(property)
         || property.startsWith("config.providers")
         || property.equals(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)
         || property.equals(CommonClientConfigs.GROUP_ID_CONFIG)
@@ -219,25 +222,26 @@ public final class KafkaSettings {
    * Returns a configuration check that requires TLS for remote Kafka brokers, unless the operator
    * has allowed clear text.
    */
-  public static ConfigCheck exposure(ConfigKey<String> servers) {
+  public static ConfigCheck tlsRequiredCheck(ConfigKey<String> serversKey) {
     return values ->
         values
-            .find(servers)
+            .find(serversKey)
             .filter(
-                named ->
-                    !isPrivate(named, values.passThrough())
+                addresses ->
+                    !isPrivate(addresses, values.passThrough())
                         && !values.find(CLEAR_TEXT).orElse(false))
             .map(
-                named ->
+                addresses ->
                     "%s: connections to %s need TLS: set %ssecurity.protocol = SSL, or %s = true"
-                        .formatted(servers.name(), named, CLIENT_KEYS.prefix(), CLEAR_TEXT.name()))
+                        .formatted(
+                            serversKey.name(), addresses, CLIENT_KEYS.prefix(), CLEAR_TEXT.name()))
             .stream()
             .toList();
   }
 
   /** Whether the traffic between clients and servers is encrypted, or stays on this machine. */
-  public static boolean isPrivate(String servers, Map<String, String> client) {
-    return hasTls(client)
+  public static boolean isPrivate(String servers, Map<String, String> clientProperties) {
+    return hasTls(clientProperties)
         || Arrays.stream(servers.split(",", -1))
             .map(server -> server.strip().replaceFirst(":\\d+$", ""))
             .allMatch(Loopback::isLoopback);
@@ -245,19 +249,21 @@ public final class KafkaSettings {
 
   /** The PEM file with the clients' certificate and key, if they have one. */
   public Optional<Path> clientCertificate() {
-    if (!"PEM".equalsIgnoreCase(extra.get(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG))) {
+    if (!"PEM".equalsIgnoreCase(extraProperties.get(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG))) {
       return Optional.empty();
     }
-    return Optional.ofNullable(extra.get(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG)).map(Path::of);
+    return Optional.ofNullable(extraProperties.get(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG))
+        .map(Path::of);
   }
 
   public boolean hasTls() {
-    return hasTls(extra);
+    return hasTls(extraProperties);
   }
 
-  private static boolean hasTls(Map<String, String> client) {
-    String protocol = client.getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "");
-    return WITH_TLS.contains(protocol.toUpperCase(Locale.ROOT));
+  private static boolean hasTls(Map<String, String> clientProperties) {
+    String protocol =
+        clientProperties.getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "");
+    return TLS_PROTOCOLS.contains(protocol.toUpperCase(Locale.ROOT));
   }
 
   /**
@@ -265,8 +271,11 @@ public final class KafkaSettings {
    * still arrive at once.
    */
   public KafkaSettings withLongFetches() {
-    Map<String, String> properties = new HashMap<>(extra);
-    long waitMillis = AgentMessage.REST.plusSeconds(10).toMillis(); // Outlasts an agent's rest.
+    Map<String, String> properties = new HashMap<>(extraProperties);
+    long waitMillis =
+        AgentMessage.RESTING_HEARTBEAT_INTERVAL
+            .plusSeconds(10)
+            .toMillis(); // Outlasts an agent's rest.
     properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, Long.toString(waitMillis));
     properties.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Long.toString(waitMillis + 20_000));
     properties.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, "3600000"); // Errors refresh it too.
@@ -279,8 +288,8 @@ public final class KafkaSettings {
     return new KafkaSettings(bootstrapServers, properties, tunnel);
   }
 
-  public KafkaSettings at(String servers) {
-    return new KafkaSettings(servers, extra);
+  public KafkaSettings withBootstrapServers(String servers) {
+    return new KafkaSettings(servers, extraProperties);
   }
 
   public Optional<TunnelClient> tunnel() {
@@ -289,7 +298,7 @@ public final class KafkaSettings {
 
   /** The address that this machine must reach, for messages. */
   public String address() {
-    return tunnel.map(through -> through.server().toString()).orElse(bootstrapServers);
+    return tunnel.map(tunnelClient -> tunnelClient.server().toString()).orElse(bootstrapServers);
   }
 
   public String bootstrapServers() {
@@ -297,13 +306,13 @@ public final class KafkaSettings {
   }
 
   public Map<String, Object> admin() {
-    return with(Map.of());
+    return buildProperties(Map.of());
   }
 
   /** Properties of an admin client that gives up each call after this time. */
   public Map<String, Object> admin(Duration timeout) {
     int millis = Math.toIntExact(timeout.toMillis());
-    return with(
+    return buildProperties(
         Map.of(
             CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG,
             millis,
@@ -313,7 +322,7 @@ public final class KafkaSettings {
 
   /** Properties of a producer that waits for all replicas and never writes a record twice. */
   public Map<String, Object> producer() {
-    Map<String, Object> properties = with(PRODUCER);
+    Map<String, Object> properties = buildProperties(PRODUCER_PROPERTIES);
     // Send at once: Kafka's default linger time would add 5 ms to each step of a job.
     properties.putIfAbsent(ProducerConfig.LINGER_MS_CONFIG, 0);
     return properties;
@@ -323,7 +332,7 @@ public final class KafkaSettings {
    * Properties of a producer for records without a fixed order. It writes to all partitions in
    * turn, because each member of a share group reads only some partitions.
    */
-  public Map<String, Object> spreadingProducer() {
+  public Map<String, Object> roundRobinProducer() {
     Map<String, Object> properties = producer();
     properties.put(ProducerConfig.PARTITIONER_CLASS_CONFIG, RoundRobinPartitioner.class.getName());
     // Refresh the metadata often, to use new partitions as soon as the consumers do.
@@ -340,19 +349,20 @@ public final class KafkaSettings {
     properties.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId);
     // Linger to fill batches. This adds no latency, because a commit flushes all records.
     properties.put(
-        ProducerConfig.LINGER_MS_CONFIG, extra.getOrDefault(ProducerConfig.LINGER_MS_CONFIG, "5"));
+        ProducerConfig.LINGER_MS_CONFIG,
+        extraProperties.getOrDefault(ProducerConfig.LINGER_MS_CONFIG, "5"));
     return properties;
   }
 
   /** Properties of a consumer without a group, which reads committed records from the beginning. */
   public Map<String, Object> consumer() {
-    Map<String, Object> properties = with(CONSUMER);
+    Map<String, Object> properties = buildProperties(CONSUMER_PROPERTIES);
     properties.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, IDLE_FETCH_MILLIS);
     return properties;
   }
 
   public Map<String, Object> consumer(String group) {
-    Map<String, Object> properties = with(CONSUMER);
+    Map<String, Object> properties = buildProperties(CONSUMER_PROPERTIES);
     properties.put(ConsumerConfig.GROUP_ID_CONFIG, group);
     return properties;
   }
@@ -368,8 +378,8 @@ public final class KafkaSettings {
     return properties;
   }
 
-  private Map<String, Object> with(Map<String, Object> fixed) {
-    Map<String, Object> properties = new HashMap<>(CLIENT);
+  private Map<String, Object> buildProperties(Map<String, Object> fixedProperties) {
+    Map<String, Object> properties = new HashMap<>(COMMON_PROPERTIES);
     if (hasTls()) {
       properties.put(
           SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, ReloadingSslEngines.class.getName());
@@ -379,8 +389,8 @@ public final class KafkaSettings {
       // the default of 10 s, our calls would time out first.
       properties.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 1_500L);
     }
-    properties.putAll(extra);
-    properties.putAll(fixed);
+    properties.putAll(extraProperties);
+    properties.putAll(fixedProperties);
     properties.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);
     return properties;
   }

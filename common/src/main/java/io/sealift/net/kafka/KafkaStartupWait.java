@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
  * Waits indefinitely for Kafka while a coordinator or agent starts. Logs each new reason for the
  * wait once.
  *
- * @param reasons a callback that receives each logged reason
+ * @param reasonListener a callback that receives each logged reason
  */
-public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasons) {
+public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasonListener) {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaStartupWait.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -35,8 +35,8 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasons) {
   }
 
   /** Returns when a broker answers. */
-  public void untilReachable() throws InterruptedException {
-    until(admin -> AdminFutures.await(admin.describeCluster().nodes()));
+  public void awaitReachable() throws InterruptedException {
+    retryUntilSuccess(admin -> AdminFutures.await(admin.describeCluster().nodes()));
   }
 
   /**
@@ -45,12 +45,12 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasons) {
    *
    * @throws KafkaException if waiting does not help, for example for a wrong setting
    */
-  public void until(Request request) throws InterruptedException {
-    RetryLoop outage = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
-    RetryLoop refusal = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REFUSAL);
-    for (String logged = ""; ; ) {
+  public void retryUntilSuccess(Request request) throws InterruptedException {
+    RetryLoop outageRetries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
+    RetryLoop refusalRetries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REFUSAL);
+    for (String lastLoggedReason = ""; ; ) {
       String reason;
-      RetryLoop retries = outage;
+      RetryLoop retries = outageRetries;
       try {
         send(request);
         return;
@@ -58,7 +58,7 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasons) {
         reason =
             (e.isAnswered() ? Optional.<String>empty() : KafkaPathProbe.hiddenFault(kafka))
                 .orElse("cannot reach Kafka at %s: %s".formatted(kafka.address(), e.fault()));
-        retries = e.backoff() == Backoff.REFUSAL ? refusal : outage;
+        retries = e.backoff() == Backoff.REFUSAL ? refusalRetries : outageRetries;
       } catch (IOException e) {
         reason = String.valueOf(e.getMessage());
       } catch (RetriableException e) {
@@ -68,18 +68,19 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasons) {
                     "Kafka does not answer; check its brokers, and the addresses that they"
                         + " advertise");
       } catch (AuthenticationException e) {
-        reason = KafkaPathProbe.hiddenFault(kafka).orElseGet(() -> explain(e));
-        retries = refusal;
+        reason =
+            KafkaPathProbe.hiddenFault(kafka).orElseGet(() -> describeAuthenticationFailure(e));
+        retries = refusalRetries;
       } catch (AuthorizationException e) {
         reason =
             "Kafka gives no access: no coordinator has started, the region was removed, this"
                 + " machine was replaced, or a restore is not confirmed";
-        retries = refusal;
+        retries = refusalRetries;
       }
-      if (!reason.equals(logged)) {
+      if (!reason.equals(lastLoggedReason)) {
         LOGGER.atWarn().addKeyValue("reason", reason).log("waiting for Kafka");
-        reasons.accept(reason);
-        logged = reason;
+        reasonListener.accept(reason);
+        lastLoggedReason = reason;
       }
       retries.pause();
     }
@@ -88,7 +89,7 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasons) {
   private void send(Request request) throws IOException, InterruptedException {
     // Connect directly first, because Kafka's client throws the same exception for an unknown host
     // as for a wrong setting.
-    String unused = KafkaReachability.ownAddress(kafka);
+    String unused = KafkaReachability.localAddress(kafka);
     Admin admin = Admin.create(kafka.admin(TIMEOUT));
     try {
       request.send(admin);
@@ -97,13 +98,13 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasons) {
     }
   }
 
-  private String explain(AuthenticationException refused) {
+  private String describeAuthenticationFailure(AuthenticationException failure) {
     try {
       var unused = ReloadingCertificate.open(kafka.clientCertificate(), Instant.now());
     } catch (IOException e) {
       return e.getMessage() + "; but first check this machine's clock";
     }
-    Throwable cause = refused;
+    Throwable cause = failure;
     while (cause.getCause() != null) {
       cause = cause.getCause();
     }

@@ -20,9 +20,9 @@ import org.apache.kafka.common.KafkaException;
 public record KafkaTopicClients(KafkaSettings settings, KafkaHealth health)
     implements TopicClients {
   @Override
-  public TopicWriter writer(Map<String, Object> tuning) {
+  public TopicWriter writer(Map<String, Object> overrides) {
     Map<String, Object> properties = settings.producer();
-    properties.putAll(tuning);
+    properties.putAll(overrides);
     return new ProducerWriter(ClockStepSafeKafkaClient.lazyProducer(properties));
   }
 
@@ -36,21 +36,21 @@ public record KafkaTopicClients(KafkaSettings settings, KafkaHealth health)
       implements TopicWriter {
     @Override
     public CompletableFuture<RecordMetadata> send(ProducerRecord<String, byte[]> record) {
-      CompletableFuture<RecordMetadata> sent = new CompletableFuture<>();
-      Callback ended =
-          (written, problem) -> {
-            if (problem == null) {
-              sent.complete(written);
+      CompletableFuture<RecordMetadata> future = new CompletableFuture<>();
+      Callback callback =
+          (metadata, failure) -> {
+            if (failure == null) {
+              future.complete(metadata);
             } else {
-              sent.completeExceptionally(problem);
+              future.completeExceptionally(failure);
             }
           };
       try {
-        var unused = producer.get().send(record, ended);
+        var unused = producer.get().send(record, callback);
       } catch (KafkaException | IllegalStateException e) {
-        sent.completeExceptionally(e);
+        future.completeExceptionally(e);
       }
-      return sent;
+      return future;
     }
 
     @Override

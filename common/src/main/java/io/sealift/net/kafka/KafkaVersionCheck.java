@@ -18,18 +18,18 @@ public final class KafkaVersionCheck {
    * The minimum Kafka version. It is the first with the topic setting {@code
    * max.decompressed.message.bytes}.
    */
-  public static final String NEEDED = "4.4";
+  public static final String MIN_VERSION = "4.4";
 
   /**
    * The lowest {@code metadata.version} level that a broker must support: 4.4-IV0. It is checked
    * instead of the release number, which brokers do not report.
    */
-  private static final int NEEDED_LEVEL = 31;
+  private static final int MIN_METADATA_LEVEL = 31;
 
   private KafkaVersionCheck() {}
 
   /**
-   * Checks that every broker runs Kafka {@link #NEEDED} or newer.
+   * Checks that every broker runs Kafka {@link #MIN_VERSION} or newer.
    *
    * @throws IOException with a one-line message, if a broker is too old or Kafka does not answer
    */
@@ -37,19 +37,21 @@ public final class KafkaVersionCheck {
     try (Admin admin = Admin.create(kafka.admin())) {
       require(admin);
     } catch (KafkaException e) {
-      throw ClusterProvisioner.notPrepared(e);
+      throw ClusterProvisioner.provisioningFailure(e);
     }
   }
 
   static void require(Admin admin) throws InterruptedException {
     for (Node broker : AdminFutures.await(admin.describeCluster().nodes())) {
-      var answer = admin.describeFeatures(new DescribeFeaturesOptions().nodeId(broker.id()));
+      var features = admin.describeFeatures(new DescribeFeaturesOptions().nodeId(broker.id()));
       @Nullable SupportedVersionRange levels =
-          AdminFutures.await(answer.featureMetadata()).supportedFeatures().get("metadata.version");
-      if (levels == null || levels.maxVersion() < NEEDED_LEVEL) {
+          AdminFutures.await(features.featureMetadata())
+              .supportedFeatures()
+              .get("metadata.version");
+      if (levels == null || levels.maxVersion() < MIN_METADATA_LEVEL) {
         throw new UnsupportedVersionException(
             "the broker at %s:%d is too old; upgrade it to Kafka %s or newer"
-                .formatted(broker.host(), broker.port(), NEEDED));
+                .formatted(broker.host(), broker.port(), MIN_VERSION));
       }
     }
   }

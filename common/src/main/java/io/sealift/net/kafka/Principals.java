@@ -27,9 +27,9 @@ public final class Principals {
   public static final String ADMIN = "admin";
 
   /** The prefix of every agent's Kafka principal name. */
-  public static final String AGENTS = "agent-";
+  public static final String AGENT_PREFIX = "agent-";
 
-  private static final String BROKERS = "broker-";
+  private static final String BROKER_PREFIX = "broker-";
 
   /**
    * A host name in every agent's certificate, so that monitoring can verify all agents by one name.
@@ -40,7 +40,7 @@ public final class Principals {
   private Principals() {}
 
   public static String agent(RegionId region) {
-    return AGENTS + region;
+    return AGENT_PREFIX + region;
   }
 
   /**
@@ -57,9 +57,9 @@ public final class Principals {
    * wrong for a region that was removed and added again; see {@link #agent(RegionId, int)}.
    */
   public static Map<RegionId, String> agents(Collection<RegionId> regions) {
-    Map<RegionId, String> users = new TreeMap<>();
-    regions.forEach(region -> users.put(region, agent(region)));
-    return users;
+    Map<RegionId, String> principals = new TreeMap<>();
+    regions.forEach(region -> principals.put(region, agent(region)));
+    return principals;
   }
 
   /**
@@ -83,7 +83,7 @@ public final class Principals {
    * producer-ak-ID} matches, so that Sealift never revokes the ACLs of other applications on a
    * shared Kafka.
    */
-  public static boolean isOfAccessKey(String principal) {
+  public static boolean belongsToAccessKey(String principal) {
     return principal.matches(producer("ak-[a-z0-9]{20}"));
   }
 
@@ -91,7 +91,7 @@ public final class Principals {
    * Returns the principal of the broker with this number. All brokers are in {@code super.users}.
    */
   public static String broker(int number) {
-    return BROKERS + number;
+    return BROKER_PREFIX + number;
   }
 
   /**
@@ -101,9 +101,9 @@ public final class Principals {
    */
   public static Set<String> hosts(String principal, String ownHost) {
     Set<String> hosts = new TreeSet<>(List.of(ownHost));
-    if (principal.startsWith(AGENTS)) {
+    if (principal.startsWith(AGENT_PREFIX)) {
       hosts.add(ANY_AGENT_HOST);
-    } else if (principal.equals(COORDINATOR) || principal.startsWith(BROKERS)) {
+    } else if (principal.equals(COORDINATOR) || principal.startsWith(BROKER_PREFIX)) {
       hosts.add("localhost");
     }
     return hosts;

@@ -15,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class RecordAgeEstimator {
   private final InstantSource clock;
-  private final Map<TopicPartition, Long> ends = new HashMap<>();
+  private final Map<TopicPartition, Long> endOffsets = new HashMap<>();
 
   public RecordAgeEstimator(InstantSource clock) {
     this.clock = clock;
@@ -25,15 +25,15 @@ public final class RecordAgeEstimator {
    * Records the end offsets, so that later records count as new. Must be called when the topic
    * reader starts.
    *
-   * @param topicEnds the current end of each partition
+   * @param currentEndOffsets the current end of each partition
    */
-  public void readingFrom(Map<TopicPartition, Long> topicEnds) {
-    ends.putAll(topicEnds);
+  public void recordEndOffsets(Map<TopicPartition, Long> currentEndOffsets) {
+    endOffsets.putAll(currentEndOffsets);
   }
 
   /** Must be called when a topic was truncated or recreated: all its records are new. */
-  public void recreated(String topic) {
-    ends.keySet().removeIf(partition -> partition.topic().equals(topic));
+  public void resetTopic(String topic) {
+    endOffsets.keySet().removeIf(partition -> partition.topic().equals(topic));
   }
 
   /**
@@ -42,11 +42,11 @@ public final class RecordAgeEstimator {
    */
   public boolean isNew(ConsumerRecord<?, ?> record) {
     return record.offset()
-        >= ends.getOrDefault(new TopicPartition(record.topic(), record.partition()), 0L);
+        >= endOffsets.getOrDefault(new TopicPartition(record.topic(), record.partition()), 0L);
   }
 
   /** The record's age, never negative. */
-  public Duration of(ConsumerRecord<?, ?> record) {
+  public Duration ageOf(ConsumerRecord<?, ?> record) {
     if (isNew(record)) {
       return Duration.ZERO;
     }

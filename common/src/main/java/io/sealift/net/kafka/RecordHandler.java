@@ -18,42 +18,42 @@ public interface RecordHandler {
    * handled. The offset also advances past transaction markers, which {@link #handle} never
    * receives.
    */
-  default void handledBefore(TopicPartition partition, long offset) {}
+  default void onPositionAdvanced(TopicPartition partition, long offset) {}
 
   /**
    * Called before the first record, and again if the connection broke before all old records were
    * read.
    *
-   * @param ends the current end of each partition; records from there on are new
+   * @param endOffsets the current end of each partition; records from there on are new
    */
-  default void readingFrom(Map<TopicPartition, Long> ends) {}
+  default void onReadStarted(Map<TopicPartition, Long> endOffsets) {}
 
   /**
    * Called when the topic was truncated, or deleted and created again, so that the handler might
    * have missed records. The reader then restarts at the topic's beginning, unless this method
    * stops it by throwing an {@link IllegalStateException}.
    */
-  default void recordsLost(String topic) {}
+  default void onRecordsLost(String topic) {}
 
   /**
    * Called when the journal reader restarts from the first record, because it lagged so long that
    * Kafka may have removed tombstones. The handler must treat a record key as deleted if it does
-   * not reappear before {@link #reachedEnd}.
+   * not reappear before {@link #onEndReached}.
    */
-  default void readingAgain() {}
+  default void onReadRestarted() {}
 
   /** Called once, when all records from before the reader's start are handled. */
-  default void caughtUp() {}
+  default void onCaughtUp() {}
 
   /**
    * Called periodically, whenever the reader has confirmed with Kafka that it has reached the
    * topic's end offsets. Only the journal's reader calls it.
    */
-  default void reachedEnd() {}
+  default void onEndReached() {}
 
   /**
    * Called once, on the reader's thread, when an exception from {@link #handle} has stopped the
    * reader.
    */
-  default void failed(RuntimeException failure) {}
+  default void onFailure(RuntimeException failure) {}
 }

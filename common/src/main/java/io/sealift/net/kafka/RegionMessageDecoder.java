@@ -29,8 +29,8 @@ public final class RegionMessageDecoder<M extends MessageFromRegion> {
     this.codec = codec;
   }
 
-  public static <M extends MessageFromRegion> RegionMessageDecoder<M> of(Class<M> family) {
-    return new RegionMessageDecoder<>(JsonMessageCodec.lenient(family));
+  public static <M extends MessageFromRegion> RegionMessageDecoder<M> of(Class<M> messageType) {
+    return new RegionMessageDecoder<>(JsonMessageCodec.lenient(messageType));
   }
 
   /**
@@ -48,11 +48,12 @@ public final class RegionMessageDecoder<M extends MessageFromRegion> {
       throw new MessageFormatException(
           "record has %d bytes, at most %d are read".formatted(value.length, MAX_BYTES));
     }
-    RegionId writer = writer(record);
+    RegionId topicRegion = topicRegion(record);
     M message = codec.decode(value);
-    if (!message.region().equals(writer)) {
+    if (!message.region().equals(topicRegion)) {
       throw new MessageFormatException(
-          "region: an agent of %s cannot send messages for %s".formatted(writer, message.region()));
+          "region: an agent of %s cannot send messages for %s"
+              .formatted(topicRegion, message.region()));
     }
     return message;
   }
@@ -65,13 +66,13 @@ public final class RegionMessageDecoder<M extends MessageFromRegion> {
   public static QualifiedAgentId agent(ConsumerRecord<String, byte[]> record)
       throws MessageFormatException {
     try {
-      return new QualifiedAgentId(writer(record), new AgentId(String.valueOf(record.key())));
+      return new QualifiedAgentId(topicRegion(record), new AgentId(String.valueOf(record.key())));
     } catch (IllegalArgumentException e) {
       throw new MessageFormatException("key: " + e.getMessage(), e);
     }
   }
 
-  private static RegionId writer(ConsumerRecord<String, byte[]> record)
+  private static RegionId topicRegion(ConsumerRecord<String, byte[]> record)
       throws MessageFormatException {
     try {
       return Topics.regionOf(record.topic());

@@ -32,20 +32,20 @@ public final class ReloadingSslEngines implements SslEngineFactory {
   }
 
   private Map<String, Object> settings = Map.of();
-  private SslEngineFactory engines = new DefaultSslEngineFactory();
-  private List<Long> loaded = List.of();
+  private SslEngineFactory delegate = new DefaultSslEngineFactory();
+  private List<Long> loadedModificationTimes = List.of();
 
   @Override
-  public synchronized void configure(Map<String, ?> given) {
-    settings = new HashMap<>(given);
+  public synchronized void configure(Map<String, ?> configs) {
+    settings = new HashMap<>(configs);
     load();
   }
 
   private void load() {
-    loaded = modificationTimes();
-    SslEngineFactory fresh = new DefaultSslEngineFactory();
-    fresh.configure(settings);
-    engines = fresh;
+    loadedModificationTimes = modificationTimes();
+    SslEngineFactory newDelegate = new DefaultSslEngineFactory();
+    newDelegate.configure(settings);
+    delegate = newDelegate;
   }
 
   private List<Long> modificationTimes() {
@@ -60,14 +60,14 @@ public final class ReloadingSslEngines implements SslEngineFactory {
   }
 
   private synchronized SslEngineFactory current() {
-    if (!loaded.equals(modificationTimes())) {
+    if (!loadedModificationTimes.equals(modificationTimes())) {
       try {
         load();
       } catch (KafkaException e) {
         LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("certificate cannot be replaced");
       }
     }
-    return engines;
+    return delegate;
   }
 
   @Override
@@ -81,8 +81,8 @@ public final class ReloadingSslEngines implements SslEngineFactory {
   }
 
   @Override
-  public boolean shouldBeRebuilt(Map<String, Object> next) {
-    return current().shouldBeRebuilt(next);
+  public boolean shouldBeRebuilt(Map<String, Object> nextConfigs) {
+    return current().shouldBeRebuilt(nextConfigs);
   }
 
   @Override
@@ -102,6 +102,6 @@ public final class ReloadingSslEngines implements SslEngineFactory {
 
   @Override
   public synchronized void close() throws IOException {
-    engines.close();
+    delegate.close();
   }
 }

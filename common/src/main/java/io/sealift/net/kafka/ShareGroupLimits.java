@@ -16,11 +16,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class ShareGroupLimits {
   private static final Logger LOGGER = LoggerFactory.getLogger(ShareGroupLimits.class);
-  private static final String GROUP_SIZE = "group.share.max.size";
-  private static final String SESSIONS = "group.share.max.share.sessions";
+  private static final String GROUP_SIZE_CONFIG = "group.share.max.size";
+  private static final String SESSIONS_CONFIG = "group.share.max.share.sessions";
 
   /** The largest share group that Kafka allows. */
-  private static final int MEMBERS = 1000;
+  private static final int MAX_GROUP_SIZE = 1000;
 
   /**
    * The share sessions for each region, in addition to one full group. An agent needs one, and most
@@ -34,7 +34,7 @@ public final class ShareGroupLimits {
    * Returns a message for each broker with too low a share group limit, including the value to set.
    * Empty if the client may not read the brokers' settings.
    */
-  public static List<String> problems(Admin admin, int regions) throws InterruptedException {
+  public static List<String> problems(Admin admin, int regionCount) throws InterruptedException {
     List<ConfigResource> brokers =
         AdminFutures.await(admin.describeCluster().nodes()).stream()
             .map(node -> new ConfigResource(ConfigResource.Type.BROKER, node.idString()))
@@ -48,27 +48,32 @@ public final class ShareGroupLimits {
       return List.of();
     }
     List<String> problems = new ArrayList<>();
-    settings.forEach((broker, values) -> problems.addAll(problems(broker, values, regions)));
+    settings.forEach((broker, values) -> problems.addAll(problems(broker, values, regionCount)));
     return problems;
   }
 
   /** Logs a warning for each broker on which a share group limit is too low. */
-  public static void log(Admin admin, int regions) throws InterruptedException {
-    for (String problem : problems(admin, regions)) {
+  public static void logProblems(Admin admin, int regionCount) throws InterruptedException {
+    for (String problem : problems(admin, regionCount)) {
       LOGGER.atWarn().addKeyValue("reason", problem).log("a broker allows too few agents");
     }
   }
 
-  static List<String> problems(String broker, Map<String, String> values, int regions) {
+  static List<String> problems(String broker, Map<String, String> values, int regionCount) {
     List<String> problems = new ArrayList<>();
-    new TreeMap<>(Map.of(GROUP_SIZE, MEMBERS, SESSIONS, MEMBERS + SESSIONS_PER_REGION * regions))
+    new TreeMap<>(
+            Map.of(
+                GROUP_SIZE_CONFIG,
+                MAX_GROUP_SIZE,
+                SESSIONS_CONFIG,
+                MAX_GROUP_SIZE + SESSIONS_PER_REGION * regionCount))
         .forEach(
-            (name, least) -> {
-              String value = values.getOrDefault(name, least.toString());
-              if (Long.parseLong(value) < least) {
+            (name, min) -> {
+              String value = values.getOrDefault(name, min.toString());
+              if (Long.parseLong(value) < min) {
                 problems.add(
                     "broker %s: %s is %s, so some agents may get no work; set it to %d and restart"
-                        .formatted(broker, name, value, least));
+                        .formatted(broker, name, value, min));
               }
             });
     return problems;

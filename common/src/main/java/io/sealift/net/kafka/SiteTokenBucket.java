@@ -15,28 +15,29 @@ import org.slf4j.LoggerFactory;
 public final class SiteTokenBucket {
   private static final Logger LOGGER = LoggerFactory.getLogger(SiteTokenBucket.class);
   private static final int BYTES_PER_RECORD = 8 << 10;
-  private static final long WARNING_MILLIS = Duration.ofMinutes(10).toMillis();
+  private static final long WARNING_INTERVAL_MILLIS = Duration.ofMinutes(10).toMillis();
 
   private static final class Balance {
     double spent;
-    long atMillis;
-    long warnsAtMillis;
+    long updatedAtMillis;
+    long nextWarningMillis;
   }
 
-  private final String what;
-  private final long most;
-  private final double perSecond;
+  private final String label;
+  private final long capacity;
+  private final double refillPerSecond;
   private final Map<String, Balance> balances = new HashMap<>();
 
-  private SiteTokenBucket(String what, long most, double perSecond) {
-    this.what = what;
-    this.most = most;
-    this.perSecond = perSecond;
+  private SiteTokenBucket(String label, long capacity, double refillPerSecond) {
+    this.label = label;
+    this.capacity = capacity;
+    this.refillPerSecond = refillPerSecond;
   }
 
   /**
-   * Creates the rate limit for the Kafka records that a region sends; use it with {@link #admits}.
-   * It allows 2,000 records a second, twice the rate of a region with 1,000 busy agents.
+   * Creates the rate limit for the Kafka records that a region sends; use it with {@link
+   * #tryAdmit}. It allows 2,000 records a second, twice the rate of a region with 1,000 busy
+   * agents.
    */
   public static SiteTokenBucket ofRecords() {
     return new SiteTokenBucket("records", 10_000, 2_000);
@@ -87,34 +88,34 @@ public final class SiteTokenBucket {
    * and the record must be skipped. Refills follow the records' timestamps, so reading a backlog
    * quickly does not exhaust the bucket.
    */
-  public boolean admits(ConsumerRecord<?, ?> record) {
+  public boolean tryAdmit(ConsumerRecord<?, ?> record) {
     int cost = 1 + record.serializedValueSize() / BYTES_PER_RECORD;
-    return take(record.topic(), cost, record.timestamp());
+    return tryAcquire(record.topic(), cost, record.timestamp());
   }
 
   /**
    * Takes {@code cost} tokens from a bucket, or returns false if the bucket is empty.
    *
-   * @param spender the bucket's key, which also appears in the warning. Buckets are never removed,
-   *     so use only a few keys per region
-   * @param millis the current time in milliseconds, from any clock; if it goes backward, no tokens
-   *     are added
+   * @param key the bucket's key, which also appears in the warning. Buckets are never removed, so
+   *     use only a few keys per region
+   * @param nowMillis the current time in milliseconds, from any clock; if it goes backward, no
+   *     tokens are added
    */
-  public boolean take(String spender, long cost, long millis) {
-    Balance balance = balances.computeIfAbsent(spender, any -> new Balance());
-    double refill = Math.max(0, millis - balance.atMillis) * perSecond / 1000;
+  public boolean tryAcquire(String key, long cost, long nowMillis) {
+    Balance balance = balances.computeIfAbsent(key, any -> new Balance());
+    double refill = Math.max(0, nowMillis - balance.updatedAtMillis) * refillPerSecond / 1000;
     balance.spent = Math.max(0, balance.spent - refill);
-    balance.atMillis = millis;
-    if (balance.spent < most) {
+    balance.updatedAtMillis = nowMillis;
+    if (balance.spent < capacity) {
       balance.spent += (double) cost;
       return true;
     }
-    if (millis >= balance.warnsAtMillis) {
-      balance.warnsAtMillis = millis + WARNING_MILLIS;
+    if (nowMillis >= balance.nextWarningMillis) {
+      balance.nextWarningMillis = nowMillis + WARNING_INTERVAL_MILLIS;
       LOGGER
           .atWarn()
-          .addKeyValue("subject", spender)
-          .addKeyValue("reason", "too many " + what)
+          .addKeyValue("subject", key)
+          .addKeyValue("reason", "too many " + label)
           .log("a site is over its budget, and the excess is ignored");
     }
     return false;

@@ -24,13 +24,13 @@ public final class StalledFetchDetector {
 
   // This many fetches per second without records indicate a retry loop, because a normal empty
   // fetch waits at least half a second.
-  private static final double MANY_FETCHES = 20;
+  private static final double RETRY_LOOP_FETCH_THRESHOLD = 20;
 
-  private @Nullable Consumer<?, ?> watched;
-  private List<? extends Metric> counters = List.of();
-  private double fetches;
-  private Map<TopicPartition, Long> behind = Map.of();
-  private long checkedAt = System.nanoTime();
+  private @Nullable Consumer<?, ?> watchedConsumer;
+  private List<? extends Metric> fetchCounters = List.of();
+  private double fetchCount;
+  private Map<TopicPartition, Long> laggingPositions = Map.of();
+  private long checkedAtNanos = System.nanoTime();
 
   /**
    * Polls the consumer, and checks that its fetches make progress. Calls may pass different
@@ -46,55 +46,58 @@ public final class StalledFetchDetector {
     } catch (IllegalStateException e) {
       throw new KafkaException(String.valueOf(e.getMessage()), e);
     }
-    if (records.isEmpty() && System.nanoTime() - checkedAt > INTERVAL_NANOS) {
+    if (records.isEmpty() && System.nanoTime() - checkedAtNanos > INTERVAL_NANOS) {
       check(consumer);
     }
     return records;
   }
 
   private void check(Consumer<?, ?> consumer) {
-    checkedAt = System.nanoTime();
-    if (!consumer.equals(watched)) {
-      watched = consumer;
-      counters = counters(consumer);
-      fetches = 0;
+    checkedAtNanos = System.nanoTime();
+    if (!consumer.equals(watchedConsumer)) {
+      watchedConsumer = consumer;
+      fetchCounters = fetchCounters(consumer);
+      fetchCount = 0;
     }
-    double before = fetches;
-    fetches = counters.stream().mapToDouble(metric -> (Double) metric.metricValue()).sum();
+    double previousFetchCount = fetchCount;
+    fetchCount = fetchCounters.stream().mapToDouble(metric -> (Double) metric.metricValue()).sum();
     try {
-      behind = fetches - before < MANY_FETCHES ? Map.of() : behind(consumer);
+      laggingPositions =
+          fetchCount - previousFetchCount < RETRY_LOOP_FETCH_THRESHOLD
+              ? Map.of()
+              : findLaggingPositions(consumer);
     } catch (TimeoutException e) {
       // Ignore the timeout, because TopicMonitor reports an unreachable Kafka.
-      behind = Map.of();
+      laggingPositions = Map.of();
     }
   }
 
-  private static List<? extends Metric> counters(Consumer<?, ?> consumer) {
+  private static List<? extends Metric> fetchCounters(Consumer<?, ?> consumer) {
     return consumer.metrics().values().stream()
         .filter(metric -> metric.metricName().name().equals("fetch-total"))
         .toList();
   }
 
-  private Map<TopicPartition, Long> behind(Consumer<?, ?> consumer) {
-    Map<TopicPartition, Long> found = new HashMap<>();
+  private Map<TopicPartition, Long> findLaggingPositions(Consumer<?, ?> consumer) {
+    Map<TopicPartition, Long> positions = new HashMap<>();
     consumer
         .endOffsets(consumer.assignment(), TIMEOUT)
         .forEach(
-            (partition, end) -> {
+            (partition, endOffset) -> {
               long position = consumer.position(partition, TIMEOUT);
-              if (position < end) {
-                found.put(partition, position);
-                refuse(partition, position, end);
+              if (position < endOffset) {
+                positions.put(partition, position);
+                failIfStalled(partition, position, endOffset);
               }
             });
-    return found;
+    return positions;
   }
 
-  private void refuse(TopicPartition partition, long position, long end) {
-    if (behind.getOrDefault(partition, -1L) == position) {
+  private void failIfStalled(TopicPartition partition, long position, long endOffset) {
+    if (laggingPositions.getOrDefault(partition, -1L) == position) {
       throw new KafkaException(
           "%s has records from offset %d to %d, but Kafka does not deliver them"
-              .formatted(partition, position, end));
+              .formatted(partition, position, endOffset));
     }
   }
 }

@@ -11,7 +11,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
  * Other consumers wait for the current fetch, which takes half a second if there are no records.
  */
 public final class StandaloneConsumer extends KafkaConsumer<String, byte[]> {
-  private final ConsumerClockStepGuard clock = new ConsumerClockStepGuard(this::wakeup);
+  private final ConsumerClockStepGuard clockGuard = new ConsumerClockStepGuard(this::wakeup);
 
   public StandaloneConsumer(Map<String, Object> properties) {
     super(properties);
@@ -19,12 +19,12 @@ public final class StandaloneConsumer extends KafkaConsumer<String, byte[]> {
 
   @Override
   public ConsumerRecords<String, byte[]> poll(Duration timeout) {
-    return clock.poll(() -> super.poll(timeout));
+    return clockGuard.poll(() -> super.poll(timeout));
   }
 
   @Override
   public void close() {
-    clock.close();
+    clockGuard.close();
     close(CloseOptions.timeout(Duration.ZERO));
   }
 }

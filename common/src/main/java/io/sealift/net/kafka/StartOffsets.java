@@ -23,16 +23,17 @@ final class StartOffsets {
     if (since.isEmpty()) {
       return consumer.beginningOffsets(partitions);
     }
-    Map<TopicPartition, Long> first = new HashMap<>(consumer.endOffsets(partitions));
-    Map<TopicPartition, Long> times = new HashMap<>();
-    partitions.forEach(partition -> times.put(partition, since.get().toEpochMilli()));
-    Map<TopicPartition, @Nullable OffsetAndTimestamp> found = consumer.offsetsForTimes(times);
-    found.forEach(
+    Map<TopicPartition, Long> startOffsets = new HashMap<>(consumer.endOffsets(partitions));
+    Map<TopicPartition, Long> timestamps = new HashMap<>();
+    partitions.forEach(partition -> timestamps.put(partition, since.get().toEpochMilli()));
+    Map<TopicPartition, @Nullable OffsetAndTimestamp> offsetsByTime =
+        consumer.offsetsForTimes(timestamps);
+    offsetsByTime.forEach(
         (partition, offset) -> {
           if (offset != null) {
-            first.put(partition, offset.offset());
+            startOffsets.put(partition, offset.offset());
           }
         });
-    return first;
+    return startOffsets;
   }
 }

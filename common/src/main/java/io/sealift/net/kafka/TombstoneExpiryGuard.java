@@ -21,22 +21,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class TombstoneExpiryGuard {
   /** How long the journal keeps tombstones, at least. */
-  static final Duration TOMBSTONES = Duration.ofDays(1);
+  static final Duration TOMBSTONE_RETENTION = Duration.ofDays(1);
 
-  private static final Duration LONGEST = TOMBSTONES.dividedBy(2);
+  private static final Duration MAX_LAG = TOMBSTONE_RETENTION.dividedBy(2);
 
   /** How often the reader asks Kafka for the end offsets. */
   private static final Duration QUERY_INTERVAL = Duration.ofMinutes(10);
 
-  private record Moment(long nanos, Instant wall) {}
+  private record Moment(long nanos, Instant wallTime) {}
 
   /** The topics' end offsets, and the time just before they were requested from Kafka. */
-  private record EndOffsets(Moment at, Map<TopicPartition, Long> ends) {}
+  private record EndOffsets(Moment requestedAt, Map<TopicPartition, Long> offsets) {}
 
-  private final InstantSource wall;
-  private final LongSupplier nanos;
-  private Moment atEnd;
-  private @Nullable EndOffsets open;
+  private final InstantSource wallClock;
+  private final LongSupplier nanoClock;
+  private Moment lastCaughtUp;
+  private @Nullable EndOffsets pendingEndOffsets;
 
   /**
    * True until the reader first reaches the end of the topic. Until then it reads old records, so a
@@ -44,16 +44,16 @@ final class TombstoneExpiryGuard {
    */
   private boolean isStarting = true;
 
-  private Instant newestRecord = Instant.EPOCH;
+  private Instant newestRecordTime = Instant.EPOCH;
 
-  TombstoneExpiryGuard(InstantSource wall, LongSupplier nanos) {
-    this.wall = wall;
-    this.nanos = nanos;
-    this.atEnd = now();
+  TombstoneExpiryGuard(InstantSource wallClock, LongSupplier nanoClock) {
+    this.wallClock = wallClock;
+    this.nanoClock = nanoClock;
+    this.lastCaughtUp = now();
   }
 
   private Moment now() {
-    return new Moment(nanos.getAsLong(), wall.instant());
+    return new Moment(nanoClock.getAsLong(), wallClock.instant());
   }
 
   /**
@@ -61,42 +61,48 @@ final class TombstoneExpiryGuard {
    * tombstones that it has not read. If so, the reader must discard {@code fetched}, and read the
    * topic from the start.
    */
-  boolean wasTooLong(Iterable<? extends ConsumerRecord<?, ?>> fetched) {
-    Instant before = newestRecord.isAfter(atEnd.wall()) ? newestRecord : atEnd.wall();
+  boolean hasLaggedTooLong(Iterable<? extends ConsumerRecord<?, ?>> fetched) {
+    Instant previousTime =
+        newestRecordTime.isAfter(lastCaughtUp.wallTime())
+            ? newestRecordTime
+            : lastCaughtUp.wallTime();
     for (ConsumerRecord<?, ?> record : fetched) {
-      newestRecord = Instant.ofEpochMilli(record.timestamp());
+      newestRecordTime = Instant.ofEpochMilli(record.timestamp());
     }
-    boolean jumps = !isStarting && newestRecord.isAfter(before.plus(LONGEST));
-    if (!jumps && !isOver(LONGEST)) {
+    boolean hasTimestampGap = !isStarting && newestRecordTime.isAfter(previousTime.plus(MAX_LAG));
+    if (!hasTimestampGap && !lagExceeds(MAX_LAG)) {
       return false;
     }
-    atEnd = now();
-    open = null;
+    lastCaughtUp = now();
+    pendingEndOffsets = null;
     isStarting = true;
     return true;
   }
 
-  private boolean isOver(Duration time) {
+  private boolean lagExceeds(Duration limit) {
     Moment now = now();
-    return now.nanos() - atEnd.nanos() > time.toNanos()
-        || now.wall().isAfter(atEnd.wall().plus(time));
+    return now.nanos() - lastCaughtUp.nanos() > limit.toNanos()
+        || now.wallTime().isAfter(lastCaughtUp.wallTime().plus(limit));
   }
 
   /**
    * Returns whether the reader has just caught up with the topic. Fetches the end offsets from
-   * {@code ends} every ten minutes, and returns true once when they are reached. An empty poll
-   * would not prove this, because a broker that does not respond gives the same result.
+   * {@code endOffsetSupplier} every ten minutes, and returns true once when they are reached. An
+   * empty poll would not prove this, because a broker that does not respond gives the same result.
    */
   boolean reachedEnd(
-      Supplier<Map<TopicPartition, Long>> ends, Predicate<Map<TopicPartition, Long>> hasReached) {
-    if (open == null && (isStarting || isOver(QUERY_INTERVAL))) {
-      open = new EndOffsets(now(), ends.get());
+      Supplier<Map<TopicPartition, Long>> endOffsetSupplier,
+      Predicate<Map<TopicPartition, Long>> hasReached) {
+    if (pendingEndOffsets == null && (isStarting || lagExceeds(QUERY_INTERVAL))) {
+      pendingEndOffsets = new EndOffsets(now(), endOffsetSupplier.get());
     }
-    if (open == null || isOver(LONGEST) || !hasReached.test(open.ends())) {
+    if (pendingEndOffsets == null
+        || lagExceeds(MAX_LAG)
+        || !hasReached.test(pendingEndOffsets.offsets())) {
       return false;
     }
-    atEnd = open.at();
-    open = null;
+    lastCaughtUp = pendingEndOffsets.requestedAt();
+    pendingEndOffsets = null;
     isStarting = false;
     return true;
   }

@@ -14,9 +14,9 @@ public interface TopicClients {
   /**
    * Opens a writer.
    *
-   * @param tuning Kafka producer properties, such as timeouts, that replace the usual ones
+   * @param overrides Kafka producer properties, such as timeouts, that replace the usual ones
    */
-  TopicWriter writer(Map<String, Object> tuning);
+  TopicWriter writer(Map<String, Object> overrides);
 
   /**
    * Starts to read a changing list of topics. A change is noticed within two seconds.

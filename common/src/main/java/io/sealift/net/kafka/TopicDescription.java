@@ -16,20 +16,20 @@ import org.apache.kafka.common.record.TimestampType;
 /** The configuration of one topic. Every topic is created with one partition. */
 record TopicDescription(String name, Map<String, String> config) {
   private static final Duration HOUR = Duration.ofHours(1);
-  private static final Duration SHORT = Duration.ofDays(1);
+  private static final Duration DAY = Duration.ofDays(1);
   private static final Duration WEEK = Duration.ofDays(7);
   private static final Duration MONTH = Duration.ofDays(30);
-  private static final Duration DECADES = Duration.ofDays(36_500);
-  private static final String SMALL_SEGMENT = String.valueOf(16 << 20);
+  private static final Duration CENTURY = Duration.ofDays(36_500);
+  private static final String SMALL_SEGMENT_BYTES = String.valueOf(16 << 20);
 
   /**
    * The size limit of topics that clients can fill. It is far more than a week's commands, or a
    * month's events.
    */
-  private static final long MOST_BYTES = 4L << 30;
+  private static final long MAX_BYTES = 4L << 30;
 
   // With more partitions, these topics would lose the order of their records.
-  private static final Set<String> SINGLE_PARTITION =
+  private static final Set<String> SINGLE_PARTITION_TOPICS =
       Set.of(Topics.COPY_REQUESTS, Topics.COMMANDS, Topics.NONCES, Topics.JOURNAL, Topics.ARCHIVE);
 
   TopicDescription {
@@ -38,33 +38,33 @@ record TopicDescription(String name, Map<String, String> config) {
 
   static List<TopicDescription> all(Collection<RegionId> regions, short replicationFactor) {
     List<TopicDescription> topics = new ArrayList<>();
-    topics.add(unpacked(bounded(kept(Topics.COPY_REQUESTS, WEEK))));
-    topics.add(bounded(kept(Topics.DEAD_LETTERS, WEEK)));
-    topics.add(bounded(kept(Topics.COMMANDS, WEEK)));
+    topics.add(uncompressed(withSizeLimit(withRetention(Topics.COPY_REQUESTS, WEEK))));
+    topics.add(withSizeLimit(withRetention(Topics.DEAD_LETTERS, WEEK)));
+    topics.add(withSizeLimit(withRetention(Topics.COMMANDS, WEEK)));
     topics.add(
-        kept(Topics.NONCES, HOUR)
+        withRetention(Topics.NONCES, HOUR)
             .with(TopicConfig.SEGMENT_MS_CONFIG, HOUR.dividedBy(6).toMillis()));
-    topics.add(bounded(kept(Topics.JOB_EVENTS, MONTH)));
+    topics.add(withSizeLimit(withRetention(Topics.JOB_EVENTS, MONTH)));
     topics.add(compacted(Topics.DIRECTIVES));
     topics.add(
         compacted(Topics.JOURNAL)
             .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
     topics.add(
-        kept(Topics.ARCHIVE, DECADES)
+        withRetention(Topics.ARCHIVE, CENTURY)
             .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
     for (RegionId region : regions) {
       topics.add(
-          kept(Topics.copyTasks(region), SHORT)
+          withRetention(Topics.copyTasks(region), DAY)
               .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
       topics.add(
           compacted(Topics.views(region))
               .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
-      topics.add(ofSite(kept(Topics.reports(region), SHORT)));
-      topics.add(ofSite(forgetful(compacted(Topics.agents(region)))));
+      topics.add(withSiteLimits(withRetention(Topics.reports(region), DAY)));
+      topics.add(withSiteLimits(withExpiry(compacted(Topics.agents(region)))));
     }
     return topics.stream()
-        .map(TopicDescription::timed)
-        .map(t -> t.durable(replicationFactor))
+        .map(TopicDescription::withLogAppendTime)
+        .map(topic -> topic.withDurability(replicationFactor))
         .toList();
   }
 
@@ -73,13 +73,13 @@ record TopicDescription(String name, Map<String, String> config) {
    * every account can have and fill such a topic.
    */
   static TopicDescription ofProducers(String name, short replicationFactor) {
-    return timed(kept(name, MONTH))
-        .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT)
+    return withLogAppendTime(withRetention(name, MONTH))
+        .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT_BYTES)
         .with(TopicConfig.RETENTION_BYTES_CONFIG, 256 << 20)
-        .durable(replicationFactor);
+        .withDurability(replicationFactor);
   }
 
-  private static TopicDescription kept(String name, Duration retention) {
+  private static TopicDescription withRetention(String name, Duration retention) {
     return new TopicDescription(name, Map.of())
         .with(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE)
         .with(TopicConfig.RETENTION_MS_CONFIG, retention.toMillis());
@@ -90,60 +90,62 @@ record TopicDescription(String name, Map<String, String> config) {
   private static TopicDescription compacted(String name) {
     return new TopicDescription(name, Map.of())
         .with(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT)
-        .with(TopicConfig.DELETE_RETENTION_MS_CONFIG, TombstoneExpiryGuard.TOMBSTONES.toMillis())
+        .with(
+            TopicConfig.DELETE_RETENTION_MS_CONFIG,
+            TombstoneExpiryGuard.TOMBSTONE_RETENTION.toMillis())
         .with(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG, "60000")
         .with(TopicConfig.MIN_CLEANABLE_DIRTY_RATIO_CONFIG, "0.2")
         .with(TopicConfig.SEGMENT_MS_CONFIG, Duration.ofHours(1).toMillis())
-        .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT);
+        .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT_BYTES);
   }
 
   // Limits the size of a topic that sites write to, and rejects compressed records, which could
   // evade the write quota. Kafka limits decompression only per record, so the limit is 1 byte.
-  private static TopicDescription ofSite(TopicDescription topic) {
+  private static TopicDescription withSiteLimits(TopicDescription topic) {
     return topic
         .with(TopicConfig.MAX_DECOMPRESSED_MESSAGE_BYTES_CONFIG, 1)
         .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, 1 << 20)
-        .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT)
+        .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT_BYTES)
         .with(TopicConfig.RETENTION_BYTES_CONFIG, 64 << 20);
   }
 
   // Limits the topic's size, so that clients cannot fill the brokers' disks.
-  private static TopicDescription bounded(TopicDescription topic) {
-    return topic.with(TopicConfig.RETENTION_BYTES_CONFIG, MOST_BYTES);
+  private static TopicDescription withSizeLimit(TopicDescription topic) {
+    return topic.with(TopicConfig.RETENTION_BYTES_CONFIG, MAX_BYTES);
   }
 
   // Makes a compacted topic also expire old records, so that dead agents' registrations disappear.
   // Live agents repeat their registrations.
-  private static TopicDescription forgetful(TopicDescription topic) {
+  private static TopicDescription withExpiry(TopicDescription topic) {
     return topic
         .with(
             TopicConfig.CLEANUP_POLICY_CONFIG,
             TopicConfig.CLEANUP_POLICY_COMPACT + "," + TopicConfig.CLEANUP_POLICY_DELETE)
-        .with(TopicConfig.RETENTION_MS_CONFIG, SHORT.toMillis());
+        .with(TopicConfig.RETENTION_MS_CONFIG, DAY.toMillis());
   }
 
   // Makes the broker store records uncompressed, so that its size limit applies to their real size.
   // Otherwise readers would have to decompress records of any size.
-  private static TopicDescription unpacked(TopicDescription topic) {
+  private static TopicDescription uncompressed(TopicDescription topic) {
     return topic.with(TopicConfig.COMPRESSION_TYPE_CONFIG, "uncompressed");
   }
 
   // Let the broker set the timestamps, because it would reject records from a producer with a clock
   // an hour ahead. This also gives readers a single clock to compare with.
-  private static TopicDescription timed(TopicDescription topic) {
+  private static TopicDescription withLogAppendTime(TopicDescription topic) {
     return topic.with(
         TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, TimestampType.LOG_APPEND_TIME.name);
   }
 
   private TopicDescription with(String property, Object value) {
-    Map<String, String> changed = new HashMap<>(config);
-    changed.put(property, String.valueOf(value));
-    return new TopicDescription(name, changed);
+    Map<String, String> updatedConfig = new HashMap<>(config);
+    updatedConfig.put(property, String.valueOf(value));
+    return new TopicDescription(name, updatedConfig);
   }
 
   // Adds the durability settings. Without replication, the journal and the archive fsync every
   // record. With replication, the replicas protect unflushed records against a crash.
-  private TopicDescription durable(short replicationFactor) {
+  private TopicDescription withDurability(short replicationFactor) {
     if (replicationFactor >= 3) {
       return with(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, 2)
           .with(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, false);
@@ -160,16 +162,17 @@ record TopicDescription(String name, Map<String, String> config) {
   /**
    * Returns a message for each setting of the existing topic that could lose or reorder records.
    */
-  List<String> problems(int actualPartitions, Map<String, String> actual) {
+  List<String> problems(int actualPartitions, Map<String, String> actualConfig) {
     List<String> problems = new ArrayList<>();
     partitionProblem(name, actualPartitions)
         .ifPresent(problem -> problems.add("topic %s %s".formatted(name, problem)));
     config.forEach(
-        (property, wanted) -> {
-          String found = actual.getOrDefault(property, "absent");
-          if (!isSound(property, wanted, found)) {
+        (property, requiredValue) -> {
+          String actualValue = actualConfig.getOrDefault(property, "absent");
+          if (!isAcceptable(property, requiredValue, actualValue)) {
             problems.add(
-                "topic %s must have %s=%s, not %s".formatted(name, property, wanted, found));
+                "topic %s must have %s=%s, not %s"
+                    .formatted(name, property, requiredValue, actualValue));
           }
         });
     return problems.stream().sorted().toList();
@@ -180,22 +183,23 @@ record TopicDescription(String name, Map<String, String> config) {
    * but has more.
    */
   static Optional<String> partitionProblem(String topic, int partitions) {
-    return SINGLE_PARTITION.contains(topic) && partitions != 1
+    return SINGLE_PARTITION_TOPICS.contains(topic) && partitions != 1
         ? Optional.of("must have 1 partition, not " + partitions)
         : Optional.empty();
   }
 
-  private static boolean isSound(String property, String wanted, String found) {
+  private static boolean isAcceptable(String property, String requiredValue, String actualValue) {
     return switch (property) {
       // Where "compact,delete" is wanted, either policy alone is safe: it keeps more records.
-      case TopicConfig.CLEANUP_POLICY_CONFIG -> wanted.contains(found);
+      case TopicConfig.CLEANUP_POLICY_CONFIG -> requiredValue.contains(actualValue);
       case TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG,
           TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG ->
-          found.equals(wanted);
+          actualValue.equals(requiredValue);
       case TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG,
           TopicConfig.DELETE_RETENTION_MS_CONFIG,
           TopicConfig.MAX_MESSAGE_BYTES_CONFIG ->
-          found.matches("\\d{1,19}") && Long.parseUnsignedLong(found) >= Long.parseLong(wanted);
+          actualValue.matches("\\d{1,19}")
+              && Long.parseUnsignedLong(actualValue) >= Long.parseLong(requiredValue);
       default -> true;
     };
   }

@@ -37,7 +37,7 @@ public final class TopicMonitor implements AutoCloseable {
    * The number of polling intervals between topic checks while the agent is idle. This is just
    * under five minutes, after which Kafka's client would close the idle connection.
    */
-  private static final int RESTING_INTERVALS = 140;
+  private static final int IDLE_INTERVALS = 140;
 
   private static final Duration PATH_INTERVAL = Duration.ofSeconds(15);
 
@@ -46,29 +46,29 @@ public final class TopicMonitor implements AutoCloseable {
    * #PATH_INTERVAL}: five minutes. Probes are needed even then, because a path can pass small
    * requests but lose large packets.
    */
-  private static final int GOOD_PATH_INTERVALS = 20;
+  private static final int HEALTHY_PATH_INTERVALS = 20;
 
   private final KafkaHealth health;
-  private final Supplier<Map<String, Set<AclOperation>>> wanted;
+  private final Supplier<Map<String, Set<AclOperation>>> requiredTopics;
   private Map<String, Set<AclOperation>> topics = Map.of();
-  private final Consumer<String> recreated;
-  private final Map<String, Uuid> ids = new HashMap<>();
-  private final Map<String, Long> underreplicated = new ConcurrentHashMap<>();
+  private final Consumer<String> recreationListener;
+  private final Map<String, Uuid> topicIds = new HashMap<>();
+  private final Map<String, Long> underreplicatedByTopic = new ConcurrentHashMap<>();
   private final ClockStepSafeKafkaClient<Admin> admin;
-  private final Worker repeating = SystemRuntime.INSTANCE.worker("topic-monitor");
+  private final Worker topicWorker = SystemRuntime.INSTANCE.worker("topic-monitor");
   private volatile BooleanSupplier isResting = () -> false;
-  private int skipped;
-  private final Worker pathChecks = SystemRuntime.INSTANCE.worker("kafka-path");
-  private int skippedPaths;
+  private int skippedTopicChecks;
+  private final Worker pathWorker = SystemRuntime.INSTANCE.worker("kafka-path");
+  private int skippedPathChecks;
 
   private TopicMonitor(
       KafkaSettings settings,
       KafkaHealth health,
-      Supplier<Map<String, Set<AclOperation>>> wanted,
-      Consumer<String> recreated) {
+      Supplier<Map<String, Set<AclOperation>>> requiredTopics,
+      Consumer<String> recreationListener) {
     this.health = health;
-    this.wanted = wanted;
-    this.recreated = recreated;
+    this.requiredTopics = requiredTopics;
+    this.recreationListener = recreationListener;
     this.admin = ClockStepSafeKafkaClient.admin(settings.admin(TIMEOUT));
   }
 
@@ -77,21 +77,24 @@ public final class TopicMonitor implements AutoCloseable {
    *
    * @param principal the role, as in {@link Principals}
    * @param regions the regions of the cluster; for an agent, only its region
-   * @param recreated receives the name of a topic that was deleted and created again; must return
-   *     quickly
+   * @param recreationListener receives the name of a topic that was deleted and created again; must
+   *     return quickly
    */
   public static TopicMonitor start(
       KafkaSettings settings,
       KafkaHealth health,
       String principal,
       Supplier<Set<RegionId>> regions,
-      Consumer<String> recreated) {
-    TopicMonitor watch =
+      Consumer<String> recreationListener) {
+    TopicMonitor monitor =
         new TopicMonitor(
-            settings, health, () -> KafkaAcls.topicsOf(principal, regions.get()), recreated);
-    watch.repeating.repeat(Duration.ZERO, INTERVAL, watch::look);
-    watch.pathChecks.repeat(PATH_INTERVAL, PATH_INTERVAL, () -> watch.checkPath(settings));
-    return watch;
+            settings,
+            health,
+            () -> KafkaAcls.topicsOf(principal, regions.get()),
+            recreationListener);
+    monitor.topicWorker.repeat(Duration.ZERO, INTERVAL, monitor::checkTopics);
+    monitor.pathWorker.repeat(PATH_INTERVAL, PATH_INTERVAL, () -> monitor.checkPath(settings));
+    return monitor;
   }
 
   /**
@@ -104,85 +107,89 @@ public final class TopicMonitor implements AutoCloseable {
 
   private void checkPath(KafkaSettings settings) {
     if (health.isUnreachable()
-        || (!isResting.getAsBoolean() && ++skippedPaths >= GOOD_PATH_INTERVALS)) {
-      skippedPaths = 0;
+        || (!isResting.getAsBoolean() && ++skippedPathChecks >= HEALTHY_PATH_INTERVALS)) {
+      skippedPathChecks = 0;
       try {
-        health.pathHas(KafkaPathProbe.fault(settings));
+        health.recordPathFault(KafkaPathProbe.findFault(settings));
       } catch (KafkaException | IllegalArgumentException e) {
         LOGGER.atDebug().setCause(e).log("the path to Kafka cannot be checked");
       }
     }
   }
 
-  private void look() throws InterruptedException {
-    if (isResting.getAsBoolean() && health.problem().isEmpty() && ++skipped < RESTING_INTERVALS) {
+  private void checkTopics() throws InterruptedException {
+    if (isResting.getAsBoolean()
+        && health.problem().isEmpty()
+        && ++skippedTopicChecks < IDLE_INTERVALS) {
       return;
     }
-    skipped = 0;
-    topics = wanted.get();
-    ids.keySet().retainAll(topics.keySet());
-    underreplicated.keySet().retainAll(topics.keySet());
+    skippedTopicChecks = 0;
+    topics = requiredTopics.get();
+    topicIds.keySet().retainAll(topics.keySet());
+    underreplicatedByTopic.keySet().retainAll(topics.keySet());
     Admin client;
     try {
       client = admin.get();
     } catch (KafkaException e) {
-      health.unreachable();
+      health.markUnreachable();
       return;
     }
-    var answers =
+    var descriptions =
         client
             .describeTopics(
                 topics.keySet(), new DescribeTopicsOptions().includeAuthorizedOperations(true))
             .topicNameValues();
-    for (var answer : answers.entrySet()) {
-      String topic = answer.getKey();
-      String part = "topic " + topic;
+    for (var entry : descriptions.entrySet()) {
+      String topic = entry.getKey();
+      String component = "topic " + topic;
       try {
-        var found = AdminFutures.await(answer.getValue());
-        health.reachable();
-        problem(topic, found.partitions().size(), found.authorizedOperations())
-            .ifPresentOrElse(problem -> health.report(part, problem), () -> health.resolved(part));
-        identified(topic, found.topicId());
-        underreplicated.put(
+        var description = AdminFutures.await(entry.getValue());
+        health.markReachable();
+        findProblem(topic, description.partitions().size(), description.authorizedOperations())
+            .ifPresentOrElse(
+                problem -> health.report(component, problem), () -> health.markResolved(component));
+        recordTopicId(topic, description.topicId());
+        underreplicatedByTopic.put(
             topic,
-            found.partitions().stream()
+            description.partitions().stream()
                 .filter(partition -> partition.isr().size() < partition.replicas().size())
                 .count());
       } catch (TimeoutException e) {
-        health.unreachable();
+        health.markUnreachable();
       } catch (UnknownTopicOrPartitionException e) {
-        health.report(part, "is missing: sealift init kafka creates it");
+        health.report(component, "is missing: sealift init kafka creates it");
       } catch (KafkaException e) {
-        health.report(part, e.toString());
+        health.report(component, e.toString());
       }
     }
   }
 
   /** Number of partitions with too few replicas in sync, according to Kafka's last answer. */
   public long underreplicated() {
-    return underreplicated.values().stream().mapToLong(Long::longValue).sum();
+    return underreplicatedByTopic.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  private Optional<String> problem(String topic, int partitions, Set<AclOperation> rights) {
-    Set<AclOperation> missing = new TreeSet<>(topics.getOrDefault(topic, Set.of()));
-    missing.removeAll(rights);
-    return missing.isEmpty()
+  private Optional<String> findProblem(
+      String topic, int partitions, Set<AclOperation> authorizedOperations) {
+    Set<AclOperation> missingOperations = new TreeSet<>(topics.getOrDefault(topic, Set.of()));
+    missingOperations.removeAll(authorizedOperations);
+    return missingOperations.isEmpty()
         ? TopicDescription.partitionProblem(topic, partitions)
-        : Optional.of("no access rule allows this role to %s it".formatted(missing));
+        : Optional.of("no access rule allows this role to %s it".formatted(missingOperations));
   }
 
-  private void identified(String topic, Uuid id) {
-    Uuid before = ids.put(topic, id);
-    if (before != null && !before.equals(id)) {
+  private void recordTopicId(String topic, Uuid id) {
+    Uuid previousId = topicIds.put(topic, id);
+    if (previousId != null && !previousId.equals(id)) {
       LOGGER.atWarn().addKeyValue("topic", topic).log("topic was deleted and created again");
-      recreated.accept(topic);
+      recreationListener.accept(topic);
     }
   }
 
   @Override
   public void close() {
-    repeating.close();
-    pathChecks.close();
+    topicWorker.close();
+    pathWorker.close();
     admin.close(Duration.ofSeconds(1));
   }
 }

@@ -57,13 +57,13 @@ public final class TopicProvisioner {
     List<TopicDescription> topics = TopicDescription.all(regions, replicationFactor);
     try (Admin admin = Admin.create(clientProperties)) {
       KafkaVersionCheck.require(admin);
-      List<TopicDescription> missing = missing(admin, topics);
+      List<TopicDescription> missing = findMissing(admin, topics);
       Set<String> created = create(admin, missing, replicationFactor);
       verify(admin, topics);
       setStartOffsets(
           admin,
           regions.stream().filter(region -> created.contains(Topics.copyTasks(region))).toList());
-      ShareGroupLimits.log(admin, regions.size());
+      ShareGroupLimits.logProblems(admin, regions.size());
       return missing.stream().map(TopicDescription::name).toList();
     }
   }
@@ -71,15 +71,15 @@ public final class TopicProvisioner {
   /** Creates those of the topics that are missing, and returns when a broker knows them. */
   static void createMissing(Admin admin, List<TopicDescription> topics, short replicationFactor)
       throws InterruptedException {
-    List<TopicDescription> missing = missing(admin, topics);
+    List<TopicDescription> missing = findMissing(admin, topics);
     create(admin, missing, replicationFactor);
     verify(admin, missing);
   }
 
-  private static List<TopicDescription> missing(Admin admin, List<TopicDescription> topics)
+  private static List<TopicDescription> findMissing(Admin admin, List<TopicDescription> topics)
       throws InterruptedException {
-    Set<String> present = AdminFutures.await(admin.listTopics().names());
-    return topics.stream().filter(topic -> !present.contains(topic.name())).toList();
+    Set<String> existingNames = AdminFutures.await(admin.listTopics().names());
+    return topics.stream().filter(topic -> !existingNames.contains(topic.name())).toList();
   }
 
   /**
@@ -118,21 +118,22 @@ public final class TopicProvisioner {
   private static void setStartOffsets(Admin admin, List<RegionId> regions)
       throws InterruptedException {
     var options = new AlterShareGroupOffsetsOptions().timeoutMs(GROUP_TIMEOUT_MILLIS);
-    Map<RegionId, KafkaFuture<Void>> answers = new HashMap<>();
+    Map<RegionId, KafkaFuture<Void>> futures = new HashMap<>();
     for (RegionId region : regions) {
-      var start = Map.of(new TopicPartition(Topics.copyTasks(region), 0), 0L);
-      answers.put(
-          region, admin.alterShareGroupOffsets(Topics.agentGroup(region), start, options).all());
+      var startOffsets = Map.of(new TopicPartition(Topics.copyTasks(region), 0), 0L);
+      futures.put(
+          region,
+          admin.alterShareGroupOffsets(Topics.agentGroup(region), startOffsets, options).all());
     }
-    for (var answer : answers.entrySet()) {
+    for (var entry : futures.entrySet()) {
       try {
-        AdminFutures.await(answer.getValue());
+        AdminFutures.await(entry.getValue());
       } catch (KafkaException e) {
         // Harmless, for example if agents have already joined the group: at worst, their first task
         // arrives a few seconds later.
         LOGGER
             .atInfo()
-            .addKeyValue("region", answer.getKey())
+            .addKeyValue("region", entry.getKey())
             .addKeyValue("reason", e.getMessage())
             .log("share group not prepared; the broker does this for the first agent");
       }
@@ -144,8 +145,9 @@ public final class TopicProvisioner {
     List<String> names = topics.stream().map(TopicDescription::name).toList();
     List<ConfigResource> resources =
         names.stream().map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name)).toList();
-    var descriptions = settled(() -> admin.describeTopics(names).allTopicNames());
-    Map<ConfigResource, Config> configs = settled(() -> admin.describeConfigs(resources).all());
+    var descriptions = awaitWithRetries(() -> admin.describeTopics(names).allTopicNames());
+    Map<ConfigResource, Config> configs =
+        awaitWithRetries(() -> admin.describeConfigs(resources).all());
     List<String> problems = new ArrayList<>();
     for (TopicDescription topic : topics) {
       Config config = configs.get(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
@@ -162,13 +164,14 @@ public final class TopicProvisioner {
 
   // Retries the request, because a broker may not know a topic yet that another broker has just
   // created.
-  private static <T> T settled(Supplier<KafkaFuture<T>> request) throws InterruptedException {
+  private static <T> T awaitWithRetries(Supplier<KafkaFuture<T>> request)
+      throws InterruptedException {
     RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, TIMEOUT);
     while (true) {
       try {
         return AdminFutures.await(request.get());
       } catch (RetriableException e) {
-        if (retries.isOver()) {
+        if (retries.isTimedOut()) {
           throw e;
         }
       }

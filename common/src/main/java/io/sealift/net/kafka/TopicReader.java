@@ -47,35 +47,35 @@ import org.slf4j.event.Level;
  */
 public final class TopicReader implements TopicSubscription {
   private static final Logger LOGGER = LoggerFactory.getLogger(TopicReader.class);
-  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
   // A long poll timeout saves CPU and adds no delay: new records and close() end a poll at once.
-  private static final Duration IDLE_POLL = Duration.ofSeconds(2);
+  private static final Duration IDLE_POLL_TIMEOUT = Duration.ofSeconds(2);
   private static final int RECORDS_PER_POLL = 5_000;
-  private static final int CHOSEN_BY_SYSTEM = -1;
-  private static final int LOGGED_FAILURES = 5;
+  private static final int OS_DEFAULT_BUFFER_SIZE = -1;
+  private static final int MAX_FAILURE_WARNINGS = 5;
 
   private final Map<String, Object> consumerProperties;
   private final Supplier<List<String>> topics;
   private final Optional<Instant> since;
-  private final Optional<TombstoneExpiryGuard> absence;
+  private final Optional<TombstoneExpiryGuard> expiryGuard;
   private final KafkaHealth health;
-  private final String part;
+  private final String healthComponent;
   private final RecordHandler handler;
   private final Thread thread;
-  private final StalledFetchDetector fetches = new StalledFetchDetector();
+  private final StalledFetchDetector stallDetector = new StalledFetchDetector();
   private final CountDownLatch closing = new CountDownLatch(1);
   private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
-  private final Queue<String> recreated = new ConcurrentLinkedQueue<>();
+  private final Queue<String> recreatedTopics = new ConcurrentLinkedQueue<>();
   private final Map<TopicPartition, Long> positions = new HashMap<>();
   private volatile @Nullable RuntimeException failure;
-  private volatile @Nullable StandaloneConsumer reading;
+  private volatile @Nullable StandaloneConsumer standaloneConsumer;
   private volatile long progressedAtNanos = System.nanoTime();
 
   private TopicReader(
       KafkaSettings settings,
       Supplier<List<String>> topics,
       Optional<Instant> since,
-      Optional<TombstoneExpiryGuard> absence,
+      Optional<TombstoneExpiryGuard> expiryGuard,
       KafkaHealth health,
       RecordHandler handler) {
     this.consumerProperties = settings.consumer();
@@ -85,16 +85,16 @@ public final class TopicReader implements TopicSubscription {
     // Use large polls and socket buffers, so that the next fetch arrives while the handler works.
     // The client fetches again only after it has returned all buffered records.
     consumerProperties.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, RECORDS_PER_POLL);
-    consumerProperties.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, CHOSEN_BY_SYSTEM);
+    consumerProperties.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, OS_DEFAULT_BUFFER_SIZE);
     this.health = health;
     this.topics = topics;
-    this.part = "reading " + names();
+    this.healthComponent = "reading " + joinedTopicNames();
     this.since = since;
-    this.absence = absence;
+    this.expiryGuard = expiryGuard;
     this.handler = handler;
-    this.thread = new Thread(this::run, "reader " + names());
+    this.thread = new Thread(this::run, "reader " + joinedTopicNames());
     thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler((ignored, defect) -> stop(defect));
+    thread.setUncaughtExceptionHandler((ignored, cause) -> stop(cause));
   }
 
   public static TopicReader fromBeginning(
@@ -116,7 +116,7 @@ public final class TopicReader implements TopicSubscription {
       Supplier<List<String>> topics,
       KafkaHealth health,
       RecordHandler handler) {
-    return started(new TopicReader(settings, topics, since, Optional.empty(), health, handler));
+    return start(new TopicReader(settings, topics, since, Optional.empty(), health, handler));
   }
 
   /**
@@ -126,12 +126,13 @@ public final class TopicReader implements TopicSubscription {
   public static TopicReader ofJournal(
       KafkaSettings settings, KafkaHealth health, RecordHandler handler, InstantSource clock) {
     Supplier<List<String>> journal = () -> List.of(Topics.JOURNAL);
-    Optional<TombstoneExpiryGuard> absence =
+    Optional<TombstoneExpiryGuard> expiryGuard =
         Optional.of(new TombstoneExpiryGuard(clock, System::nanoTime));
-    return started(new TopicReader(settings, journal, Optional.empty(), absence, health, handler));
+    return start(
+        new TopicReader(settings, journal, Optional.empty(), expiryGuard, health, handler));
   }
 
-  private static TopicReader started(TopicReader reader) {
+  private static TopicReader start(TopicReader reader) {
     reader.thread.start();
     return reader;
   }
@@ -139,30 +140,30 @@ public final class TopicReader implements TopicSubscription {
   @Override
   public void awaitCaughtUp(Duration timeout) throws InterruptedException, TimeoutException {
     while (true) {
-      long before = progressedAtNanos;
+      long previousProgressNanos = progressedAtNanos;
       try {
         caughtUp.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         return;
       } catch (ExecutionException e) {
-        throw stopped();
+        throw stoppedException();
       } catch (TimeoutException e) {
-        if (progressedAtNanos == before) {
+        if (progressedAtNanos == previousProgressNanos) {
           throw e;
         }
       }
     }
   }
 
-  private IllegalStateException stopped() {
+  private IllegalStateException stoppedException() {
     return new IllegalStateException(
-        "cannot wait for %s: the reader has stopped".formatted(names()), failure);
+        "cannot wait for %s: the reader has stopped".formatted(joinedTopicNames()), failure);
   }
 
   @Override
-  public void recreated(String topic) {
+  public void onTopicRecreated(String topic) {
     if (topics.get().contains(topic)) {
-      recreated.add(topic);
-      Optional.ofNullable(reading).ifPresent(StandaloneConsumer::wakeup);
+      recreatedTopics.add(topic);
+      Optional.ofNullable(standaloneConsumer).ifPresent(StandaloneConsumer::wakeup);
     }
   }
 
@@ -174,7 +175,7 @@ public final class TopicReader implements TopicSubscription {
   @Override
   public void close() {
     closing.countDown();
-    Optional.ofNullable(reading).ifPresent(StandaloneConsumer::wakeup);
+    Optional.ofNullable(standaloneConsumer).ifPresent(StandaloneConsumer::wakeup);
     try {
       thread.join();
     } catch (InterruptedException e) {
@@ -190,31 +191,36 @@ public final class TopicReader implements TopicSubscription {
     try {
       readUntilStopped();
     } finally {
-      caughtUp.completeExceptionally(stopped());
+      caughtUp.completeExceptionally(stoppedException());
     }
   }
 
   private void readUntilStopped() {
     int failures = 0;
     while (!isClosing() && failure == null) {
-      Map<TopicPartition, Long> before = Map.copyOf(positions);
-      boolean unused = startsAgain(ConsumerRecords.empty());
+      Map<TopicPartition, Long> previousPositions = Map.copyOf(positions);
+      boolean unused = restartIfLagged(ConsumerRecords.empty());
       try (StandaloneConsumer consumer = new StandaloneConsumer(consumerProperties)) {
-        reading = consumer;
+        standaloneConsumer = consumer;
         read(consumer);
       } catch (WakeupException e) {
-        LOGGER.atDebug().addKeyValue("topics", names()).log("reader woken to stop or restart");
+        LOGGER
+            .atDebug()
+            .addKeyValue("topics", joinedTopicNames())
+            .log("reader woken to stop or restart");
       } catch (OffsetOutOfRangeException e) {
-        e.offsetOutOfRangePartitions().keySet().forEach(partition -> lost(partition.topic()));
+        e.offsetOutOfRangePartitions()
+            .keySet()
+            .forEach(partition -> handleRecordsLost(partition.topic()));
       } catch (KafkaException e) {
-        health.report(part, e.toString());
-        failures = before.equals(positions) ? failures + 1 : 1;
+        health.report(healthComponent, e.toString());
+        failures = previousPositions.equals(positions) ? failures + 1 : 1;
         Backoff backoff =
             e instanceof AuthorizationException ? Backoff.REFUSAL : Backoff.CONNECTION;
         long backoffMillis = backoff.withJitter(failures, ThreadLocalRandom.current()).toMillis();
         LOGGER
-            .atLevel(failures <= LOGGED_FAILURES ? Level.WARN : Level.DEBUG)
-            .addKeyValue("topics", names())
+            .atLevel(failures <= MAX_FAILURE_WARNINGS ? Level.WARN : Level.DEBUG)
+            .addKeyValue("topics", joinedTopicNames())
             .addKeyValue("reason", e.toString())
             .addKeyValue("retryMillis", backoffMillis)
             .log("cannot read topics, trying again");
@@ -224,110 +230,112 @@ public final class TopicReader implements TopicSubscription {
   }
 
   private void read(KafkaConsumer<String, byte[]> consumer) {
-    List<String> names = topics.get();
-    assign(consumer, names);
+    List<String> topicNames = topics.get();
+    assign(consumer, topicNames);
     // Get the end offsets before the first fetch. A broker answers in order, so this request would
     // otherwise wait behind a fetch, which blocks for seconds if there are no new records.
-    Map<TopicPartition, Long> ends =
+    Map<TopicPartition, Long> endOffsets =
         caughtUp.isDone() ? Map.of() : consumer.endOffsets(positions.keySet());
-    handler.readingFrom(ends);
-    while (!isClosing() && failure == null && names.equals(topics.get())) {
-      if (!caughtUp.isDone() && hasReached(ends)) {
-        handler.caughtUp();
+    handler.onReadStarted(endOffsets);
+    while (!isClosing() && failure == null && topicNames.equals(topics.get())) {
+      if (!caughtUp.isDone() && hasReached(endOffsets)) {
+        handler.onCaughtUp();
         caughtUp.complete(null);
       }
-      @Nullable String anew = recreated.poll();
-      if (anew != null) {
-        lost(anew);
+      @Nullable String recreatedTopic = recreatedTopics.poll();
+      if (recreatedTopic != null) {
+        handleRecordsLost(recreatedTopic);
         return;
       }
-      if (absence.isPresent()
-          && absence
+      if (expiryGuard.isPresent()
+          && expiryGuard
               .get()
               .reachedEnd(() -> consumer.endOffsets(positions.keySet()), this::hasReached)) {
-        handler.reachedEnd();
+        handler.onEndReached();
       }
       ConsumerRecords<String, byte[]> records =
-          fetches.poll(consumer, caughtUp.isDone() ? IDLE_POLL : POLL);
-      if (startsAgain(records)) {
+          stallDetector.poll(consumer, caughtUp.isDone() ? IDLE_POLL_TIMEOUT : POLL_TIMEOUT);
+      if (restartIfLagged(records)) {
         return;
       }
 
       for (ConsumerRecord<String, byte[]> record : records) {
-        if (isClosing() || !handled(record)) {
+        if (isClosing() || !tryHandle(record)) {
           return;
         }
       }
       // Take the consumer's offsets, which also advance past transaction markers and aborted
       // records.
       positions.replaceAll((partition, position) -> consumer.position(partition));
-      positions.forEach(handler::handledBefore);
+      positions.forEach(handler::onPositionAdvanced);
       if (!records.isEmpty()) {
         progressedAtNanos = System.nanoTime();
-        health.resolved(part);
+        health.markResolved(healthComponent);
       }
     }
   }
 
-  private boolean startsAgain(ConsumerRecords<String, byte[]> fetched) {
-    if (absence.isEmpty() || !absence.get().wasTooLong(fetched)) {
+  private boolean restartIfLagged(ConsumerRecords<String, byte[]> fetched) {
+    if (expiryGuard.isEmpty() || !expiryGuard.get().hasLaggedTooLong(fetched)) {
       return false;
     }
     LOGGER
         .atWarn()
-        .addKeyValue("topics", names())
+        .addKeyValue("topics", joinedTopicNames())
         .log("away for too long, reading the topic again");
     // Compaction never invalidates offset 0, so an out-of-range error there means lost records.
     positions.replaceAll((partition, position) -> 0L);
-    handler.readingAgain();
+    handler.onReadRestarted();
     return true;
   }
 
-  private void lost(String topic) {
+  private void handleRecordsLost(String topic) {
     LOGGER.atWarn().addKeyValue("topic", topic).log("records were lost, reading the topic again");
     positions.keySet().removeIf(partition -> partition.topic().equals(topic));
     try {
-      handler.recordsLost(topic);
+      handler.onRecordsLost(topic);
     } catch (IllegalStateException e) {
       stop(e);
     }
   }
 
-  private String names() {
+  private String joinedTopicNames() {
     return String.join(", ", topics.get());
   }
 
-  private void assign(KafkaConsumer<String, byte[]> consumer, List<String> names) {
-    List<List<PartitionInfo>> found = names.stream().map(consumer::partitionsFor).toList();
-    if (found.isEmpty() || found.stream().anyMatch(topic -> topic == null || topic.isEmpty())) {
+  private void assign(KafkaConsumer<String, byte[]> consumer, List<String> topicNames) {
+    List<List<PartitionInfo>> partitionsByTopic =
+        topicNames.stream().map(consumer::partitionsFor).toList();
+    if (partitionsByTopic.isEmpty()
+        || partitionsByTopic.stream().anyMatch(topic -> topic == null || topic.isEmpty())) {
       throw new KafkaException("not all topics exist");
     }
     List<TopicPartition> partitions =
-        found.stream()
+        partitionsByTopic.stream()
             .flatMap(List::stream)
             .map(info -> new TopicPartition(info.topic(), info.partition()))
             .toList();
     consumer.assign(partitions);
     positions.keySet().retainAll(partitions);
-    List<TopicPartition> unread =
-        partitions.stream().filter(p -> !positions.containsKey(p)).toList();
-    positions.putAll(StartOffsets.of(consumer, unread, since));
+    List<TopicPartition> newPartitions =
+        partitions.stream().filter(partition -> !positions.containsKey(partition)).toList();
+    positions.putAll(StartOffsets.of(consumer, newPartitions, since));
     positions.forEach(consumer::seek);
   }
 
   // Any exception from a handler is a defect. Continuing would skip a record, so the reader stops
   // and reports it.
   @SuppressWarnings("checkstyle:IllegalCatch")
-  private boolean handled(ConsumerRecord<String, byte[]> record) {
+  private boolean tryHandle(ConsumerRecord<String, byte[]> record) {
     try {
       handler.handle(record);
       positions.put(new TopicPartition(record.topic(), record.partition()), record.offset() + 1);
       return true;
     } catch (RuntimeException e) {
-      if (DataFormat.refusalIn(e).isPresent()) {
+      if (DataFormat.findFormatException(e).isPresent()) {
         // The data format is unsupported. That is no bug, so stop without logging a stack trace.
         failure = e;
-        handler.failed(e);
+        handler.onFailure(e);
         return false;
       }
       LOGGER
@@ -341,26 +349,31 @@ public final class TopicReader implements TopicSubscription {
     }
   }
 
-  private void stop(Throwable defect) {
-    LOGGER.atError().addKeyValue("topics", names()).setCause(defect).log("reader stopped");
-    RuntimeException told =
-        defect instanceof RuntimeException runtime
+  private void stop(Throwable cause) {
+    LOGGER
+        .atError()
+        .addKeyValue("topics", joinedTopicNames())
+        .setCause(cause)
+        .log("reader stopped");
+    RuntimeException reportedFailure =
+        cause instanceof RuntimeException runtime
             ? runtime
-            : new IllegalStateException("reader stopped", defect);
-    failure = told;
-    health.reportLasting(part, "stopped by a defect, restart this process: " + told);
-    handler.failed(told);
+            : new IllegalStateException("reader stopped", cause);
+    failure = reportedFailure;
+    health.reportPersistent(
+        healthComponent, "stopped by a defect, restart this process: " + reportedFailure);
+    handler.onFailure(reportedFailure);
   }
 
-  private boolean hasReached(Map<TopicPartition, Long> ends) {
-    return ends.entrySet().stream()
+  private boolean hasReached(Map<TopicPartition, Long> endOffsets) {
+    return endOffsets.entrySet().stream()
         .allMatch(end -> positions.getOrDefault(end.getKey(), 0L) >= end.getValue());
   }
 
   private void pause(long millis) {
     try {
       if (closing.await(millis, TimeUnit.MILLISECONDS)) {
-        LOGGER.atDebug().addKeyValue("topics", names()).log("reader closes");
+        LOGGER.atDebug().addKeyValue("topics", joinedTopicNames()).log("reader closes");
       }
     } catch (InterruptedException e) {
       closing.countDown();

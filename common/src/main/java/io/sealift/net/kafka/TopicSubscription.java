@@ -23,7 +23,7 @@ public interface TopicSubscription extends AutoCloseable {
    * topic's start, even if the new topic has records at the old position. Topics of other readers
    * are ignored.
    */
-  void recreated(String topic);
+  void onTopicRecreated(String topic);
 
   /** The exception from the handler that stopped the reader, if any. */
   Optional<RuntimeException> failure();

@@ -31,9 +31,9 @@ public final class Topics {
   public static final String DIRECTIVES = "sealift.directives";
 
   /** The prefix of all topics with agents' registrations. */
-  public static final String ALL_AGENTS = "sealift.agents.";
+  public static final String AGENTS_PREFIX = "sealift.agents.";
 
-  private static final String ALL_REPORTS = "sealift.reports.";
+  private static final String REPORTS_PREFIX = "sealift.reports.";
 
   /** The whole state of the cluster, compacted; one partition. */
   public static final String JOURNAL = "sealift.journal";
@@ -60,7 +60,7 @@ public final class Topics {
   public static final String JOURNAL_TRANSACTIONAL_ID = "sealift.journal";
 
   /** The prefix of users' own consumer groups. */
-  public static final String USER_GROUPS = "sealift.users.";
+  public static final String USER_GROUP_PREFIX = "sealift.users.";
 
   private Topics() {}
 
@@ -101,12 +101,12 @@ public final class Topics {
 
   /** Reports from the agents of one region. Only these agents may write them. */
   public static String reports(RegionId region) {
-    return ALL_REPORTS + region;
+    return REPORTS_PREFIX + region;
   }
 
   /** Registrations of the agents of one region, compacted. Only these agents may write them. */
   public static String agents(RegionId region) {
-    return ALL_AGENTS + region;
+    return AGENTS_PREFIX + region;
   }
 
   /**
@@ -115,9 +115,9 @@ public final class Topics {
    * @throws IllegalArgumentException if the topic does not belong to a region
    */
   public static RegionId regionOf(String topic) {
-    return Stream.of(ALL_AGENTS, ALL_REPORTS)
+    return Stream.of(AGENTS_PREFIX, REPORTS_PREFIX)
         .filter(topic::startsWith)
-        .map(start -> new RegionId(topic.substring(start.length())))
+        .map(prefix -> new RegionId(topic.substring(prefix.length())))
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException("topic without a region: " + topic));
   }

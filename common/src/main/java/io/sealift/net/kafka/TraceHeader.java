@@ -22,11 +22,13 @@ public final class TraceHeader {
    * one.
    */
   public static String text(Headers headers) {
-    Iterator<Header> each = headers.headers(TraceParent.HEADER).iterator();
-    if (!each.hasNext()) {
+    Iterator<Header> iterator = headers.headers(TraceParent.HEADER).iterator();
+    if (!iterator.hasNext()) {
       return "";
     }
-    byte[] value = each.next().value();
-    return value == null || each.hasNext() ? "" : new String(value, StandardCharsets.ISO_8859_1);
+    byte[] value = iterator.next().value();
+    return value == null || iterator.hasNext()
+        ? ""
+        : new String(value, StandardCharsets.ISO_8859_1);
   }
 }

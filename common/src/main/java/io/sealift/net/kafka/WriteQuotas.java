@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
  * more, so a role that writes without end cannot block the others. Coordinators have no limit.
  */
 final class WriteQuotas {
-  private static final String BYTES_PER_SECOND = "producer_byte_rate";
+  private static final String QUOTA_KEY = "producer_byte_rate";
 
   /**
    * The write quota of {@link Principals#PRODUCER}, the Kafka user that all accounts share, in
    * bytes per second. It allows about 1,000 copy requests a second.
    */
-  private static final double PRODUCER = 1 << 20;
+  private static final double SHARED_PRODUCER_BYTES_PER_SECOND = 1 << 20;
 
   /**
    * The write quota in bytes per second. It applies to each account's producer, and to each
    * region's agents combined. For comparison, an idle agent writes about 0.5 KiB/s.
    */
-  private static final double LIMITED = 128 << 10;
+  private static final double DEFAULT_BYTES_PER_SECOND = 128 << 10;
 
   private WriteQuotas() {}
 
@@ -39,14 +39,16 @@ final class WriteQuotas {
    * @return descriptions of the new quotas
    */
   static List<String> provision(Admin admin, Collection<String> users) throws InterruptedException {
-    Map<ClientQuotaEntity, Map<String, Double>> present =
+    Map<ClientQuotaEntity, Map<String, Double>> existingQuotas =
         AdminFutures.await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
-    Map<String, Double> limits = new TreeMap<>(Map.of(Principals.PRODUCER, PRODUCER));
-    users.forEach(user -> limits.put(user, LIMITED));
+    Map<String, Double> limits =
+        new TreeMap<>(Map.of(Principals.PRODUCER, SHARED_PRODUCER_BYTES_PER_SECOND));
+    users.forEach(user -> limits.put(user, DEFAULT_BYTES_PER_SECOND));
     limits
         .keySet()
-        .removeIf(user -> present.getOrDefault(user(user), Map.of()).containsKey(BYTES_PER_SECOND));
-    alter(admin, limits.entrySet().stream().map(e -> limit(e.getKey(), e.getValue())));
+        .removeIf(
+            user -> existingQuotas.getOrDefault(userEntity(user), Map.of()).containsKey(QUOTA_KEY));
+    alter(admin, limits.entrySet().stream().map(e -> quotaAlteration(e.getKey(), e.getValue())));
     return limits.entrySet().stream()
         .map(
             limit ->
@@ -55,22 +57,23 @@ final class WriteQuotas {
         .toList();
   }
 
-  /** Removes the write quotas of {@code gone}, the Kafka users of removed regions. */
-  static void remove(Admin admin, Collection<String> gone) throws InterruptedException {
-    alter(admin, gone.stream().map(agent -> limit(agent, null)));
+  /** Removes the write quotas of {@code removedUsers}, the Kafka users of removed regions. */
+  static void remove(Admin admin, Collection<String> removedUsers) throws InterruptedException {
+    alter(admin, removedUsers.stream().map(user -> quotaAlteration(user, null)));
   }
 
-  private static void alter(Admin admin, Stream<ClientQuotaAlteration> limits)
+  private static void alter(Admin admin, Stream<ClientQuotaAlteration> alterations)
       throws InterruptedException {
-    AdminFutures.await(admin.alterClientQuotas(limits.toList()).all());
+    AdminFutures.await(admin.alterClientQuotas(alterations.toList()).all());
   }
 
-  private static ClientQuotaAlteration limit(String principal, @Nullable Double bytesPerSecond) {
+  private static ClientQuotaAlteration quotaAlteration(
+      String principal, @Nullable Double bytesPerSecond) {
     return new ClientQuotaAlteration(
-        user(principal), List.of(new ClientQuotaAlteration.Op(BYTES_PER_SECOND, bytesPerSecond)));
+        userEntity(principal), List.of(new ClientQuotaAlteration.Op(QUOTA_KEY, bytesPerSecond)));
   }
 
-  private static ClientQuotaEntity user(String principal) {
+  private static ClientQuotaEntity userEntity(String principal) {
     return new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, principal));
   }
 }

@@ -57,7 +57,7 @@ public final class ConnectionGuard {
    * The extra connections allowed for an IP address that has authenticated before. An agent opens
    * up to 32 connections at once.
    */
-  static final int KNOWN_PLACES = 64;
+  static final int KNOWN_CLIENT_SLOTS = 64;
 
   /**
    * The maximum number of evicted connections that may still be closing. At this limit, a flooding
@@ -69,15 +69,15 @@ public final class ConnectionGuard {
    * New connections per second that a port accepts from one IP address that has authenticated
    * before.
    */
-  static final int KNOWN_STARTS = 200;
+  static final int KNOWN_CLIENT_RATE = 200;
 
-  static final int STRANGER_STARTS = 100;
+  static final int UNKNOWN_CLIENTS_TOTAL_RATE = 100;
 
   /**
    * New connections per second that a port accepts from one IP address that has never
    * authenticated. That is enough for an agent's first contact.
    */
-  private static final int ONE_STRANGERS_STARTS = 64;
+  private static final int UNKNOWN_CLIENT_RATE = 64;
 
   /** How many addresses are remembered for one access key or site, which many hosts may share. */
   public static final int ADDRESSES_PER_USER = 256;
@@ -89,40 +89,41 @@ public final class ConnectionGuard {
    * The time limit for working on one request, as a multiple of the idle timeout. After that, the
    * request counts as hung, and its connection is closed.
    */
-  private static final int WORK_IDLE_TIMES = 4;
+  private static final int MAX_IDLE_PERIODS_WHILE_WORKING = 4;
 
   private static final Duration LINGER = Duration.ofSeconds(1);
-  private static final AttributeKey<GuardedConnection> PLACE =
+  private static final AttributeKey<GuardedConnection> CONNECTION_KEY =
       AttributeKey.valueOf(GuardedConnection.class.getName());
 
   /**
    * The connection limits that all HTTP servers of a process share.
    *
-   * @param connections the maximum number of open connections
-   * @param head the timeout for the headers of a new connection's first request
-   * @param idle the idle timeout, which is also the timeout for receiving a request's body
+   * @param maxConnections the maximum number of open connections
+   * @param headerTimeout the timeout for the headers of a new connection's first request
+   * @param idleTimeout the idle timeout, which is also the timeout for receiving a request's body
    */
-  public record Limits(int connections, Duration head, Duration idle) {}
+  public record Limits(int maxConnections, Duration headerTimeout, Duration idleTimeout) {}
 
   private final Limits limits;
-  private final LoadingCache<Channel, HandshakeRateLimiter> budgets;
+  private final LoadingCache<Channel, HandshakeRateLimiter> rateLimiters;
 
   // The open connections, oldest first.
-  private final Set<GuardedConnection> places = new LinkedHashSet<>();
-  private final Set<GuardedConnection> closing = new HashSet<>();
-  private final KnownClientAddresses known;
+  private final Set<GuardedConnection> openConnections = new LinkedHashSet<>();
+  private final Set<GuardedConnection> closingConnections = new HashSet<>();
+  private final KnownClientAddresses knownAddresses;
 
-  public ConnectionGuard(Limits limits, KnownClientAddresses known, Ticker time) {
+  public ConnectionGuard(Limits limits, KnownClientAddresses knownAddresses, Ticker ticker) {
     this.limits = limits;
-    this.known = known;
-    this.budgets =
+    this.knownAddresses = knownAddresses;
+    this.rateLimiters =
         Caffeine.newBuilder()
-            .ticker(time)
+            .ticker(ticker)
             .expireAfterWrite(Duration.ofSeconds(1))
             .executor(Runnable::run)
             .build(
                 port ->
-                    new HandshakeRateLimiter(KNOWN_STARTS, ONE_STRANGERS_STARTS, STRANGER_STARTS));
+                    new HandshakeRateLimiter(
+                        KNOWN_CLIENT_RATE, UNKNOWN_CLIENT_RATE, UNKNOWN_CLIENTS_TOTAL_RATE));
   }
 
   /**
@@ -134,28 +135,29 @@ public final class ConnectionGuard {
   }
 
   static GuardedConnection connectionOf(Channel channel) {
-    return channel.attr(PLACE).get();
+    return channel.attr(CONNECTION_KEY).get();
   }
 
   /**
    * Installs the handlers that limit pipelined requests and defer the idle timeout. A server calls
    * this for each new connection.
    */
-  public static void watch(HttpConnection connection) {
+  public static void installHandlers(HttpConnection connection) {
     // Ignore client disconnects, which are normal. Without this handler, Vert.x logs each one.
-    connection.exceptionHandler(gone -> {});
+    connection.exceptionHandler(disconnect -> {});
     ChannelPipeline pipeline = ((ConnectionBase) connection).channel().pipeline();
     // Insert our handlers before that of Vert.x, which is the last in the pipeline.
-    String last = pipeline.lastContext().name();
-    pipeline.addBefore(last, null, new PipelinedRequestLimiter());
-    pipeline.addBefore(last, null, new IdleWhileWorking());
+    String lastHandlerName = pipeline.lastContext().name();
+    pipeline.addBefore(lastHandlerName, null, new PipelinedRequestLimiter());
+    pipeline.addBefore(lastHandlerName, null, new IdleWhileWorking());
   }
 
   /** Suppresses a connection's idle timeout while the server is still working on the response. */
   private static final class IdleWhileWorking extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-      if (!(event instanceof IdleStateEvent && connectionOf(context.channel()).excusesSilence())) {
+      if (!(event instanceof IdleStateEvent
+          && connectionOf(context.channel()).consumeIdlePeriod())) {
         context.fireUserEventTriggered(event);
       }
     }
@@ -171,75 +173,79 @@ public final class ConnectionGuard {
 
   /** Like {@link #admit(Channel)}, for a connection that a load balancer has made for a client. */
   synchronized boolean admit(Channel channel, InetAddress client) {
-    GuardedConnection place = new GuardedConnection(channel, client);
-    if (!spendStart(place)) {
+    GuardedConnection connection = new GuardedConnection(channel, client);
+    if (!tryAcquireHandshake(connection)) {
       return false;
     }
-    places.add(place);
+    openConnections.add(connection);
     List<GuardedConnection> anonymous =
-        places.stream()
+        openConnections.stream()
             .filter(other -> other.isAnonymous && other.channel.parent() == channel.parent())
             .toList();
     boolean isCrowded =
-        demands(anonymous).values().stream().mapToInt(own -> Math.max(0, own)).sum()
+        scoreClients(anonymous).values().stream().mapToInt(score -> Math.max(0, score)).sum()
             > MAX_ANONYMOUS;
-    if ((isCrowded || places.size() > limits.connections())
-        && !makeRoom(place, isCrowded ? anonymous : places)) {
-      places.remove(place);
+    if ((isCrowded || openConnections.size() > limits.maxConnections())
+        && !tryEvictFor(connection, isCrowded ? anonymous : openConnections)) {
+      openConnections.remove(connection);
       return false;
     }
-    channel.attr(PLACE).set(place);
-    channel.pipeline().addFirst(place.new Start());
+    channel.attr(CONNECTION_KEY).set(connection);
+    channel.pipeline().addFirst(connection.new Start());
     return true;
   }
 
-  private synchronized boolean spendStart(GuardedConnection place) {
-    Channel channel = place.channel;
+  private synchronized boolean tryAcquireHandshake(GuardedConnection connection) {
+    Channel channel = connection.channel;
     // Local clients have no limit, because a reverse proxy on this machine may open a connection
     // for each request.
-    return place.address.equals(addressOf(channel.localAddress()))
-        || budgets
+    return connection.address.equals(addressOf(channel.localAddress()))
+        || rateLimiters
             .get(channel.parent())
-            .admits(place.client, known.userOf(place.client).isPresent());
+            .tryAcquire(connection.client, knownAddresses.userOf(connection.client).isPresent());
   }
 
-  static InetAddress addressOf(SocketAddress socket) {
-    return ((InetSocketAddress) socket).getAddress();
+  static InetAddress addressOf(SocketAddress socketAddress) {
+    return ((InetSocketAddress) socketAddress).getAddress();
   }
 
   /**
    * Returns a score for each client address; the highest score loses a connection. It is the
-   * client's number of connections, minus {@link #KNOWN_PLACES} if it has authenticated before.
+   * client's number of connections, minus {@link #KNOWN_CLIENT_SLOTS} if it has authenticated
+   * before.
    */
-  private Map<String, Integer> demands(Collection<GuardedConnection> rivals) {
+  private Map<String, Integer> scoreClients(Collection<GuardedConnection> candidates) {
     Map<String, Integer> counts = new HashMap<>();
-    rivals.forEach(place -> counts.merge(place.client, 1, Integer::sum));
+    candidates.forEach(connection -> counts.merge(connection.client, 1, Integer::sum));
     counts.replaceAll(
-        (client, count) -> known.userOf(client).isPresent() ? count - KNOWN_PLACES : count);
+        (client, count) ->
+            knownAddresses.userOf(client).isPresent() ? count - KNOWN_CLIENT_SLOTS : count);
     return counts;
   }
 
-  private boolean makeRoom(GuardedConnection newcomer, Collection<GuardedConnection> rivals) {
-    Map<String, Integer> demands = demands(rivals);
-    Comparator<GuardedConnection> byDemand =
-        Comparator.comparing(place -> demands.get(place.client));
+  private boolean tryEvictFor(
+      GuardedConnection newConnection, Collection<GuardedConnection> candidates) {
+    Map<String, Integer> scores = scoreClients(candidates);
+    Comparator<GuardedConnection> byScore =
+        Comparator.comparing(connection -> scores.get(connection.client));
     // On a tie, max() returns the first connection, which is the oldest.
-    GuardedConnection loser =
-        Collections.max(rivals, byDemand.thenComparing(place -> place.isWaiting));
-    if (loser == newcomer
-        || (closing.size() >= MAX_CLOSING && byDemand.compare(newcomer, loser) == 0)) {
+    GuardedConnection victim =
+        Collections.max(candidates, byScore.thenComparing(connection -> connection.isWaiting));
+    if (victim == newConnection
+        || (closingConnections.size() >= MAX_CLOSING
+            && byScore.compare(newConnection, victim) == 0)) {
       return false;
     }
-    places.remove(loser);
-    closing.add(loser);
-    loser.abort();
+    openConnections.remove(victim);
+    closingConnections.add(victim);
+    victim.abort();
     return true;
   }
 
-  private synchronized void closed(GuardedConnection place) {
-    places.remove(place);
-    closing.remove(place);
-    place.stopDeadline();
+  private synchronized void unregister(GuardedConnection connection) {
+    openConnections.remove(connection);
+    closingConnections.remove(connection);
+    connection.stopDeadline();
   }
 
   /**
@@ -252,9 +258,9 @@ public final class ConnectionGuard {
     private final String client;
     private volatile boolean isAnonymous = true;
     private volatile boolean isWaiting = true;
-    private volatile boolean isCut;
-    private int requests;
-    private int idleTimesLeft;
+    private volatile boolean isAborted;
+    private int requestCount;
+    private int remainingIdlePeriods;
     private @Nullable Future<?> deadline;
 
     private GuardedConnection(Channel channel, InetAddress address) {
@@ -270,10 +276,11 @@ public final class ConnectionGuard {
      */
     private final class Start extends ChannelInitializer<Channel> {
       @Override
-      protected void initChannel(Channel same) {
-        await(limits.head());
+      protected void initChannel(Channel registeredChannel) {
+        startDeadline(limits.headerTimeout());
         channel.pipeline().addFirst(new PipelinedRequestLimiter());
-        var unused = channel.closeFuture().addListener(done -> closed(GuardedConnection.this));
+        var unused =
+            channel.closeFuture().addListener(future -> unregister(GuardedConnection.this));
       }
     }
 
@@ -295,12 +302,12 @@ public final class ConnectionGuard {
      * Stops counting and timing an authenticated connection, because another limit applies to it.
      */
     public void release(String user) {
-      authenticated(user);
-      closed(this);
+      markAuthenticated(user);
+      unregister(this);
     }
 
-    boolean isCut() {
-      return isCut;
+    boolean isAborted() {
+      return isAborted;
     }
 
     boolean isAnonymous() {
@@ -314,7 +321,7 @@ public final class ConnectionGuard {
      * which signs its errors.
      */
     public boolean admitsRequest() {
-      return !isAnonymous || requests++ == 0 || spendStart(this);
+      return !isAnonymous || requestCount++ == 0 || tryAcquireHandshake(this);
     }
 
     /**
@@ -323,16 +330,16 @@ public final class ConnectionGuard {
      *
      * @param user names the holder of the credentials, in one line
      */
-    public void authenticated(String user) {
+    public void markAuthenticated(String user) {
       isAnonymous = false;
-      known.add(client, user);
+      knownAddresses.add(client, user);
     }
 
     /**
      * Starts the timeout for receiving the request's body. Call it when the headers have arrived.
      */
     public void awaitBody() {
-      await(limits.idle());
+      startDeadline(limits.idleTimeout());
     }
 
     /**
@@ -347,8 +354,8 @@ public final class ConnectionGuard {
      * Extends the idle timeout while the server works on a complete request. If the connection were
      * closed now, the client could not know whether its request was carried out.
      */
-    public void working() {
-      idleTimesLeft = WORK_IDLE_TIMES;
+    public void markWorking() {
+      remainingIdlePeriods = MAX_IDLE_PERIODS_WHILE_WORKING;
     }
 
     /**
@@ -356,11 +363,11 @@ public final class ConnectionGuard {
      * the client has stopped reading.
      */
     public void responseStarted() {
-      idleTimesLeft = 0;
+      remainingIdlePeriods = 0;
     }
 
-    private boolean excusesSilence() {
-      return --idleTimesLeft > 0;
+    private boolean consumeIdlePeriod() {
+      return --remainingIdlePeriods > 0;
     }
 
     /**
@@ -369,7 +376,7 @@ public final class ConnectionGuard {
      */
     public void responseSent() {
       isWaiting = true;
-      await(limits.idle().plus(limits.head()));
+      startDeadline(limits.idleTimeout().plus(limits.headerTimeout()));
     }
 
     /**
@@ -377,7 +384,7 @@ public final class ConnectionGuard {
      * request arrived.
      */
     public void closeSoon() {
-      await(LINGER);
+      startDeadline(LINGER);
     }
 
     /**
@@ -385,20 +392,21 @@ public final class ConnectionGuard {
      * until the client has read it.
      */
     public void abort() {
-      if (!isCut) {
-        isCut = true;
+      if (!isAborted) {
+        isAborted = true;
         channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
       }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The channel's close listener cleans up.
-    private synchronized void await(Duration limit) {
+    private synchronized void startDeadline(Duration timeout) {
       stopDeadline();
       if (channel.isOpen()) {
         // Close an authenticated connection gracefully: on a slow link, its client may still be
         // reading the last response.
-        Runnable end = isAnonymous ? this::abort : channel::close;
-        deadline = channel.eventLoop().schedule(end, limit.toMillis(), TimeUnit.MILLISECONDS);
+        Runnable closeAction = isAnonymous ? this::abort : channel::close;
+        deadline =
+            channel.eventLoop().schedule(closeAction, timeout.toMillis(), TimeUnit.MILLISECONDS);
       }
     }
 

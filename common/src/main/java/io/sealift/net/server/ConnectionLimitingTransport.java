@@ -37,36 +37,36 @@ public final class ConnectionLimitingTransport {
    * runs a timer that turns on TCP keep-alive for all remote connections of this process, and saves
    * the known addresses.
    */
-  public static Vertx vertx(
-      VertxOptions options, ConnectionGuard.Limits limits, KnownClientAddresses known) {
-    return vertx(options, limits, known, port -> false);
+  public static Vertx createVertx(
+      VertxOptions options, ConnectionGuard.Limits limits, KnownClientAddresses knownAddresses) {
+    return createVertx(options, limits, knownAddresses, port -> false);
   }
 
   /**
-   * Like {@link #vertx(VertxOptions, ConnectionGuard.Limits, KnownClientAddresses)}, for servers
-   * behind a load balancer.
+   * Like {@link #createVertx(VertxOptions, ConnectionGuard.Limits, KnownClientAddresses)}, for
+   * servers behind a load balancer.
    *
    * @param isProxied whether connections from other machines to a port must begin with a header of
    *     the PROXY protocol
    */
-  public static Vertx vertx(
+  public static Vertx createVertx(
       VertxOptions options,
       ConnectionGuard.Limits limits,
-      KnownClientAddresses known,
+      KnownClientAddresses knownAddresses,
       IntPredicate isProxied) {
     var acceptor =
-        new Acceptor(new ConnectionGuard(limits, known, Ticker.systemTicker()), isProxied);
-    Transport wanted = options.getPreferNativeTransport() ? Transport.EPOLL : null;
-    boolean isNative = wanted != null && wanted.available();
+        new Acceptor(new ConnectionGuard(limits, knownAddresses, Ticker.systemTicker()), isProxied);
+    Transport nativeTransport = options.getPreferNativeTransport() ? Transport.EPOLL : null;
+    boolean isNative = nativeTransport != null && nativeTransport.available();
     Transport transport =
         new TransportInternal("watched", true, null, isNative ? epoll(acceptor) : nio(acceptor));
     Vertx vertx = Vertx.builder().withTransport(transport).with(options).build();
     vertx.exceptionHandler(ConnectionLimitingTransport::logUnhandled);
     vertx.setPeriodic(
-        TcpSocketTuning.PERIOD.toMillis(),
+        TcpSocketTuning.KEEP_ALIVE_SCAN_INTERVAL.toMillis(),
         timer -> {
-          vertx.executeBlocking(Executors.callable(TcpSocketTuning::keepAlive), false);
-          vertx.executeBlocking(Executors.callable(known::sync), true);
+          vertx.executeBlocking(Executors.callable(TcpSocketTuning::enableKeepAlive), false);
+          vertx.executeBlocking(Executors.callable(knownAddresses::sync), true);
         });
     return vertx;
   }
@@ -85,8 +85,8 @@ public final class ConnectionLimitingTransport {
   private static NioTransport nio(Acceptor acceptor) {
     return new NioTransport() {
       @Override
-      public void configure(TcpConfig config, boolean isDomainSocket, ServerBootstrap server) {
-        super.configure(config, isDomainSocket, server.handler(acceptor));
+      public void configure(TcpConfig config, boolean isDomainSocket, ServerBootstrap bootstrap) {
+        super.configure(config, isDomainSocket, bootstrap.handler(acceptor));
       }
     };
   }
@@ -94,8 +94,8 @@ public final class ConnectionLimitingTransport {
   private static EpollTransport epoll(Acceptor acceptor) {
     return new EpollTransport() {
       @Override
-      public void configure(TcpConfig config, boolean isDomainSocket, ServerBootstrap server) {
-        super.configure(config, isDomainSocket, server.handler(acceptor));
+      public void configure(TcpConfig config, boolean isDomainSocket, ServerBootstrap bootstrap) {
+        super.configure(config, isDomainSocket, bootstrap.handler(acceptor));
       }
     };
   }
@@ -132,7 +132,7 @@ public final class ConnectionLimitingTransport {
       InetAddress peer = ConnectionGuard.addressOf(connection.remoteAddress());
       return isProxied.test(local.getPort())
           && !peer.equals(local.getAddress())
-          && !LoopbackSockets.isOfCaller(peer);
+          && !LoopbackSockets.isCallerAddress(peer);
     }
   }
 }

@@ -11,24 +11,24 @@ import java.util.Map;
  * @param <C> identifies a client
  */
 public final class FairShareLimiter<C> {
-  private final int most;
-  private final int mostPerClient;
-  private final Map<C, Integer> taken = new HashMap<>();
-  private int size;
+  private final int maxSlots;
+  private final int maxPerClient;
+  private final Map<C, Integer> slotsByClient = new HashMap<>();
+  private int usedSlots;
 
-  public FairShareLimiter(int most) {
-    this(most, most);
+  public FairShareLimiter(int maxSlots) {
+    this(maxSlots, maxSlots);
   }
 
-  public FairShareLimiter(int most, int mostPerClient) {
-    this.most = most;
-    this.mostPerClient = mostPerClient;
+  public FairShareLimiter(int maxSlots, int maxPerClient) {
+    this.maxSlots = maxSlots;
+    this.maxPerClient = maxPerClient;
   }
 
   /** Takes a slot for the client. Returns false if the client has reached its fair share. */
   public synchronized boolean tryAcquire(C client) {
-    int own = taken.getOrDefault(client, 0);
-    if (2 * own >= most - size || own >= mostPerClient) {
+    int clientSlots = slotsByClient.getOrDefault(client, 0);
+    if (2 * clientSlots >= maxSlots - usedSlots || clientSlots >= maxPerClient) {
       return false;
     }
     add(client);
@@ -40,17 +40,17 @@ public final class FairShareLimiter<C> {
    * share or the total limit.
    */
   public synchronized void add(C client) {
-    taken.merge(client, 1, Integer::sum);
-    size++;
+    slotsByClient.merge(client, 1, Integer::sum);
+    usedSlots++;
   }
 
   /** Returns the number of free slots. It can be negative after {@link #add}. */
   public synchronized int available() {
-    return most - size;
+    return maxSlots - usedSlots;
   }
 
   public synchronized void release(C client) {
-    taken.computeIfPresent(client, (key, count) -> count == 1 ? null : count - 1);
-    size--;
+    slotsByClient.computeIfPresent(client, (key, count) -> count == 1 ? null : count - 1);
+    usedSlots--;
   }
 }

@@ -9,30 +9,32 @@ import java.util.Map;
  * thread-safe.
  */
 public final class HandshakeRateLimiter {
-  private final int perKnown;
-  private final int perStranger;
-  private final Map<String, Integer> used = new HashMap<>();
-  private int leftForStrangers;
+  private final int maxPerKnownClient;
+  private final int maxPerUnknownClient;
+  private final Map<String, Integer> countsByClient = new HashMap<>();
+  private int remainingForUnknownClients;
 
   /**
    * Creates a budget with three limits on new connections: per known client, per unknown client,
    * and for all unknown clients together. A known client has shown valid credentials before.
    */
-  public HandshakeRateLimiter(int perKnown, int perStranger, int allStrangers) {
-    this.perKnown = perKnown;
-    this.perStranger = perStranger;
-    this.leftForStrangers = allStrangers;
+  public HandshakeRateLimiter(
+      int maxPerKnownClient, int maxPerUnknownClient, int maxForUnknownClients) {
+    this.maxPerKnownClient = maxPerKnownClient;
+    this.maxPerUnknownClient = maxPerUnknownClient;
+    this.remainingForUnknownClients = maxForUnknownClients;
   }
 
   /** Counts a new connection of a client, and returns whether it may start its handshake. */
-  public boolean admits(String client, boolean isKnown) {
+  public boolean tryAcquire(String client, boolean isKnown) {
     if (isKnown) {
-      return used.merge(client, 1, Integer::sum) <= perKnown;
+      return countsByClient.merge(client, 1, Integer::sum) <= maxPerKnownClient;
     }
-    if (leftForStrangers == 0 || used.merge(client, 1, Integer::sum) > perStranger) {
+    if (remainingForUnknownClients == 0
+        || countsByClient.merge(client, 1, Integer::sum) > maxPerUnknownClient) {
       return false;
     }
-    leftForStrangers--;
+    remainingForUnknownClients--;
     return true;
   }
 }

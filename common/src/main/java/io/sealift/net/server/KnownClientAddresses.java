@@ -31,10 +31,10 @@ public final class KnownClientAddresses {
 
   // The user of each address, the oldest entry first.
   @GuardedBy("this")
-  private final Map<String, String> users = new LinkedHashMap<>();
+  private final Map<String, String> userByAddress = new LinkedHashMap<>();
 
   @GuardedBy("this")
-  private String lastRead = "";
+  private String lastContent = "";
 
   @GuardedBy("this")
   private boolean hasUnsavedAddresses;
@@ -51,7 +51,7 @@ public final class KnownClientAddresses {
    * @param maxPerUser how many addresses of one user are kept, so that a user with many addresses
    *     cannot evict those of others
    */
-  public static KnownClientAddresses in(Path directory, int maxPerUser) {
+  public static KnownClientAddresses load(Path directory, int maxPerUser) {
     var addresses = new KnownClientAddresses(Optional.of(directory.resolve(FILE_NAME)), maxPerUser);
     addresses.sync();
     return addresses;
@@ -64,7 +64,7 @@ public final class KnownClientAddresses {
 
   /** Returns the first user who has authenticated from this address. */
   public synchronized Optional<String> userOf(String address) {
-    return Optional.ofNullable(users.get(address));
+    return Optional.ofNullable(userByAddress.get(address));
   }
 
   /** Records that a user has authenticated from an address. Does no I/O. */
@@ -73,13 +73,13 @@ public final class KnownClientAddresses {
   }
 
   private synchronized boolean put(String address, String user) {
-    if (users.putIfAbsent(address, user) != null) {
+    if (userByAddress.putIfAbsent(address, user) != null) {
       return false;
     }
-    if (Collections.frequency(users.values(), user) > maxPerUser) {
-      users.values().remove(user);
-    } else if (users.size() > MAX_ADDRESSES) {
-      users.remove(users.keySet().iterator().next());
+    if (Collections.frequency(userByAddress.values(), user) > maxPerUser) {
+      userByAddress.values().remove(user);
+    } else if (userByAddress.size() > MAX_ADDRESSES) {
+      userByAddress.remove(userByAddress.keySet().iterator().next());
     }
     return true;
   }
@@ -93,9 +93,9 @@ public final class KnownClientAddresses {
       return;
     }
     try {
-      Optional<String> changed = merge(read(file.get()));
-      if (changed.isPresent()) {
-        AtomicFile.writePrivate(file.get(), changed.get());
+      Optional<String> newContent = merge(read(file.get()));
+      if (newContent.isPresent()) {
+        AtomicFile.writePrivate(file.get(), newContent.get());
       }
     } catch (IOException e) {
       LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("known addresses not saved");
@@ -112,15 +112,16 @@ public final class KnownClientAddresses {
 
   /** Adds the file's addresses, and returns its new content if this process has further ones. */
   private synchronized Optional<String> merge(String content) {
-    if (!content.equals(lastRead)) {
+    if (!content.equals(lastContent)) {
       LINE.matcher(content).results().forEach(line -> put(line.group(1), line.group(2)));
-      lastRead = content;
+      lastContent = content;
     }
     if (!hasUnsavedAddresses) {
       return Optional.empty();
     }
     hasUnsavedAddresses = false;
-    lastRead = users.entrySet().stream().map(line -> line + "\n").collect(Collectors.joining());
-    return Optional.of(lastRead);
+    lastContent =
+        userByAddress.entrySet().stream().map(line -> line + "\n").collect(Collectors.joining());
+    return Optional.of(lastContent);
   }
 }

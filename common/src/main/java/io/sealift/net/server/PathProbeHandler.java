@@ -8,7 +8,7 @@ import io.vertx.core.http.HttpServerRequest;
 /**
  * Answers the request of a {@link io.sealift.net.dial.NetworkPathProbe}, and passes all others on.
  */
-public record PathProbeHandler(PortKind port, Handler<HttpServerRequest> others)
+public record PathProbeHandler(PortKind portKind, Handler<HttpServerRequest> next)
     implements Handler<HttpServerRequest> {
 
   @Override
@@ -18,9 +18,9 @@ public record PathProbeHandler(PortKind port, Handler<HttpServerRequest> others)
           .response()
           .putHeader("Content-Type", "text/plain")
           .putHeader("Cache-Control", "no-store")
-          .end(port.probeResponse());
+          .end(portKind.probeResponse());
     } else {
-      others.handle(request);
+      next.handle(request);
     }
   }
 }

@@ -22,23 +22,27 @@ final class PipelinedRequestLimiter extends ChannelDuplexHandler {
   /** Each piece of a body costs the event loop about as much as a whole packet. */
   private static final int MAX_TINY_CHUNKS = 256;
 
-  private static final int TINY_BYTES = 256;
+  private static final int TINY_CHUNK_BYTES = 256;
 
-  private int waiting;
+  private int pendingRequests;
   private int tinyChunks;
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof HttpRequest) {
-      waiting++;
+      pendingRequests++;
     } else if (message instanceof HttpContent chunk
         && !(chunk instanceof LastHttpContent)
-        && chunk.content().readableBytes() < TINY_BYTES) {
+        && chunk.content().readableBytes() < TINY_CHUNK_BYTES) {
       tinyChunks++;
     }
-    boolean isUnread = !(message instanceof HttpContent) && !context.channel().isWritable();
-    if (cutIf(
-        isUnread || waiting > MAX_WAITING_REQUESTS || tinyChunks > MAX_TINY_CHUNKS, context)) {
+    boolean hasUnreadResponses =
+        !(message instanceof HttpContent) && !context.channel().isWritable();
+    if (abortIf(
+        hasUnreadResponses
+            || pendingRequests > MAX_WAITING_REQUESTS
+            || tinyChunks > MAX_TINY_CHUNKS,
+        context)) {
       ReferenceCountUtil.release(message);
     } else {
       context.fireChannelRead(message);
@@ -49,19 +53,19 @@ final class PipelinedRequestLimiter extends ChannelDuplexHandler {
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
     if (message instanceof HttpResponse response
         && response.status().codeClass() != HttpStatusClass.INFORMATIONAL) {
-      waiting--;
+      pendingRequests--;
     }
     var unused = context.write(message, promise);
-    cutIf(waiting > 0 && !context.channel().isWritable(), context);
+    abortIf(pendingRequests > 0 && !context.channel().isWritable(), context);
   }
 
-  private static boolean cutIf(boolean isBehind, ChannelHandlerContext context) {
-    ConnectionGuard.GuardedConnection place = ConnectionGuard.connectionOf(context.channel());
-    if (isBehind && place.isAnonymous()) {
-      place.abort();
+  private static boolean abortIf(boolean exceedsLimit, ChannelHandlerContext context) {
+    ConnectionGuard.GuardedConnection connection = ConnectionGuard.connectionOf(context.channel());
+    if (exceedsLimit && connection.isAnonymous()) {
+      connection.abort();
     }
     // Drop all input once the connection is cut. The event loop closes it later, and would parse up
     // to 1 MiB of requests until then.
-    return place.isCut();
+    return connection.isAborted();
   }
 }

@@ -17,30 +17,30 @@ import javax.net.ssl.SSLException;
 public final class SslEngineCustomizer {
   private SslEngineCustomizer() {}
 
-  public static JdkSSLEngineOptions by(Consumer<SSLEngine> prepare) {
+  public static JdkSSLEngineOptions options(Consumer<SSLEngine> customizer) {
     // Keep this class anonymous: a named subclass would make annotation processors look for the
     // code generator of Vert.x.
     return new JdkSSLEngineOptions() {
       @Override
       public JdkSSLEngineOptions copy() {
-        return by(prepare);
+        return options(customizer);
       }
 
       @Override
       public SslContextFactory sslContextFactory() {
-        return contexts(prepare);
+        return contextFactory(customizer);
       }
     };
   }
 
-  private static SslContextFactory contexts(Consumer<SSLEngine> prepare) {
+  private static SslContextFactory contextFactory(Consumer<SSLEngine> customizer) {
     return new DefaultSslContextFactory(SslProvider.JDK, false) {
       @Override
       public SslContext create() throws SSLException {
         return new DelegatingSslContext(super.create()) {
           @Override
           protected void initEngine(SSLEngine engine) {
-            prepare.accept(engine);
+            customizer.accept(engine);
           }
         };
       }

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * their file descriptors. Without Linux, it does nothing. Thread-safe.
  */
 public final class TcpSocketTuning {
-  /** The interval between calls to {@link #keepAlive}. */
-  static final Duration PERIOD = Duration.ofSeconds(10);
+  /** The interval between calls to {@link #enableKeepAlive}. */
+  static final Duration KEEP_ALIVE_SCAN_INTERVAL = Duration.ofSeconds(10);
 
   /**
    * The idle time before a TCP keep-alive probe, because some routers forget a connection after 30
@@ -34,7 +34,7 @@ public final class TcpSocketTuning {
 
   /**
    * The idle time of a connection whose other end sends the probes. The value is unusual, so that
-   * {@link #keepAlive} can tell it from a machine's default.
+   * {@link #enableKeepAlive} can tell it from a machine's default.
    */
   private static final int PASSIVE_IDLE_SECONDS = 601;
 
@@ -42,7 +42,7 @@ public final class TcpSocketTuning {
    * The TCP maximum segment size (MSS). It keeps packets at 1,280 bytes, small enough for all
    * common tunnels, at the cost of 0.7 % more header overhead.
    */
-  private static final int SEGMENT_BYTES = 1_240;
+  private static final int MAX_SEGMENT_BYTES = 1_240;
 
   // Linux constants from <asm-generic/socket.h>, <netinet/in.h> and <linux/tcp.h>.
   private static final int SOL_SOCKET = 1;
@@ -58,13 +58,13 @@ public final class TcpSocketTuning {
    * The time between unanswered keep-alive probes. It is short, so that a retry arrives before the
    * router forgets the connection.
    */
-  private static final int REPEAT_SECONDS = 2;
+  private static final int PROBE_INTERVAL_SECONDS = 2;
 
   /**
    * The number of unanswered keep-alive probes after which TCP closes the connection. Together they
    * take four minutes, so that the timeouts of Kafka and HTTP clients fire first.
    */
-  private static final int REPEATS = 120;
+  private static final int PROBE_COUNT = 120;
 
   private static final Logger LOGGER = LoggerFactory.getLogger(TcpSocketTuning.class);
   private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
@@ -77,23 +77,23 @@ public final class TcpSocketTuning {
    */
   @FunctionalInterface
   private interface Change {
-    void of(Socket socket) throws IOException;
+    void applyTo(Socket socket) throws IOException;
   }
 
   /** Turns on TCP keep-alive for each connection to another machine. */
-  static void keepAlive() {
-    change(
+  static void enableKeepAlive() {
+    forEachTcpSocket(
         socket -> {
-          int idle = socket.getIntOpt(IPPROTO_TCP, TCP_KEEPIDLE);
-          if (idle != IDLE_SECONDS
-              && idle != PASSIVE_IDLE_SECONDS
-              && isOutside(socket.remoteAddress())) {
+          int idleSeconds = socket.getIntOpt(IPPROTO_TCP, TCP_KEEPIDLE);
+          if (idleSeconds != IDLE_SECONDS
+              && idleSeconds != PASSIVE_IDLE_SECONDS
+              && isNonLoopback(socket.remoteAddress())) {
             socket.setIntOpt(IPPROTO_TCP, TCP_KEEPIDLE, IDLE_SECONDS);
-            socket.setIntOpt(IPPROTO_TCP, TCP_KEEPINTVL, REPEAT_SECONDS);
-            socket.setIntOpt(IPPROTO_TCP, TCP_KEEPCNT, REPEATS);
+            socket.setIntOpt(IPPROTO_TCP, TCP_KEEPINTVL, PROBE_INTERVAL_SECONDS);
+            socket.setIntOpt(IPPROTO_TCP, TCP_KEEPCNT, PROBE_COUNT);
           }
           // Check keep-alive each time: a library may turn it off while it sets up a connection.
-          if (!socket.isKeepAlive() && isOutside(socket.remoteAddress())) {
+          if (!socket.isKeepAlive() && isNonLoopback(socket.remoteAddress())) {
             socket.setKeepAlive(true);
           }
         });
@@ -121,32 +121,35 @@ public final class TcpSocketTuning {
    * @return the port
    */
   public static int clampSegmentSize(int port) {
-    change(
+    forEachTcpSocket(
         socket -> {
-          InetSocketAddress own = socket.localAddress();
-          if (isOutside(own)
-              && own.getPort() == port
+          InetSocketAddress localAddress = socket.localAddress();
+          if (isNonLoopback(localAddress)
+              && localAddress.getPort() == port
               && socket.getIntOpt(SOL_SOCKET, SO_ACCEPTCONN) != 0) {
-            socket.setIntOpt(IPPROTO_TCP, TCP_MAXSEG, SEGMENT_BYTES);
+            socket.setIntOpt(IPPROTO_TCP, TCP_MAXSEG, MAX_SEGMENT_BYTES);
           }
         });
     return port;
   }
 
-  private static boolean isOutside(@Nullable InetSocketAddress address) {
+  private static boolean isNonLoopback(@Nullable InetSocketAddress address) {
     return address != null && !address.getAddress().isLoopbackAddress();
   }
 
-  private static void change(Change change) {
+  private static void forEachTcpSocket(Change change) {
     if (!Epoll.isAvailable()) {
       return;
     }
-    for (String number : Objects.requireNonNullElse(DESCRIPTORS.toFile().list(), new String[0])) {
+    for (String descriptor :
+        Objects.requireNonNullElse(DESCRIPTORS.toFile().list(), new String[0])) {
       try {
-        if (Files.readSymbolicLink(DESCRIPTORS.resolve(number)).toString().startsWith("socket:")) {
-          Socket socket = new Socket(Integer.parseInt(number));
+        if (Files.readSymbolicLink(DESCRIPTORS.resolve(descriptor))
+            .toString()
+            .startsWith("socket:")) {
+          Socket socket = new Socket(Integer.parseInt(descriptor));
           if (socket.getIntOpt(SOL_SOCKET, SO_PROTOCOL) == IPPROTO_TCP) {
-            change.of(socket);
+            change.applyTo(socket);
           }
         }
       } catch (IOException | ChannelException e) {

@@ -21,11 +21,11 @@ public final class DialBack {
   private static final Logger LOGGER = LoggerFactory.getLogger(DialBack.class);
   private static final int MAX_TUNNELS = 384;
 
-  private final TunnelClient headOffice;
-  private final FairShareLimiter<RegionId> tunnels = new FairShareLimiter<>(MAX_TUNNELS);
+  private final TunnelClient tunnelClient;
+  private final FairShareLimiter<RegionId> tunnelLimiter = new FairShareLimiter<>(MAX_TUNNELS);
 
-  public DialBack(TunnelClient headOffice) {
-    this.headOffice = headOffice;
+  public DialBack(TunnelClient tunnelClient) {
+    this.tunnelClient = tunnelClient;
   }
 
   /**
@@ -33,22 +33,22 @@ public final class DialBack {
    *
    * @param listener the address at which the agent has bound the wanted port
    */
-  public void answer(ViewMessage.TunnelWanted call, Endpoint listener) {
-    if (tunnels.tryAcquire(call.caller())) {
-      SystemRuntime.INSTANCE.start("tunnel", () -> relay(call, listener));
+  public void handle(ViewMessage.TunnelWanted request, Endpoint listener) {
+    if (tunnelLimiter.tryAcquire(request.caller())) {
+      SystemRuntime.INSTANCE.start("tunnel", () -> relay(request, listener));
     }
   }
 
-  private void relay(ViewMessage.TunnelWanted call, Endpoint listener) {
-    String source =
-        LoopbackSockets.addressOf(LoopbackSockets.CallerKind.SITE, call.caller().value());
-    try (SocketChannel local = LoopbackSockets.connect(listener, source)) {
-      PortKind kind = call.blockPort() ? PortKind.BLOCK : PortKind.CONTROL;
-      headOffice.connect(TunnelTarget.ofCall(call.callId(), kind)).relay(local);
+  private void relay(ViewMessage.TunnelWanted request, Endpoint listener) {
+    String sourceAddress =
+        LoopbackSockets.addressOf(LoopbackSockets.CallerKind.SITE, request.caller().value());
+    try (SocketChannel local = LoopbackSockets.connect(listener, sourceAddress)) {
+      PortKind kind = request.blockPort() ? PortKind.BLOCK : PortKind.CONTROL;
+      tunnelClient.connect(TunnelTarget.ofCall(request.callId(), kind)).relay(local);
     } catch (IOException e) {
       LOGGER.atInfo().addKeyValue("reason", e.getMessage()).log("cannot dial back");
     } finally {
-      tunnels.release(call.caller());
+      tunnelLimiter.release(request.caller());
     }
   }
 }

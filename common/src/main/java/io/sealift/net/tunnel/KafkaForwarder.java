@@ -35,10 +35,10 @@ public final class KafkaForwarder implements AutoCloseable {
   private static final Duration LOCAL_TIMEOUT = Duration.ofSeconds(10);
 
   private final RoleRuntime runtime = SystemRuntime.INSTANCE;
-  private final TunnelClient headOffice;
+  private final TunnelClient tunnels;
   private final TunnelTarget broker;
   private final InetSocketAddress address;
-  private final Worker thread = runtime.worker("kafka-forwarder");
+  private final Worker worker = runtime.worker("kafka-forwarder");
   private final Set<SocketChannel> connections = ConcurrentHashMap.newKeySet();
   private Backoff backoff = Backoff.CONNECTION;
   private int failures;
@@ -50,7 +50,7 @@ public final class KafkaForwarder implements AutoCloseable {
    * @param brokers {@code localhost:PORT} for each broker, separated by commas
    * @return one forwarder for each broker, which the caller must close
    */
-  public static List<KafkaForwarder> start(TunnelClient headOffice, String brokers) {
+  public static List<KafkaForwarder> start(TunnelClient tunnels, String brokers) {
     List<Integer> ports =
         Stream.of(brokers.split(",", -1)).map(broker -> Endpoint.parse(broker).port()).toList();
     // A head office of release 0.2.0 has one broker, and refuses a target that names it.
@@ -58,27 +58,27 @@ public final class KafkaForwarder implements AutoCloseable {
         .map(
             port ->
                 new KafkaForwarder(
-                    headOffice,
+                    tunnels,
                     ports.size() == 1 ? TunnelTarget.KAFKA : TunnelTarget.ofBroker(port),
                     port))
         .toList();
   }
 
-  private KafkaForwarder(TunnelClient headOffice, TunnelTarget broker, int port) {
-    this.headOffice = headOffice;
+  private KafkaForwarder(TunnelClient tunnels, TunnelTarget broker, int port) {
+    this.tunnels = tunnels;
     this.broker = broker;
-    this.address = LoopbackSockets.at(port);
-    thread.repeat(Duration.ZERO, Duration.ofSeconds(1), this::listen);
+    this.address = LoopbackSockets.loopbackAddress(port);
+    worker.repeat(Duration.ZERO, Duration.ofSeconds(1), this::listen);
   }
 
   private void listen() {
-    if (isServed() || !mayAttempt()) {
+    if (hasListener() || !mayAttempt()) {
       return;
     }
     try (ServerSocketChannel listener = ServerSocketChannel.open()) {
       // Bind only while the broker listens. If it runs on this machine, we would otherwise take its
       // port during a restart.
-      open().close();
+      openTunnel().close();
       listener.bind(address, MAX_CONNECTIONS);
       while (true) {
         SocketChannel accepted = listener.accept();
@@ -93,11 +93,11 @@ public final class KafkaForwarder implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      log(e);
+      logFailure(e);
     }
   }
 
-  private boolean isServed() {
+  private boolean hasListener() {
     try {
       Dialer.of(new Endpoint(address.getHostString(), address.getPort()))
           .open(LOCAL_TIMEOUT)
@@ -110,19 +110,19 @@ public final class KafkaForwarder implements AutoCloseable {
 
   private void forward(SocketChannel client) {
     try (client) {
-      if (sendsBytes(client) && mayAttempt()) {
-        LoopbackSockets.tuned(client);
-        open().relay(client);
+      if (awaitFirstBytes(client) && mayAttempt()) {
+        LoopbackSockets.configure(client);
+        openTunnel().relay(client);
       }
     } catch (IOException e) {
-      log(e);
+      logFailure(e);
     } finally {
       connections.remove(client);
     }
   }
 
   /** Waits for the client's first bytes, so that the probes of other agents cause no traffic. */
-  private static boolean sendsBytes(SocketChannel client) throws IOException {
+  private static boolean awaitFirstBytes(SocketChannel client) throws IOException {
     try (Selector selector = Selector.open()) {
       client.configureBlocking(false).register(selector, SelectionKey.OP_READ);
       selector.select(LOCAL_TIMEOUT.toMillis());
@@ -131,9 +131,9 @@ public final class KafkaForwarder implements AutoCloseable {
     return client.socket().getInputStream().available() > 0;
   }
 
-  private ClientWebSocket open() throws TunnelException {
+  private ClientWebSocket openTunnel() throws TunnelException {
     try {
-      ClientWebSocket tunnel = headOffice.connect(broker);
+      ClientWebSocket tunnel = tunnels.connect(broker);
       synchronized (this) {
         failures = 0;
       }
@@ -160,13 +160,13 @@ public final class KafkaForwarder implements AutoCloseable {
   }
 
   // The agent's status names the cause, from its own probe of the tunnel.
-  private static void log(IOException e) {
+  private static void logFailure(IOException e) {
     LOGGER.atDebug().addKeyValue("reason", e.getMessage()).log("connection to Kafka not forwarded");
   }
 
   @Override
   public void close() {
-    thread.close();
+    worker.close();
     connections.forEach(IOUtils::closeQuietly);
   }
 }

@@ -16,10 +16,10 @@ import java.util.regex.Pattern;
  * @param table the lines for IPv4 and IPv6; empty on other systems
  */
 record SocketOwners(String table) {
-  private static final String ROOT = "0";
+  private static final String ROOT_UID = "0";
 
   /** An established connection within 127.0.0.1, with its two ports. The group is the user's id. */
-  private static final String LINE =
+  private static final String CONNECTION_LINE_FORMAT =
       "0100007F:%04X (?:0{16}FFFF0000)?0100007F:%04X 01 \\S+ \\S+ \\S+ +(\\d+)";
 
   static SocketOwners read() throws IOException {
@@ -38,14 +38,15 @@ record SocketOwners(String table) {
   boolean isTrusted(InetSocketAddress client, int serverPort) {
     Optional<String> owner =
         ownerOf(client.getPort(), serverPort)
-            .filter(any -> client.equals(LoopbackSockets.at(client.getPort())));
+            .filter(any -> client.equals(LoopbackSockets.loopbackAddress(client.getPort())));
     return table.isEmpty()
         || (owner.isPresent()
-            && (owner.get().equals(ROOT) || owner.equals(ownerOf(serverPort, client.getPort()))));
+            && (owner.get().equals(ROOT_UID)
+                || owner.equals(ownerOf(serverPort, client.getPort()))));
   }
 
   private Optional<String> ownerOf(int localPort, int remotePort) {
-    return Pattern.compile(LINE.formatted(localPort, remotePort))
+    return Pattern.compile(CONNECTION_LINE_FORMAT.formatted(localPort, remotePort))
         .matcher(table)
         .results()
         .map(line -> line.group(1))

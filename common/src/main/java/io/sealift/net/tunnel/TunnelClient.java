@@ -43,10 +43,10 @@ import javax.net.ssl.SSLSocketFactory;
  */
 public record TunnelClient(
     URI url, Authorities authorities, ProxySettings proxies, TunnelCredentials credentials) {
-  private static final Duration REACH = Duration.ofSeconds(5);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   /** The timeout for each answer. It includes the time in which a branch must dial back. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
   /**
    * The round trips in a tunnel's last step, if an agent dials back: Kafka, TCP, TLS, the upgrade
@@ -63,7 +63,7 @@ public record TunnelClient(
   private record FixedAuthorities(List<X509Certificate> read) implements Authorities {}
 
   // A factory is kept, because it lets TLS resume sessions.
-  private static final Map<List<X509Certificate>, SSLSocketFactory> FACTORIES =
+  private static final Map<List<X509Certificate>, SSLSocketFactory> SOCKET_FACTORIES =
       new ConcurrentHashMap<>();
 
   private record OpenTunnel(ClientWebSocket socket, TunnelPath path, long roundTripNanos) {}
@@ -73,8 +73,8 @@ public record TunnelClient(
     public long connect(SocketChannel channel) throws IOException {
       OpenTunnel tunnel = client.open(target);
       try {
-        SocketChannel end = LoopbackSockets.otherEndOf(channel);
-        SystemRuntime.INSTANCE.start("tunnel", () -> tunnel.socket().relay(end));
+        SocketChannel otherEnd = LoopbackSockets.connectPair(channel);
+        SystemRuntime.INSTANCE.start("tunnel", () -> tunnel.socket().relay(otherEnd));
         return tunnel.roundTripNanos();
       } catch (IOException e) {
         tunnel.socket().close();
@@ -101,25 +101,25 @@ public record TunnelClient(
   public Optional<HttpProxy> proxy() {
     try {
       return proxies.proxyFor(url);
-    } catch (IOException reportedByCheck) {
+    } catch (IOException e) {
       return Optional.empty();
     }
   }
 
-  public Tunnel to(TunnelTarget target) {
+  public Tunnel tunnelTo(TunnelTarget target) {
     return new Route(this, target);
   }
 
   /**
-   * Returns the tunnels for {@link AgentDialers#orThrough}.
+   * Returns the tunnels for {@link AgentDialers#withTunnelFallback}.
    *
    * @param agent one of the head office's agents; empty for the agent beside the coordinator
    */
   public Function<PortKind, Tunnel> toHeadOfficeAgent(Optional<QualifiedAgentId> agent) {
     return port ->
-        to(
+        tunnelTo(
             agent
-                .map(name -> TunnelTarget.ofAgent(name, port))
+                .map(agentId -> TunnelTarget.ofAgent(agentId, port))
                 .orElse(TunnelTarget.ofHeadOffice(port)));
   }
 
@@ -128,7 +128,8 @@ public record TunnelClient(
     AgentDialers direct = AgentDialers.of(agent);
     return agent.tunnel().isEmpty()
         ? direct
-        : direct.orThrough(port -> to(TunnelTarget.ofAgent(agent.name(), port)));
+        : direct.withTunnelFallback(
+            port -> tunnelTo(TunnelTarget.ofAgent(agent.qualifiedId(), port)));
   }
 
   /** Opens a tunnel, and closes it again. */
@@ -142,7 +143,7 @@ public record TunnelClient(
    * Returns why the target cannot be used. Without a proxy, it also probes the path with large
    * packets. May take a minute.
    */
-  public Optional<NetworkPathFault> fault(TunnelTarget target) {
+  public Optional<NetworkPathFault> findFault(TunnelTarget target) {
     try {
       TunnelPath unused = check(target);
       return pathFault();
@@ -156,10 +157,10 @@ public record TunnelClient(
       // Tunnels try both IP versions, so one is enough.
       return proxy().isPresent()
           ? Optional.empty()
-          : new NetworkPathProbe(server(), PortKind.API, Optional.of(trust()))
-              .fault()
+          : new NetworkPathProbe(server(), PortKind.API, Optional.of(socketFactory()))
+              .findFault()
               .filter(fault -> fault.cause() != Cause.ONLY_OTHER_IP_VERSION);
-    } catch (IOException reportedByCheck) {
+    } catch (IOException e) {
       return Optional.empty();
     }
   }
@@ -169,44 +170,49 @@ public record TunnelClient(
     return open(target).socket();
   }
 
-  private SSLSocketFactory trust() throws IOException {
-    return FACTORIES.computeIfAbsent(authorities.read(), ClusterSocketFactory::orSystem);
+  private SSLSocketFactory socketFactory() throws IOException {
+    return SOCKET_FACTORIES.computeIfAbsent(authorities.read(), ClusterSocketFactory::orSystem);
   }
 
   private OpenTunnel open(TunnelTarget target) throws TunnelException {
     Optional<HttpProxy> proxy = Optional.empty();
-    Optional<ClientWebSocket> unfinished = Optional.empty();
+    Optional<ClientWebSocket> pendingSocket = Optional.empty();
     try {
       proxy = proxies.proxyFor(url);
-      DialedConnection outer = Dialer.of(url, proxies).openTls(trust(), REACH, TIMEOUT);
+      DialedConnection connection =
+          Dialer.of(url, proxies).openTls(socketFactory(), CONNECT_TIMEOUT, RESPONSE_TIMEOUT);
       var path =
           new TunnelPath(
-              outer.socket().getLocalAddress().getHostAddress(),
+              connection.socket().getLocalAddress().getHostAddress(),
               proxy,
-              !ClusterSocketFactory.endsAtCoordinator((SSLSocket) outer.socket()));
-      var socket = new ClientWebSocket(url.resolve(TunnelRequest.PATH), outer);
-      unfinished = Optional.of(socket);
-      long answerNanos = request(socket, target, proxy.isPresent() || path.endsTlsEarly());
-      unfinished = Optional.empty();
+              !ClusterSocketFactory.endsAtCoordinator((SSLSocket) connection.socket()));
+      var socket = new ClientWebSocket(url.resolve(TunnelRequest.PATH), connection);
+      pendingSocket = Optional.of(socket);
+      long responseNanos = request(socket, target, proxy.isPresent() || path.endsTlsEarly());
+      pendingSocket = Optional.empty();
       // The head office's own agent is close to the coordinator, but far from a branch that dials
       // back.
       return new OpenTunnel(
-          socket, path, Math.max(outer.roundTripNanos(), answerNanos / DIAL_BACK_ROUND_TRIPS));
+          socket,
+          path,
+          Math.max(connection.roundTripNanos(), responseNanos / DIAL_BACK_ROUND_TRIPS));
     } catch (IOException e) {
-      throw e instanceof TunnelException refusal ? refusal : TunnelException.of(server(), proxy, e);
+      throw e instanceof TunnelException tunnelException
+          ? tunnelException
+          : TunnelException.of(server(), proxy, e);
     } finally {
-      unfinished.ifPresent(ClientWebSocket::close);
+      pendingSocket.ifPresent(ClientWebSocket::close);
     }
   }
 
   /** Answers the challenge, and returns how many nanoseconds the server took to open the tunnel. */
   private long request(ClientWebSocket socket, TunnelTarget target, boolean heartbeats)
       throws IOException {
-    Optional<TunnelProof> proof = credentials.prove(socket.readText(TIMEOUT), target);
+    Optional<TunnelProof> proof = credentials.prove(socket.readText(RESPONSE_TIMEOUT), target);
     socket.sendText(StrictJson.text(new TunnelRequest(target, proof, heartbeats)));
-    long begin = System.nanoTime();
-    String text = socket.readText(TIMEOUT);
-    long nanos = System.nanoTime() - begin;
+    long startNanos = System.nanoTime();
+    String text = socket.readText(RESPONSE_TIMEOUT);
+    long elapsedNanos = System.nanoTime() - startNanos;
     TunnelAnswer answer =
         ForwardCompatibleJson.read(text.getBytes(StandardCharsets.UTF_8), TunnelAnswer.class);
     if (answer.problem().isPresent()) {
@@ -218,6 +224,6 @@ public record TunnelClient(
               new UntrustedText(answer.problem().get()).text()),
           null);
     }
-    return nanos;
+    return elapsedNanos;
   }
 }

@@ -29,13 +29,13 @@ public final class TunnelException extends IOException {
 
   static TunnelException of(Endpoint headOffice, Optional<HttpProxy> proxy, IOException cause) {
     NetworkPathFault fault = faultOf(cause);
-    String route =
+    String proxySuffix =
         proxy
             .filter(any -> fault.cause() != Cause.PROXY)
             .map(" behind the proxy %s"::formatted)
             .orElse("");
     return new TunnelException(
-        headOffice, new NetworkPathFault(fault.cause(), fault.finding() + route), cause);
+        headOffice, new NetworkPathFault(fault.cause(), fault.finding() + proxySuffix), cause);
   }
 
   private static NetworkPathFault faultOf(IOException cause) {
@@ -58,14 +58,16 @@ public final class TunnelException extends IOException {
     }
     if (cause instanceof SSLException) {
       return TlsErrorClassifier.of(cause)
-          .map(why -> new NetworkPathFault(Cause.CERTIFICATE_DATES, "its certificate " + why))
+          .map(
+              problem ->
+                  new NetworkPathFault(Cause.CERTIFICATE_DATES, "its certificate " + problem))
           .orElseGet(
               () ->
                   new NetworkPathFault(
                       TlsErrorClassifier.hasWrongName(cause) ? Cause.OTHER_MACHINE : Cause.SILENT,
                       reason));
     }
-    return NetworkPathProbe.unconnected(cause);
+    return NetworkPathProbe.connectFault(cause);
   }
 
   public NetworkPathFault fault() {

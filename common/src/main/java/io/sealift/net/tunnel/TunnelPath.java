@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * How a tunnel has reached the head office.
  *
- * @param ownAddress this machine's IP address on that path
+ * @param localAddress this machine's IP address on that path
  * @param endsTlsEarly whether a proxy has ended the outer TLS
  */
-public record TunnelPath(String ownAddress, Optional<HttpProxy> proxy, boolean endsTlsEarly) {}
+public record TunnelPath(String localAddress, Optional<HttpProxy> proxy, boolean endsTlsEarly) {}

@@ -27,7 +27,7 @@ public record TunnelProof(String signer, String signature) {
   static TunnelProof of(AccessKey key, String challenge, TunnelTarget target) {
     byte[] mac =
         Hashes.hmacSha256(
-            key.secret().getBytes(StandardCharsets.UTF_8), target.signedWith(challenge));
+            key.secret().getBytes(StandardCharsets.UTF_8), target.textToSign(challenge));
     return new TunnelProof(key.id(), Base64.getEncoder().encodeToString(mac));
   }
 
@@ -35,7 +35,7 @@ public record TunnelProof(String signer, String signature) {
     try {
       Signature signer = Signature.getInstance(ECDSA);
       signer.initSign(Pem.privateKey(file));
-      signer.update(target.signedWith(challenge).getBytes(StandardCharsets.UTF_8));
+      signer.update(target.textToSign(challenge).getBytes(StandardCharsets.UTF_8));
       return new TunnelProof(
           Pem.of(Pem.certificates(file).subList(0, 1)),
           Base64.getEncoder().encodeToString(signer.sign()));
@@ -64,15 +64,15 @@ public record TunnelProof(String signer, String signature) {
   public Optional<X509Certificate> certificate(
       List<X509Certificate> authorities, String challenge, TunnelTarget target) {
     try {
-      X509Certificate shown = Pem.certificates("the caller's certificate", signer).get(0);
-      if (!TlsCertificate.isSignedBy(shown, authorities)) {
+      X509Certificate certificate = Pem.certificates("the caller's certificate", signer).get(0);
+      if (!TlsCertificate.isSignedBy(certificate, authorities)) {
         return Optional.empty();
       }
       Signature verifier = Signature.getInstance(ECDSA);
-      verifier.initVerify(shown.getPublicKey());
-      verifier.update(target.signedWith(challenge).getBytes(StandardCharsets.UTF_8));
+      verifier.initVerify(certificate.getPublicKey());
+      verifier.update(target.textToSign(challenge).getBytes(StandardCharsets.UTF_8));
       return verifier.verify(Base64.getDecoder().decode(signature))
-          ? Optional.of(shown)
+          ? Optional.of(certificate)
           : Optional.empty();
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       return Optional.empty();

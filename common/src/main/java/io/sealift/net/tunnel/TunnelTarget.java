@@ -42,14 +42,14 @@ public record TunnelTarget(
    * Returns the text that a caller signs. It is valid only for this target, and on the connection
    * that got the challenge.
    */
-  String signedWith(String challenge) {
+  String textToSign(String challenge) {
     // A target without a broker has the text of release 0.2.0, which older coordinators verify.
     return String.join(
             "\n",
             "sealift-tunnel-1",
             challenge,
             port.name(),
-            agent.map(name -> name.region() + "/" + name.agentId()).orElse(""),
+            agent.map(agentId -> agentId.region() + "/" + agentId.agentId()).orElse(""),
             callId.orElse(""))
         + brokerPort.map(number -> "\n" + number).orElse("");
   }

@@ -26,17 +26,22 @@ public record AuditEntry(
   }
 
   /**
-   * Returns a copy in which the lists of resources, regions and keys are each cut to {@code ids}
+   * Returns a copy in which the lists of resources, regions and keys are each cut to {@code maxIds}
    * elements, so that the record fits the maximum line length.
    */
-  AuditEntry withAtMost(int ids) {
-    List<UsedKey> fewer = first(ids, keys);
+  AuditEntry truncated(int maxIds) {
+    List<UsedKey> truncatedKeys = first(maxIds, keys);
     return new AuditEntry(
-        who, what.withAtMost(ids, keys.size() - fewer.size()), fewer, outcome, code, count);
+        who,
+        what.truncated(maxIds, keys.size() - truncatedKeys.size()),
+        truncatedKeys,
+        outcome,
+        code,
+        count);
   }
 
-  private static <T> List<T> first(int most, List<T> all) {
-    return all.subList(0, Math.min(most, all.size()));
+  private static <T> List<T> first(int max, List<T> items) {
+    return items.subList(0, Math.min(max, items.size()));
   }
 
   /**
@@ -53,16 +58,16 @@ public record AuditEntry(
       Optional<String> accessKeyId,
       Optional<String> address) {
     private static final int KEY_ID_CHARACTERS = 23;
-    private static final int SHOWN_CHARACTERS = 8;
+    private static final int TRUNCATED_CHARACTERS = 8;
 
     /**
      * Prepares an unverified access key id for the audit log. An overlong value is truncated,
      * because the user may have sent the secret by mistake.
      */
-    public static String claim(String accessKeyId) {
+    public static String sanitizeKeyId(String accessKeyId) {
       return accessKeyId.length() <= KEY_ID_CHARACTERS
           ? accessKeyId
-          : accessKeyId.substring(0, SHOWN_CHARACTERS) + "...";
+          : accessKeyId.substring(0, TRUNCATED_CHARACTERS) + "...";
     }
 
     /** Returns a client identity that contains only the account. */
@@ -108,13 +113,14 @@ public record AuditEntry(
           .build();
     }
 
-    private What withAtMost(int ids, int omittedKeys) {
-      List<String> someResources = first(ids, resources);
-      List<String> someRegions = first(ids, regions);
-      int left = resources.size() + regions.size() - someResources.size() - someRegions.size();
-      return withResources(someResources)
-          .withRegions(someRegions)
-          .withOmitted(Optional.of(omitted.orElse(0) + omittedKeys + left));
+    private What truncated(int maxIds, int omittedKeys) {
+      List<String> truncatedResources = first(maxIds, resources);
+      List<String> truncatedRegions = first(maxIds, regions);
+      int droppedIds =
+          resources.size() + regions.size() - truncatedResources.size() - truncatedRegions.size();
+      return withResources(truncatedResources)
+          .withRegions(truncatedRegions)
+          .withOmitted(Optional.of(omitted.orElse(0) + omittedKeys + droppedIds));
     }
   }
 

@@ -29,16 +29,16 @@ final class AuditFile implements AuditDestination {
   private static final char LINE_FEED = '\n';
 
   private final Path file;
-  private final long sizeBytes;
-  private final int kept;
+  private final long maxBytes;
+  private final int maxRotatedFiles;
   // A stream instead of a FileChannel, because an interrupt would close a channel and lose the
   // record.
   private @Nullable FileOutputStream output;
 
-  private AuditFile(Path file, long sizeBytes, int kept) throws IOException {
+  private AuditFile(Path file, long maxBytes, int maxRotatedFiles) throws IOException {
     this.file = file;
-    this.sizeBytes = sizeBytes;
-    this.kept = kept;
+    this.maxBytes = maxBytes;
+    this.maxRotatedFiles = maxRotatedFiles;
     try {
       open(file).close();
     } catch (IOException e) {
@@ -55,13 +55,13 @@ final class AuditFile implements AuditDestination {
   /**
    * Opens the file, and creates it if it does not exist.
    *
-   * @param sizeBytes the size at which the file is rotated
-   * @param kept how many rotated files to keep
+   * @param maxBytes the size at which the file is rotated
+   * @param maxRotatedFiles how many rotated files to keep
    * @throws IOException if the file cannot be written, for a reason other than a read-only or full
    *     disk
    */
-  static AuditFile open(Path file, long sizeBytes, int kept) throws IOException {
-    return new AuditFile(file.toAbsolutePath(), sizeBytes, kept);
+  static AuditFile open(Path file, long maxBytes, int maxRotatedFiles) throws IOException {
+    return new AuditFile(file.toAbsolutePath(), maxBytes, maxRotatedFiles);
   }
 
   @Override
@@ -69,19 +69,19 @@ final class AuditFile implements AuditDestination {
     long length = file.toFile().length();
     if (length == 0) {
       close(); // Another program may have moved the file away.
-    } else if (length >= sizeBytes) {
+    } else if (length >= maxBytes) {
       close();
-      rename();
+      rotate();
     }
-    FileOutputStream to = output;
-    String start = "";
-    if (to == null) {
-      start = endsInLine(file) ? "\n" : "";
-      to = open(file);
-      output = to;
+    FileOutputStream stream = output;
+    String prefix = "";
+    if (stream == null) {
+      prefix = hasIncompleteLastLine(file) ? "\n" : "";
+      stream = open(file);
+      output = stream;
     }
     try {
-      to.write((start + line + LINE_FEED).getBytes(UTF_8));
+      stream.write((prefix + line + LINE_FEED).getBytes(UTF_8));
     } catch (IOException e) {
       // Close the file, so that the next append reopens it and terminates the partly written line.
       close();
@@ -100,7 +100,7 @@ final class AuditFile implements AuditDestination {
   }
 
   /** Whether the last line is incomplete: its writer was killed, or the disk was full. */
-  private static boolean endsInLine(Path file) throws IOException {
+  private static boolean hasIncompleteLastLine(Path file) throws IOException {
     long length = file.toFile().length();
     if (length == 0) {
       return false;
@@ -117,15 +117,15 @@ final class AuditFile implements AuditDestination {
    * unused, and the next one stops at that number. So repeated failures do not delete one old file
    * each.
    */
-  private void rename() {
-    int last = 1;
-    while (last < kept && Files.exists(numbered(file, last))) {
-      last++;
+  private void rotate() {
+    int lastNumber = 1;
+    while (lastNumber < maxRotatedFiles && Files.exists(rotatedFile(file, lastNumber))) {
+      lastNumber++;
     }
     try {
-      for (int number = last; number > 0; number--) {
-        Path newer = numbered(file, number - 1);
-        Files.move(newer, numbered(file, number), StandardCopyOption.REPLACE_EXISTING);
+      for (int number = lastNumber; number > 0; number--) {
+        Path newer = rotatedFile(file, number - 1);
+        Files.move(newer, rotatedFile(file, number), StandardCopyOption.REPLACE_EXISTING);
       }
     } catch (IOException e) {
       LOGGER.atWarn().setCause(e).log("full audit file cannot be renamed");
@@ -136,7 +136,7 @@ final class AuditFile implements AuditDestination {
    * Returns the path of a rotated audit file. Number 0 is the current file. Higher numbers are
    * older files.
    */
-  static Path numbered(Path file, int number) {
+  static Path rotatedFile(Path file, int number) {
     return number == 0 ? file : file.resolveSibling(file.getFileName() + "." + number);
   }
 

@@ -19,16 +19,16 @@ import java.util.Set;
  */
 final class AuditRateLimiter {
   /** How many accepted actions of one account go into the main audit file per minute. */
-  static final int MOST_ACCEPTED = 1_000;
+  static final int MAX_ACCEPTED = 1_000;
 
   /** How many refused actions of one account get an audit record per minute. */
-  static final int MOST_REFUSED = 100;
+  static final int MAX_REFUSED = 100;
 
   /**
    * The maximum number of audit records per minute for refused requests that lack a valid
    * signature. All client addresses share this limit.
    */
-  static final int MOST_UNSIGNED = 1_000;
+  static final int MAX_UNSIGNED = 1_000;
 
   /**
    * The value of {@code action} in an audit record that only counts the refused requests above the
@@ -40,7 +40,7 @@ final class AuditRateLimiter {
    * The error codes of rate-limited requests. Such requests get no individual audit record, and are
    * only counted in a summary.
    */
-  private static final Set<String> LIMITED = Set.of("TOO_MANY_REQUESTS", "Throttling");
+  private static final Set<String> THROTTLING_CODES = Set.of("TOO_MANY_REQUESTS", "Throttling");
 
   /**
    * The number of audit records per minute that is guaranteed to each access key, even if another
@@ -48,15 +48,15 @@ final class AuditRateLimiter {
    */
   static final int RESERVED_FOR_KEY = 10;
 
-  private static final int MOST_SUMMARIES = 1_000;
+  private static final int MAX_SUMMARIES = 1_000;
   private static final long MINUTE_SECONDS = 60;
 
   private record Spender(Optional<String> account, boolean isAccepted) {
-    int most() {
+    int limit() {
       if (isAccepted) {
-        return MOST_ACCEPTED;
+        return MAX_ACCEPTED;
       }
-      return account.isPresent() ? MOST_REFUSED : MOST_UNSIGNED;
+      return account.isPresent() ? MAX_REFUSED : MAX_UNSIGNED;
     }
   }
 
@@ -93,48 +93,50 @@ final class AuditRateLimiter {
     }
   }
 
-  private final Map<Spender, Integer> spent = new HashMap<>();
-  private final Map<Summary, Long> above = new LinkedHashMap<>();
-  private final Map<String, Integer> spentByKey = new HashMap<>();
-  private long minute;
+  private final Map<Spender, Integer> recordCounts = new HashMap<>();
+  private final Map<Summary, Long> suppressedCounts = new LinkedHashMap<>();
+  private final Map<String, Integer> recordCountsByKey = new HashMap<>();
+  private long windowMinute;
 
   /**
    * Returns whether the entry is within this minute's limit of audit records. If it is not, counts
    * it for a later summary record.
    */
-  boolean take(AuditEntry entry, Instant now) {
-    long present = Math.floorDiv(now.getEpochSecond(), MINUTE_SECONDS);
-    if (present != minute) {
-      minute = present;
-      spent.clear();
-      spentByKey.clear();
+  boolean tryAcquire(AuditEntry entry, Instant now) {
+    long currentMinute = Math.floorDiv(now.getEpochSecond(), MINUTE_SECONDS);
+    if (currentMinute != windowMinute) {
+      windowMinute = currentMinute;
+      recordCounts.clear();
+      recordCountsByKey.clear();
     }
     Spender spender = new Spender(entry.who().account(), entry.outcome() == Outcome.ACCEPTED);
-    if (!LIMITED.contains(entry.code().orElse("")) && spend(spender, entry.who())) {
+    if (!THROTTLING_CODES.contains(entry.code().orElse("")) && countRecord(spender, entry.who())) {
       return true;
     }
     Summary summary = Summary.of(entry);
-    boolean hasRoom = above.size() < MOST_SUMMARIES || above.containsKey(summary);
-    above.merge(hasRoom ? summary : summary.ofOthers(), 1L, Long::sum);
+    boolean hasRoom =
+        suppressedCounts.size() < MAX_SUMMARIES || suppressedCounts.containsKey(summary);
+    suppressedCounts.merge(hasRoom ? summary : summary.ofOthers(), 1L, Long::sum);
     return false;
   }
 
-  private boolean spend(Spender spender, Who who) {
+  private boolean countRecord(Spender spender, Who who) {
     boolean isReserved =
         who.account().isPresent()
             && who.accessKeyId().isPresent()
-            && spentByKey.merge(who.accessKeyId().get(), 1, Integer::sum) <= RESERVED_FOR_KEY;
-    return spent.merge(spender, 1, Integer::sum) <= spender.most() || isReserved;
+            && recordCountsByKey.merge(who.accessKeyId().get(), 1, Integer::sum)
+                <= RESERVED_FOR_KEY;
+    return recordCounts.merge(spender, 1, Integer::sum) <= spender.limit() || isReserved;
   }
 
   /**
    * Returns summary entries for the actions that exceeded the rate limit, and resets their counts.
    * Actions are grouped by client (account or address), action name and outcome.
    */
-  List<AuditEntry> summaries() {
+  List<AuditEntry> drainSummaries() {
     List<AuditEntry> summaries = new ArrayList<>();
-    above.forEach((summary, count) -> summaries.add(summary.entry(count)));
-    above.clear();
+    suppressedCounts.forEach((summary, count) -> summaries.add(summary.entry(count)));
+    suppressedCounts.clear();
     return summaries;
   }
 }

@@ -19,16 +19,18 @@ import org.jspecify.annotations.Nullable;
  * records are written. If the log is rotated during a search, the result can miss records, but
  * contains none twice.
  *
- * @param kept how many rotated files to search for each kind of audit file
- * @param mostLookedAt the most records that one search reads
+ * @param maxRotatedFiles how many rotated files to search for each kind of audit file
+ * @param maxScanned the most records that one search reads
  */
-public record AuditReader(Path file, int kept, int mostLookedAt) {
+public record AuditReader(Path file, int maxRotatedFiles, int maxScanned) {
   /** The most records that one search reads. A record has about 450 bytes. */
-  private static final int MOST_LOOKED_AT = 200_000;
+  private static final int MAX_SCANNED = 200_000;
 
   /** Returns a reader, or empty if the settings name no audit file. */
   public static Optional<AuditReader> of(AuditSettings settings) {
-    return settings.file().map(file -> new AuditReader(file, settings.kept(), MOST_LOOKED_AT));
+    return settings
+        .file()
+        .map(file -> new AuditReader(file, settings.maxRotatedFiles(), MAX_SCANNED));
   }
 
   /**
@@ -44,10 +46,10 @@ public record AuditReader(Path file, int kept, int mostLookedAt) {
       Optional<String> search,
       Optional<String> before,
       Optional<Integer> limit) {
-    private static final int MOST = 1_000;
+    private static final int MAX_LIMIT = 1_000;
 
     public Question {
-      if (limit.isPresent() && (limit.get() < 1 || limit.get() > MOST)) {
+      if (limit.isPresent() && (limit.get() < 1 || limit.get() > MAX_LIMIT)) {
         throw new IllegalArgumentException("limit: must be 1 to 1000, not " + limit.get());
       }
     }
@@ -71,70 +73,75 @@ public record AuditReader(Path file, int kept, int mostLookedAt) {
    *
    * @throws IOException if a file cannot be read
    */
-  public Found find(Question question) throws IOException {
-    Search search = new Search(question);
+  public Found find(Question query) throws IOException {
+    Search search = new Search(query);
     List<Path> files = AuditSettings.files(file);
-    try (ReverseAuditFileReader accepted = new ReverseAuditFileReader(files.get(0), kept);
-        ReverseAuditFileReader refused = new ReverseAuditFileReader(files.get(1), kept);
-        ReverseAuditFileReader surplus = new ReverseAuditFileReader(files.get(2), kept)) {
-      List<ReverseAuditFileReader> all = List.of(accepted, refused, surplus);
-      for (Optional<ReverseAuditFileReader> at = newest(all); at.isPresent(); at = newest(all)) {
+    try (ReverseAuditFileReader accepted =
+            new ReverseAuditFileReader(files.get(0), maxRotatedFiles);
+        ReverseAuditFileReader refused = new ReverseAuditFileReader(files.get(1), maxRotatedFiles);
+        ReverseAuditFileReader surplus =
+            new ReverseAuditFileReader(files.get(2), maxRotatedFiles)) {
+      List<ReverseAuditFileReader> readers = List.of(accepted, refused, surplus);
+      for (Optional<ReverseAuditFileReader> reader = newest(readers);
+          reader.isPresent();
+          reader = newest(readers)) {
         if (search.isFull()) {
-          return new Found(search.found, Optional.ofNullable(search.last));
+          return new Found(search.matches, Optional.ofNullable(search.lastScannedId));
         }
-        search.look(at.get().next().orElseThrow());
-        at.get().advance();
+        search.scan(reader.get().peek().orElseThrow());
+        reader.get().advance();
       }
     }
-    return new Found(search.found, Optional.empty());
+    return new Found(search.matches, Optional.empty());
   }
 
   /** Returns the reader that is positioned at the most recent record. */
-  private static Optional<ReverseAuditFileReader> newest(List<ReverseAuditFileReader> files) {
-    return files.stream()
-        .filter(file -> file.next().isPresent())
-        .max(Comparator.comparing(file -> file.next().orElseThrow().time()));
+  private static Optional<ReverseAuditFileReader> newest(List<ReverseAuditFileReader> readers) {
+    return readers.stream()
+        .filter(reader -> reader.peek().isPresent())
+        .max(Comparator.comparing(reader -> reader.peek().orElseThrow().time()));
   }
 
   private final class Search {
-    private final Question question;
+    private final Question query;
     private final Optional<String> text;
-    private final List<JsonNode> found = new ArrayList<>();
-    private final Set<String> ids = new HashSet<>();
-    private boolean isReached;
-    private int lookedAt;
-    private @Nullable String last;
+    private final List<JsonNode> matches = new ArrayList<>();
+    private final Set<String> seenIds = new HashSet<>();
+    private boolean isPastCursor;
+    private int scannedCount;
+    private @Nullable String lastScannedId;
 
-    Search(Question question) {
-      this.question = question;
-      this.text = question.search().map(part -> part.toLowerCase(Locale.ROOT));
-      this.isReached = question.before().isEmpty();
+    Search(Question query) {
+      this.query = query;
+      this.text = query.search().map(term -> term.toLowerCase(Locale.ROOT));
+      this.isPastCursor = query.before().isEmpty();
     }
 
     boolean isFull() {
-      return found.size() == question.limit().orElse(Question.MOST) || lookedAt == mostLookedAt;
+      return matches.size() == query.limit().orElse(Question.MAX_LIMIT)
+          || scannedCount == maxScanned;
     }
 
-    void look(Line line) {
-      if (!isReached) {
-        isReached = question.before().equals(Optional.of(line.id()));
+    void scan(Line line) {
+      if (!isPastCursor) {
+        isPastCursor = query.before().equals(Optional.of(line.id()));
         return;
       }
-      lookedAt++;
-      last = line.id();
+      scannedCount++;
+      lastScannedId = line.id();
       if (text.isPresent() && !line.text().toLowerCase(Locale.ROOT).contains(text.get())) {
         return;
       }
-      Optional<JsonNode> read = parsed(line.text());
-      if (read.isPresent() && hasOutcome(read.get()) && ids.add(line.id())) {
-        found.add(read.get());
+      Optional<JsonNode> node = parse(line.text());
+      if (node.isPresent() && hasOutcome(node.get()) && seenIds.add(line.id())) {
+        matches.add(node.get());
       }
     }
 
-    private boolean hasOutcome(JsonNode read) {
-      return question
+    private boolean hasOutcome(JsonNode node) {
+      return query
           .outcome()
-          .map(outcome -> outcome.name().equals(read.path("outcome").asText()))
+          .map(outcome -> outcome.name().equals(node.path("outcome").asText()))
           .orElse(true);
     }
   }
@@ -142,7 +149,7 @@ public record AuditReader(Path file, int kept, int mostLookedAt) {
   /**
    * Parses a record. Empty for an incomplete line, which a full disk or a killed process leaves.
    */
-  private static Optional<JsonNode> parsed(String line) {
+  private static Optional<JsonNode> parse(String line) {
     try {
       JsonNode node = StrictJson.mapper().readTree(line);
       return node.isObject() ? Optional.of(node) : Optional.empty();

@@ -10,7 +10,7 @@ import java.time.Instant;
  * @param recordedBy the coordinator or agent that wrote the record
  */
 record AuditRecord(Instant time, String id, String recordedBy, @JsonUnwrapped AuditEntry entry) {
-  AuditRecord withAtMost(int each) {
-    return new AuditRecord(time, id, recordedBy, entry.withAtMost(each));
+  AuditRecord truncated(int maxIds) {
+    return new AuditRecord(time, id, recordedBy, entry.truncated(maxIds));
   }
 }

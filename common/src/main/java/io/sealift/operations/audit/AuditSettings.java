@@ -15,9 +15,9 @@ import java.util.Optional;
  *     rate-limited actions, are in the same directory. If empty, records go into the application
  *     log, under the logger {@code sealift.audit}
  * @param size the size at which a file is rotated
- * @param kept how many rotated files to keep of each of these three kinds
+ * @param maxRotatedFiles how many rotated files to keep of each of these three kinds
  */
-public record AuditSettings(Optional<Path> file, ByteSize size, int kept) {
+public record AuditSettings(Optional<Path> file, ByteSize size, int maxRotatedFiles) {
   private static final ConfigKey<Path> FILE =
       ConfigKey.optional(
           "log.audit-file",
@@ -48,11 +48,12 @@ public record AuditSettings(Optional<Path> file, ByteSize size, int kept) {
 
   private static Path sibling(Path file, String suffix) {
     String name = String.valueOf(file.getFileName());
-    int end = name.lastIndexOf('.') > 0 ? name.lastIndexOf('.') : name.length();
-    return file.resolveSibling(name.substring(0, end) + suffix + name.substring(end));
+    int extensionStart = name.lastIndexOf('.') > 0 ? name.lastIndexOf('.') : name.length();
+    return file.resolveSibling(
+        name.substring(0, extensionStart) + suffix + name.substring(extensionStart));
   }
 
   public static AuditSettings of(ConfigValues values) {
-    return new AuditSettings(values.find(FILE), values.get(SIZE), IN_LOG.kept());
+    return new AuditSettings(values.find(FILE), values.get(SIZE), IN_LOG.maxRotatedFiles());
   }
 }

@@ -36,17 +36,17 @@ public final class AuditTrail implements AutoCloseable {
    * The longest line, in bytes. A longer audit record drops some of its resource ids, and states
    * how many it dropped.
    */
-  static final int MOST_BYTES = 4 << 10;
+  static final int MAX_LINE_BYTES = 4 << 10;
 
   private static final Logger LOGGER = LoggerFactory.getLogger(AuditTrail.class);
-  private static final Logger RECORDS = LoggerFactory.getLogger(LOGGER_NAME);
+  private static final Logger AUDIT_LOGGER = LoggerFactory.getLogger(LOGGER_NAME);
   // Escapes control and non-ASCII characters, such as bidirectional marks and homoglyphs, so that
   // each line is printable ASCII.
   private static final ObjectWriter JSON =
       StrictJson.mapper().writerFor(AuditRecord.class).with(JsonWriteFeature.ESCAPE_NON_ASCII);
   private static final String DELETE = "\u007f";
   private static final String ESCAPED_DELETE = "\\u007f";
-  private static final int FIRST_CUT = 64;
+  private static final int INITIAL_MAX_IDS = 64;
 
   /**
    * The destinations of the records.
@@ -55,8 +55,8 @@ public final class AuditTrail implements AutoCloseable {
    */
   public record Destinations(
       AuditDestination accepted, AuditDestination refused, AuditDestination surplus) {
-    public Destinations(AuditDestination all) {
-      this(all, all, all);
+    public Destinations(AuditDestination destination) {
+      this(destination, destination, destination);
     }
   }
 
@@ -65,7 +65,7 @@ public final class AuditTrail implements AutoCloseable {
   private final Counter failures;
   private final IdSource ids;
   private final InstantSource clock;
-  private final AuditRateLimiter budget = new AuditRateLimiter();
+  private final AuditRateLimiter rateLimiter = new AuditRateLimiter();
   private Optional<Worker> timer = Optional.empty();
 
   /**
@@ -98,23 +98,23 @@ public final class AuditTrail implements AutoCloseable {
       AuditSettings settings, String recordedBy, MeterRegistry meters, RoleRuntime runtime)
       throws IOException {
     AuditTrail trail =
-        new AuditTrail(destinations(settings), recordedBy, meters, runtime.ids(), runtime);
+        new AuditTrail(openDestinations(settings), recordedBy, meters, runtime.ids(), runtime);
     Worker timer = runtime.worker("audit");
     trail.timer = Optional.of(timer);
-    timer.repeat(Duration.ofMinutes(1), Duration.ofMinutes(1), trail::sumUp);
+    timer.repeat(Duration.ofMinutes(1), Duration.ofMinutes(1), trail::writeSummaries);
     return trail;
   }
 
-  private static Destinations destinations(AuditSettings settings) throws IOException {
+  private static Destinations openDestinations(AuditSettings settings) throws IOException {
     if (settings.file().isEmpty()) {
       return new Destinations(
-          line -> RECORDS.atInfo().addKeyValue("audit", line).log("audit record"));
+          line -> AUDIT_LOGGER.atInfo().addKeyValue("audit", line).log("audit record"));
     }
     List<Path> files = AuditSettings.files(settings.file().get());
     List<AuditDestination> opened = new ArrayList<>();
     try {
       for (Path file : files) {
-        opened.add(file(file, settings));
+        opened.add(openFile(file, settings));
       }
       return new Destinations(opened.get(0), opened.get(1), opened.get(2));
     } finally {
@@ -124,9 +124,9 @@ public final class AuditTrail implements AutoCloseable {
     }
   }
 
-  private static AuditDestination file(Path file, AuditSettings settings) throws IOException {
+  private static AuditDestination openFile(Path file, AuditSettings settings) throws IOException {
     try {
-      return AuditFile.open(file, settings.size().bytes(), settings.kept());
+      return AuditFile.open(file, settings.size().bytes(), settings.maxRotatedFiles());
     } catch (IOException e) {
       throw new IOException(
           "log.audit-file: cannot write %s: %s".formatted(file, e.getMessage()), e);
@@ -139,22 +139,22 @@ public final class AuditTrail implements AutoCloseable {
    */
   public synchronized void record(AuditEntry entry) {
     boolean isAccepted = entry.outcome() == Outcome.ACCEPTED;
-    if (budget.take(entry, clock.instant())) {
+    if (rateLimiter.tryAcquire(entry, clock.instant())) {
       write(isAccepted ? destinations.accepted() : destinations.refused(), entry);
     } else if (isAccepted) {
       write(destinations.surplus(), entry);
     }
   }
 
-  synchronized void sumUp() {
-    for (AuditEntry summary : budget.summaries()) {
+  synchronized void writeSummaries() {
+    for (AuditEntry summary : rateLimiter.drainSummaries()) {
       boolean isAccepted = summary.outcome() == Outcome.ACCEPTED;
       write(isAccepted ? destinations.accepted() : destinations.refused(), summary);
     }
   }
 
   private void write(AuditDestination destination, AuditEntry entry) {
-    String line = line(entry);
+    String line = formatLine(entry);
     try {
       destination.append(line);
     } catch (IOException e) {
@@ -167,18 +167,18 @@ public final class AuditTrail implements AutoCloseable {
     }
   }
 
-  private String line(AuditEntry entry) {
-    AuditRecord written = new AuditRecord(clock.instant(), ids.next(), recordedBy, entry);
-    String line = json(written);
-    for (int most = FIRST_CUT; line.length() > MOST_BYTES && most > 0; most /= 2) {
-      line = json(written.withAtMost(most / 2));
+  private String formatLine(AuditEntry entry) {
+    AuditRecord auditRecord = new AuditRecord(clock.instant(), ids.next(), recordedBy, entry);
+    String line = toJson(auditRecord);
+    for (int maxIds = INITIAL_MAX_IDS; line.length() > MAX_LINE_BYTES && maxIds > 0; maxIds /= 2) {
+      line = toJson(auditRecord.truncated(maxIds / 2));
     }
     return line;
   }
 
-  private static String json(AuditRecord written) {
+  private static String toJson(AuditRecord auditRecord) {
     try {
-      return JSON.writeValueAsString(written).replace(DELETE, ESCAPED_DELETE);
+      return JSON.writeValueAsString(auditRecord).replace(DELETE, ESCAPED_DELETE);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("cannot write an audit record as JSON", e);
     }
@@ -187,7 +187,7 @@ public final class AuditTrail implements AutoCloseable {
   @Override
   public void close() {
     timer.ifPresent(Worker::close);
-    sumUp();
+    writeSummaries();
     destinations.accepted().close();
     destinations.refused().close();
     destinations.surplus().close();

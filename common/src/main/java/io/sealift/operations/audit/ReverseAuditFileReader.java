@@ -20,7 +20,7 @@ final class ReverseAuditFileReader implements Closeable {
   private static final int BLOCK_BYTES = 64 << 10;
   // Reads time and id without parsing the whole record, because a search may skip millions of
   // records.
-  private static final Pattern BEGINNING =
+  private static final Pattern RECORD_PREFIX =
       Pattern.compile("\\{\"time\":\"([^\"Z]{1,40})Z\",\"id\":\"([^\"]{1,200})\"");
 
   /**
@@ -31,14 +31,14 @@ final class ReverseAuditFileReader implements Closeable {
   record Line(String time, String id, String text) {}
 
   private final Path file;
-  private final int kept;
-  private int number;
+  private final int maxRotatedFiles;
+  private int fileNumber;
   private @Nullable ReversedLinesFileReader reader;
-  private Optional<Line> next = Optional.empty();
+  private Optional<Line> current = Optional.empty();
 
-  ReverseAuditFileReader(Path file, int kept) throws IOException {
+  ReverseAuditFileReader(Path file, int maxRotatedFiles) throws IOException {
     this.file = file;
-    this.kept = kept;
+    this.maxRotatedFiles = maxRotatedFiles;
     advance();
   }
 
@@ -46,14 +46,14 @@ final class ReverseAuditFileReader implements Closeable {
    * Returns the current line without consuming it, or empty if no lines are left. {@link #advance}
    * moves to the next older line.
    */
-  Optional<Line> next() {
-    return next;
+  Optional<Line> peek() {
+    return current;
   }
 
   void advance() throws IOException {
     do {
-      next = number <= kept ? read() : Optional.empty();
-    } while (next.isEmpty() && number <= kept);
+      current = fileNumber <= maxRotatedFiles ? read() : Optional.empty();
+    } while (current.isEmpty() && fileNumber <= maxRotatedFiles);
   }
 
   /**
@@ -66,23 +66,23 @@ final class ReverseAuditFileReader implements Closeable {
     @Nullable String text = lines == null ? null : lines.readLine();
     if (text == null) {
       close();
-      number++;
+      fileNumber++;
       return Optional.empty();
     }
-    Matcher beginning = BEGINNING.matcher(text);
-    return beginning.lookingAt()
-        ? Optional.of(new Line(beginning.group(1), beginning.group(2), text))
+    Matcher matcher = RECORD_PREFIX.matcher(text);
+    return matcher.lookingAt()
+        ? Optional.of(new Line(matcher.group(1), matcher.group(2), text))
         : Optional.empty();
   }
 
   private @Nullable ReversedLinesFileReader open() throws IOException {
-    Path each = AuditFile.numbered(file, number);
-    if (!Files.exists(each)) {
+    Path rotatedFile = AuditFile.rotatedFile(file, fileNumber);
+    if (!Files.exists(rotatedFile)) {
       return null;
     }
     try {
       return ReversedLinesFileReader.builder()
-          .setPath(each)
+          .setPath(rotatedFile)
           .setBufferSize(BLOCK_BYTES)
           .setCharset(US_ASCII)
           .get();

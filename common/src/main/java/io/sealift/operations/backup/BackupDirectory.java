@@ -31,12 +31,12 @@ import java.util.regex.Pattern;
  * Several processes may share the directory; at worst, they store a backup twice.
  */
 public final class BackupDirectory {
-  private static final Pattern NAME =
+  private static final Pattern FILE_NAME =
       Pattern.compile("(\\d{9})_(\\d{4}-\\d\\d-\\d\\dT\\d\\d)-(\\d\\d)-(\\d\\dZ)\\.backup");
-  private static final int LAST_NUMBER = 999_999_999;
-  private static final String UNFINISHED = ".unfinished-";
-  private static final Duration ABANDONED = Duration.ofDays(1);
-  private static final Duration TRUSTED = Duration.ofDays(1);
+  private static final int MAX_NUMBER = 999_999_999;
+  private static final String TEMP_PREFIX = ".unfinished-";
+  private static final Duration TEMP_FILE_MAX_AGE = Duration.ofDays(1);
+  private static final Duration VERIFICATION_TTL = Duration.ofDays(1);
 
   /**
    * An intact backup.
@@ -54,9 +54,9 @@ public final class BackupDirectory {
    * Caches the result of each file's signature check, because files may be large. A result expires
    * when the file changes, or after a day.
    */
-  private volatile Map<FileVersion, Optional<StoredBackup>> checked = Map.of();
+  private volatile Map<FileVersion, Optional<StoredBackup>> verificationCache = Map.of();
 
-  private volatile Instant checkedSince = Instant.MIN;
+  private volatile Instant cacheResetAt = Instant.MIN;
 
   /** Uses this directory, without reading or creating it yet. */
   public BackupDirectory(Path directory) {
@@ -66,37 +66,41 @@ public final class BackupDirectory {
   /** Returns the files, also damaged ones, the newest first. */
   public List<Path> files() throws IOException {
     return Directories.list(directory).stream()
-        .filter(file -> name(file).matches())
+        .filter(file -> matchName(file).matches())
         .sorted(Comparator.reverseOrder())
         .toList();
   }
 
-  private static Matcher name(Path file) {
-    return NAME.matcher(String.valueOf(file.getFileName()));
+  private static Matcher matchName(Path file) {
+    return FILE_NAME.matcher(String.valueOf(file.getFileName()));
   }
 
   /** Returns the intact backups, the newest first. */
   public List<StoredBackup> list() throws IOException {
-    Map<FileVersion, Optional<StoredBackup>> present = new LinkedHashMap<>();
+    Map<FileVersion, Optional<StoredBackup>> results = new LinkedHashMap<>();
     for (Path file : files()) {
       try {
-        BasicFileAttributes facts = Files.readAttributes(file, BasicFileAttributes.class);
-        FileVersion version = new FileVersion(file, facts.lastModifiedTime(), facts.size());
-        present.put(
-            version, Objects.requireNonNullElseGet(checked.get(version), () -> check(file)));
+        BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+        FileVersion version =
+            new FileVersion(file, attributes.lastModifiedTime(), attributes.size());
+        results.put(
+            version,
+            Objects.requireNonNullElseGet(verificationCache.get(version), () -> verify(file)));
       } catch (NoSuchFileException e) {
         // Skip the file: another process has deleted it since the directory was listed.
       }
     }
-    checked = present;
-    return present.values().stream().flatMap(Optional::stream).toList();
+    verificationCache = results;
+    return results.values().stream().flatMap(Optional::stream).toList();
   }
 
-  private static Optional<StoredBackup> check(Path file) {
+  private static Optional<StoredBackup> verify(Path file) {
     try {
       return Optional.of(
           new StoredBackup(
-              file, Instant.parse(name(file).replaceFirst("$2:$3:$4")), SealedBackup.read(file)));
+              file,
+              Instant.parse(matchName(file).replaceFirst("$2:$3:$4")),
+              SealedBackup.read(file)));
     } catch (IOException | DateTimeParseException e) {
       return Optional.empty();
     }
@@ -108,11 +112,11 @@ public final class BackupDirectory {
    */
   public Optional<byte[]> read(StoredBackup stored) {
     try {
-      byte[] file = Files.readAllBytes(stored.file());
-      SealedBackup.read(stored.file().toString(), file);
-      return Optional.of(file);
+      byte[] bytes = Files.readAllBytes(stored.file());
+      SealedBackup.read(stored.file().toString(), bytes);
+      return Optional.of(bytes);
     } catch (IOException e) {
-      checked = Map.of();
+      verificationCache = Map.of();
       return Optional.empty();
     }
   }
@@ -132,35 +136,35 @@ public final class BackupDirectory {
    *
    * @throws IOException also if the written file is not an intact backup
    */
-  public void write(SealedBackup.Content file, Instant now) throws IOException {
+  public void write(SealedBackup.Content content, Instant now) throws IOException {
     Directories.createMissingPrivate(directory);
-    Path unfinished = directory.resolve(UNFINISHED + UUID.randomUUID());
+    Path tempFile = directory.resolve(TEMP_PREFIX + UUID.randomUUID());
     try {
       AtomicFile.writePrivate(
-          unfinished,
+          tempFile,
           output -> {
-            file.writeTo(output);
-            return unfinished;
+            content.writeTo(output);
+            return tempFile;
           });
-      SealedBackup.read(unfinished);
-      int last =
+      SealedBackup.read(tempFile);
+      int lastNumber =
           files().stream()
               .findFirst()
-              .map(newest -> Integer.parseInt(name(newest).replaceFirst("$1")))
+              .map(newest -> Integer.parseInt(matchName(newest).replaceFirst("$1")))
               .orElse(0);
-      if (last == LAST_NUMBER) {
+      if (lastNumber == MAX_NUMBER) {
         throw new IOException(
             "%s has the highest possible number; rename it".formatted(files().get(0)));
       }
       // Some file systems allow no colon in a name.
       String time = now.truncatedTo(ChronoUnit.SECONDS).toString().replace(':', '-');
       Files.move(
-          unfinished,
-          directory.resolve(String.format(Locale.ROOT, "%09d_%s.backup", last + 1, time)),
+          tempFile,
+          directory.resolve(String.format(Locale.ROOT, "%09d_%s.backup", lastNumber + 1, time)),
           StandardCopyOption.ATOMIC_MOVE);
       Directories.sync(directory);
     } finally {
-      Files.deleteIfExists(unfinished);
+      Files.deleteIfExists(tempFile);
     }
   }
 
@@ -174,46 +178,48 @@ public final class BackupDirectory {
    * Deletes expired backups, runs {@code addition} to store a new backup, and deletes expired
    * backups again. The first pass makes room on a full disk.
    *
-   * @param certain a time that has certainly passed, so that a clock that is ahead deletes nothing
-   *     early
-   * @param needed the ids of backups that stay in any case
+   * @param nowLowerBound a time that has certainly passed, so that a clock that is ahead deletes
+   *     nothing early
+   * @param retainedIds the ids of backups that stay in any case
    */
-  public void pruneAround(Instant certain, List<String> needed, Addition addition)
+  public void pruneAround(Instant nowLowerBound, List<String> retainedIds, Addition addition)
       throws IOException {
-    prune(certain, needed);
+    prune(nowLowerBound, retainedIds);
     addition.run();
-    prune(certain, needed);
+    prune(nowLowerBound, retainedIds);
   }
 
   /**
    * Deletes the backups that {@link BackupRetention} does not keep, and unfinished files left by
    * crashes.
    *
-   * @param certain a lower bound of the current time, so that a clock that is ahead deletes nothing
-   *     early
+   * @param nowLowerBound a lower bound of the current time, so that a clock that is ahead deletes
+   *     nothing early
    */
-  public void prune(Instant certain) throws IOException {
-    prune(certain, List.of());
+  public void prune(Instant nowLowerBound) throws IOException {
+    prune(nowLowerBound, List.of());
   }
 
-  private void prune(Instant certain, List<String> needed) throws IOException {
+  private void prune(Instant nowLowerBound, List<String> retainedIds) throws IOException {
     // Verify all files daily, because bit rot changes neither a file's time nor its size.
-    if (checkedSince.plus(TRUSTED).isBefore(certain)) {
-      checkedSince = certain;
-      checked = Map.of();
+    if (cacheResetAt.plus(VERIFICATION_TTL).isBefore(nowLowerBound)) {
+      cacheResetAt = nowLowerBound;
+      verificationCache = Map.of();
     }
     // Drop the cached failures, so that files are read again after a temporary error.
-    Map<FileVersion, Optional<StoredBackup>> intact = new HashMap<>(checked);
+    Map<FileVersion, Optional<StoredBackup>> intact = new HashMap<>(verificationCache);
     intact.values().removeIf(Optional::isEmpty);
-    checked = intact;
-    for (StoredBackup old : BackupRetention.expired(list(), certain)) {
-      if (!needed.contains(old.backup().id())) {
-        Files.deleteIfExists(old.file());
+    verificationCache = intact;
+    for (StoredBackup expired : BackupRetention.expired(list(), nowLowerBound)) {
+      if (!retainedIds.contains(expired.backup().id())) {
+        Files.deleteIfExists(expired.file());
       }
     }
     for (Path file : Directories.list(directory)) {
-      if (String.valueOf(file.getFileName()).startsWith(UNFINISHED)
-          && Instant.ofEpochMilli(file.toFile().lastModified()).plus(ABANDONED).isBefore(certain)) {
+      if (String.valueOf(file.getFileName()).startsWith(TEMP_PREFIX)
+          && Instant.ofEpochMilli(file.toFile().lastModified())
+              .plus(TEMP_FILE_MAX_AGE)
+              .isBefore(nowLowerBound)) {
         Files.deleteIfExists(file);
       }
     }

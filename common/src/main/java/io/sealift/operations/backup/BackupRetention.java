@@ -17,20 +17,20 @@ import java.util.Set;
  * backup of that day.
  */
 public final class BackupRetention {
-  private static final int NEWEST = 8;
+  private static final int RETAINED_NEWEST = 8;
 
   /**
    * The number of days for which daily backups are kept. A destroyed key remains in these backups
    * until they expire.
    */
-  private static final int DAYS = 30;
+  private static final int RETAINED_DAYS = 30;
 
   /**
    * The maximum number of backup series (one per key ring or cluster) for which the last backup is
    * kept permanently. Older series take priority, so a hostile sender cannot displace real backups
    * by inventing key ring ids.
    */
-  private static final int SERIES = 32;
+  private static final int MAX_SERIES = 32;
 
   private BackupRetention() {}
 
@@ -39,34 +39,39 @@ public final class BackupRetention {
    * the head office, of the same cluster. The argument and the result are sorted newest first.
    */
   public static List<StoredBackup> lastOfEachSeries(List<StoredBackup> backups) {
-    Set<String> seen = new HashSet<>();
-    return backups.stream().filter(one -> seen.add(one.backup().label().series())).toList();
+    Set<String> seenSeries = new HashSet<>();
+    return backups.stream()
+        .filter(stored -> seenSeries.add(stored.backup().label().series()))
+        .toList();
   }
 
   /**
    * Returns the backups to delete.
    *
    * @param backups all stored backups, newest first
-   * @param certain a time that has certainly passed, from which ages are measured, so that a clock
-   *     that is ahead expires nothing early
+   * @param nowLowerBound a time that has certainly passed, from which ages are measured, so that a
+   *     clock that is ahead expires nothing early
    */
-  static List<StoredBackup> expired(List<StoredBackup> backups, Instant certain) {
-    List<StoredBackup> last = lastOfEachSeries(backups);
-    List<StoredBackup> forEver = last.subList(Math.max(0, last.size() - SERIES), last.size());
+  static List<StoredBackup> expired(List<StoredBackup> backups, Instant nowLowerBound) {
+    List<StoredBackup> lastOfSeries = lastOfEachSeries(backups);
+    List<StoredBackup> permanent =
+        lastOfSeries.subList(Math.max(0, lastOfSeries.size() - MAX_SERIES), lastOfSeries.size());
     Map<Instant, StoredBackup> firstOfDay = new HashMap<>();
     backups.forEach(backup -> firstOfDay.put(day(backup), backup));
-    Set<Instant> days = new HashSet<>();
+    Set<Instant> seenDays = new HashSet<>();
     List<StoredBackup> expired = new ArrayList<>();
     boolean wasReplacedLongAgo = false;
     for (int index = 0; index < backups.size(); index++) {
       StoredBackup backup = backups.get(index);
-      boolean standsForDay =
-          (days.add(day(backup)) || firstOfDay.containsValue(backup)) && days.size() <= DAYS + 1;
-      boolean isRecent = !wasReplacedLongAgo && (index < NEWEST || standsForDay);
-      if (!isRecent && !forEver.contains(backup)) {
+      boolean isDailyBackup =
+          (seenDays.add(day(backup)) || firstOfDay.containsValue(backup))
+              && seenDays.size() <= RETAINED_DAYS + 1;
+      boolean isRecent = !wasReplacedLongAgo && (index < RETAINED_NEWEST || isDailyBackup);
+      if (!isRecent && !permanent.contains(backup)) {
         expired.add(backup);
       }
-      wasReplacedLongAgo |= backup.storedAt().plus(Duration.ofDays(DAYS)).isBefore(certain);
+      wasReplacedLongAgo |=
+          backup.storedAt().plus(Duration.ofDays(RETAINED_DAYS)).isBefore(nowLowerBound);
     }
     return expired;
   }

@@ -13,7 +13,7 @@ import java.util.List;
  */
 public record BackupSigner(String secret) {
   /** The regular expression of {@link #publicKey}. */
-  static final String PUBLIC_FORM = "[A-Za-z0-9+/]{59}=";
+  static final String PUBLIC_KEY_REGEX = "[A-Za-z0-9+/]{59}=";
 
   public BackupSigner {
     if (!secret.matches("[0-9a-f]{64}")) {
@@ -25,18 +25,18 @@ public record BackupSigner(String secret) {
    * Derives a signing key for one role, such as the head office, from a master secret. The derived
    * key reveals neither the secret nor the keys of other roles.
    */
-  public static BackupSigner derived(byte[] secret, String role) {
+  public static BackupSigner derive(byte[] secret, String role) {
     return new BackupSigner(
         HexFormat.of().formatHex(Hashes.hmacSha256(secret, "sealift/1/backup-signer", role)));
   }
 
   /** Returns the public key in X.509 encoding, as base64. */
   public String publicKey() {
-    return texts().verifier().encoded().get(0);
+    return textSigner().verifier().encoded().get(0);
   }
 
   String sign(String purpose, String text) {
-    return texts().sign(purpose, text);
+    return textSigner().sign(purpose, text);
   }
 
   /** Whether the signature is valid. Returns false for a malformed key or signature. */
@@ -48,7 +48,7 @@ public record BackupSigner(String secret) {
     }
   }
 
-  private TextSigner texts() {
+  private TextSigner textSigner() {
     return new TextSigner(List.of(HexFormat.of().parseHex(secret)));
   }
 

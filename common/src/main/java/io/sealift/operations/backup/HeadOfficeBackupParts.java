@@ -22,7 +22,7 @@ import java.util.TreeMap;
  * @param parts the groups of files, keyed by name
  */
 public record HeadOfficeBackupParts(Map<String, BackupContents> parts) {
-  private static final int LEVEL = 6;
+  private static final int ZSTD_LEVEL = 6;
 
   /**
    * Selects a zstd window of 16 MiB. The journal repeats the same disk sketch for each image of a
@@ -35,11 +35,11 @@ public record HeadOfficeBackupParts(Map<String, BackupContents> parts) {
   }
 
   /**
-   * Writes these files as JSON and then the journal's records to {@code plain}, compressed with
-   * zstd but not encrypted. Closes the stream.
+   * Writes these files as JSON and then the journal's records to {@code plainOutput}, compressed
+   * with zstd but not encrypted. Closes the stream.
    */
-  public void writeTo(OutputStream plain, SealedBackup.Content journal) throws IOException {
-    try (var zstd = new ZstdOutputStream(plain, LEVEL);
+  public void writeTo(OutputStream plainOutput, SealedBackup.Content journal) throws IOException {
+    try (var zstd = new ZstdOutputStream(plainOutput, ZSTD_LEVEL);
         var output = new DataOutputStream(new BufferedOutputStream(zstd.setLong(WINDOW_LOG)))) {
       byte[] json = StrictJson.bytes(this);
       output.writeInt(json.length);

@@ -44,8 +44,8 @@ public record PinnedRecoveryKey(Path directory) {
    * Whether the head office's chain of recovery keys contains the pinned key, or no key is pinned
    * yet.
    */
-  public boolean admits(RecoveryKeys offered) throws IOException {
-    return read().map(offered.all()::contains).orElse(true);
+  public boolean admits(RecoveryKeys offeredKeys) throws IOException {
+    return read().map(offeredKeys.all()::contains).orElse(true);
   }
 
   /**
@@ -54,12 +54,12 @@ public record PinnedRecoveryKey(Path directory) {
    *
    * @return true if the chain's newest key is pinned now, false if the chain was rejected
    */
-  public boolean follow(RecoveryKeys offered) throws IOException {
-    if (!admits(offered)) {
+  public boolean follow(RecoveryKeys offeredKeys) throws IOException {
+    if (!admits(offeredKeys)) {
       return false;
     }
-    if (!read().equals(Optional.of(offered.current()))) {
-      pin(offered.current());
+    if (!read().equals(Optional.of(offeredKeys.current()))) {
+      pin(offeredKeys.current());
     }
     return true;
   }

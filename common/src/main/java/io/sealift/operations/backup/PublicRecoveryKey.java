@@ -15,19 +15,19 @@ import java.util.HexFormat;
  * @param headOffice checks the head office's backups, in the same encoding
  */
 public record PublicRecoveryKey(String encryption, String administrator, String headOffice) {
-  static final String PROOF = "sealift/1/recovery-key-proof";
+  static final String PROOF_PURPOSE = "sealift/1/recovery-key-proof";
 
   public PublicRecoveryKey {
     if (!encryption.matches("[0-9a-f]{64}")
-        || !administrator.matches(BackupSigner.PUBLIC_FORM)
-        || !headOffice.matches(BackupSigner.PUBLIC_FORM)) {
+        || !administrator.matches(BackupSigner.PUBLIC_KEY_REGEX)
+        || !headOffice.matches(BackupSigner.PUBLIC_KEY_REGEX)) {
       throw new IllegalArgumentException("the public half of the recovery key is malformed");
     }
   }
 
   /** Returns the key's fingerprint, as 32 hexadecimal digits. */
   public String fingerprint() {
-    return Hashes.shortName(text().getBytes(StandardCharsets.UTF_8));
+    return Hashes.shortSha256Hex(text().getBytes(StandardCharsets.UTF_8));
   }
 
   /**
@@ -35,7 +35,7 @@ public record PublicRecoveryKey(String encryption, String administrator, String 
    * recovery key.
    */
   public boolean isProvenBy(String proof) {
-    return BackupSigner.verifies(administrator, PROOF, "", proof);
+    return BackupSigner.verifies(administrator, PROOF_PURPOSE, "", proof);
   }
 
   String text() {

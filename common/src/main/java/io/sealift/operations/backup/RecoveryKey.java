@@ -17,9 +17,9 @@ public final class RecoveryKey {
   /** The prefix of a recovery key in text form. */
   public static final String PREFIX = "slr1-";
 
-  private static final String FORM = PREFIX + "[0-9a-f]{68}";
+  private static final String REGEX = PREFIX + "[0-9a-f]{68}";
 
-  private static final int LENGTH = 32;
+  private static final int SECRET_BYTES = 32;
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final byte[] secret;
@@ -29,7 +29,7 @@ public final class RecoveryKey {
   }
 
   public static RecoveryKey generate() {
-    byte[] secret = new byte[LENGTH];
+    byte[] secret = new byte[SECRET_BYTES];
     RANDOM.nextBytes(secret);
     return new RecoveryKey(secret);
   }
@@ -38,14 +38,14 @@ public final class RecoveryKey {
    * Extracts a recovery key from text, such as a command's saved output. Returns empty if the text
    * contains no key, or the key has a typo.
    */
-  public static Optional<RecoveryKey> in(String text) {
-    Matcher found = Pattern.compile(FORM).matcher(text);
-    if (!found.find()) {
+  public static Optional<RecoveryKey> findIn(String text) {
+    Matcher matcher = Pattern.compile(REGEX).matcher(text);
+    if (!matcher.find()) {
       return Optional.empty();
     }
-    String digits = found.group().substring(PREFIX.length(), PREFIX.length() + 2 * LENGTH);
+    String digits = matcher.group().substring(PREFIX.length(), PREFIX.length() + 2 * SECRET_BYTES);
     RecoveryKey key = new RecoveryKey(HexFormat.of().parseHex(digits));
-    return key.text().equals(found.group()) ? Optional.of(key) : Optional.empty();
+    return key.text().equals(matcher.group()) ? Optional.of(key) : Optional.empty();
   }
 
   public String text() {
@@ -64,23 +64,23 @@ public final class RecoveryKey {
    * Returns the recovery key that follows the last dot of a join token, or empty if that part is
    * not a valid key.
    */
-  public static Optional<RecoveryKey> inToken(String token) {
-    return in(PREFIX + token.substring(token.lastIndexOf('.') + 1));
+  public static Optional<RecoveryKey> findInToken(String token) {
+    return findIn(PREFIX + token.substring(token.lastIndexOf('.') + 1));
   }
 
   public PublicRecoveryKey publicHalf() {
     return new PublicRecoveryKey(
         HexFormat.of().formatHex(PublicKeyCipher.publicKey(decryptionSecret())),
         signer().publicKey(),
-        headOffice().publicKey());
+        headOfficeSigner().publicKey());
   }
 
   /**
    * Returns the key that signs the head office's backups. It cannot decrypt them. It is derived
    * from the recovery key, so a restore can verify these backups without any certificate.
    */
-  public BackupSigner headOffice() {
-    return BackupSigner.derived(secret, "head-office");
+  public BackupSigner headOfficeSigner() {
+    return BackupSigner.derive(secret, "head-office");
   }
 
   /**
@@ -88,11 +88,11 @@ public final class RecoveryKey {
    * revealing the key.
    */
   public String proof() {
-    return signer().sign(PublicRecoveryKey.PROOF, "");
+    return signer().sign(PublicRecoveryKey.PROOF_PURPOSE, "");
   }
 
   BackupSigner signer() {
-    return BackupSigner.derived(secret, "administrator");
+    return BackupSigner.derive(secret, "administrator");
   }
 
   byte[] decryptionSecret() {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param successors the later keys, oldest first
  */
 public record RecoveryKeys(PublicRecoveryKey first, List<Successor> successors) {
-  private static final String SUCCESSION = "sealift/1/recovery-key-successor";
+  private static final String SUCCESSION_PURPOSE = "sealift/1/recovery-key-successor";
 
   /**
    * A recovery key that has replaced the one before it.
@@ -31,25 +31,25 @@ public record RecoveryKeys(PublicRecoveryKey first, List<Successor> successors) 
 
   public RecoveryKeys {
     successors = List.copyOf(successors);
-    PublicRecoveryKey before = first;
-    for (Successor next : successors) {
+    PublicRecoveryKey previous = first;
+    for (Successor successor : successors) {
       if (!BackupSigner.verifies(
-          before.administrator(),
-          SUCCESSION,
-          statement(next.key(), next.replacedKey()),
-          next.signature())) {
+          previous.administrator(),
+          SUCCESSION_PURPOSE,
+          statement(successor.key(), successor.replacedKey()),
+          successor.signature())) {
         throw new IllegalArgumentException("a recovery key has not signed its successor");
       }
-      before = next.key();
+      previous = successor.key();
     }
   }
 
-  public static RecoveryKeys of(RecoveryKey only) {
-    return new RecoveryKeys(only.publicHalf(), List.of());
+  public static RecoveryKeys of(RecoveryKey key) {
+    return new RecoveryKeys(key.publicHalf(), List.of());
   }
 
-  private static String statement(PublicRecoveryKey next, String replacedKey) {
-    return next.text() + "\n" + replacedKey;
+  private static String statement(PublicRecoveryKey nextKey, String replacedKey) {
+    return nextKey.text() + "\n" + replacedKey;
   }
 
   /** Returns all keys of the chain, the oldest first. */
@@ -68,49 +68,53 @@ public record RecoveryKeys(PublicRecoveryKey first, List<Successor> successors) 
   }
 
   /**
-   * Returns this chain extended by the key {@code next}, which {@code old} signs as its successor.
+   * Returns this chain extended by the key {@code nextKey}, which {@code oldKey} signs as its
+   * successor.
    *
-   * @throws IllegalArgumentException if {@code old} is not the current key
+   * @throws IllegalArgumentException if {@code oldKey} is not the current key
    */
-  public RecoveryKeys replacing(RecoveryKey old, RecoveryKey next) throws IOException {
-    ByteArrayOutputStream sealed = new ByteArrayOutputStream();
-    try (OutputStream plain = next.publicHalf().encrypt(context(), sealed)) {
-      plain.write(old.text().getBytes(StandardCharsets.UTF_8));
+  public RecoveryKeys replacing(RecoveryKey oldKey, RecoveryKey nextKey) throws IOException {
+    ByteArrayOutputStream ciphertext = new ByteArrayOutputStream();
+    try (OutputStream plaintext = nextKey.publicHalf().encrypt(context(), ciphertext)) {
+      plaintext.write(oldKey.text().getBytes(StandardCharsets.UTF_8));
     }
-    String replaced = Base64.getEncoder().encodeToString(sealed.toByteArray());
-    String signature = old.signer().sign(SUCCESSION, statement(next.publicHalf(), replaced));
-    Successor added = new Successor(next.publicHalf(), signature, replaced);
-    return new RecoveryKeys(first, Stream.concat(successors.stream(), Stream.of(added)).toList());
+    String replacedKey = Base64.getEncoder().encodeToString(ciphertext.toByteArray());
+    String signature =
+        oldKey.signer().sign(SUCCESSION_PURPOSE, statement(nextKey.publicHalf(), replacedKey));
+    Successor successor = new Successor(nextKey.publicHalf(), signature, replacedKey);
+    return new RecoveryKeys(
+        first, Stream.concat(successors.stream(), Stream.of(successor)).toList());
   }
 
   /**
    * Returns the recovery key that decrypts the backup. Each key can decrypt its predecessor, so
-   * this walks back from {@code given} through the older keys. Returns {@code given} if no key
-   * fits.
+   * this walks back from {@code suppliedKey} through the older keys. Returns {@code suppliedKey} if
+   * no key fits.
    */
-  public RecoveryKey keyFor(SealedBackup backup, RecoveryKey given) throws IOException {
-    RecoveryKey key = given;
+  public RecoveryKey keyFor(SealedBackup backup, RecoveryKey suppliedKey) throws IOException {
+    RecoveryKey key = suppliedKey;
     for (int index = successors.size() - 1;
         index >= 0 && !backup.isFor(key.publicHalf());
         index--) {
       Successor successor = successors.get(index);
       if (successor.key().equals(key.publicHalf())) {
-        InputStream sealed =
+        InputStream ciphertext =
             Base64.getDecoder()
                 .wrap(
                     new ByteArrayInputStream(
                         successor.replacedKey().getBytes(StandardCharsets.UTF_8)));
-        try (InputStream plain =
-            PublicKeyCipher.decrypt(key.decryptionSecret(), context(), sealed)) {
+        try (InputStream plaintext =
+            PublicKeyCipher.decrypt(key.decryptionSecret(), context(), ciphertext)) {
           key =
-              RecoveryKey.in(new String(plain.readAllBytes(), StandardCharsets.UTF_8)).orElse(key);
+              RecoveryKey.findIn(new String(plaintext.readAllBytes(), StandardCharsets.UTF_8))
+                  .orElse(key);
         }
       }
     }
-    return backup.isFor(key.publicHalf()) ? key : given;
+    return backup.isFor(key.publicHalf()) ? key : suppliedKey;
   }
 
   private static byte[] context() {
-    return SUCCESSION.getBytes(StandardCharsets.UTF_8);
+    return SUCCESSION_PURPOSE.getBytes(StandardCharsets.UTF_8);
   }
 }

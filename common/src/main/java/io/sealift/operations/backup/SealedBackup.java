@@ -46,7 +46,7 @@ public final class SealedBackup {
   private static final byte[] MAGIC = {'S', 'L', 'B', 'K'};
   private static final String PURPOSE = "sealift/1/backup";
   private static final int SIGNATURE_LENGTH = 64;
-  private static final int BUFFER = 64 << 10;
+  private static final int BUFFER_BYTES = 64 << 10;
 
   /**
    * The unencrypted metadata of a backup, which can be read without the recovery key.
@@ -77,15 +77,15 @@ public final class SealedBackup {
   /** Writes the plain content of a backup. */
   @FunctionalInterface
   public interface Content {
-    void writeTo(OutputStream plain) throws IOException;
+    void writeTo(OutputStream plaintext) throws IOException;
   }
 
   private final String name;
   private final Source source;
   private final long size;
-  private final byte[] start;
+  private final byte[] prefix;
   private final int format;
-  private final byte[] json;
+  private final byte[] headerJson;
   private final Header header;
   private final String id;
 
@@ -93,30 +93,32 @@ public final class SealedBackup {
     this.name = name;
     this.source = source;
     this.size = size;
-    try (DataInputStream file = new DataInputStream(new BufferedInputStream(source.open()))) {
-      require(Arrays.equals(file.readNBytes(MAGIC.length), MAGIC));
-      format = file.readUnsignedByte();
-      json = file.readNBytes(file.readUnsignedShort());
-      @Nullable Header found = StrictJson.lenient(Header.class).readValue(json);
-      if (found == null) {
+    try (DataInputStream input = new DataInputStream(new BufferedInputStream(source.open()))) {
+      require(Arrays.equals(input.readNBytes(MAGIC.length), MAGIC));
+      format = input.readUnsignedByte();
+      headerJson = input.readNBytes(input.readUnsignedShort());
+      @Nullable Header parsedHeader = StrictJson.lenient(Header.class).readValue(headerJson);
+      if (parsedHeader == null) {
         throw damaged();
       }
-      header = found;
-      byte[] context = context(format, json);
-      start = Arrays.copyOf(context, context.length + PublicKeyCipher.KEY_LENGTH);
-      file.readFully(start, context.length, PublicKeyCipher.KEY_LENGTH);
+      header = parsedHeader;
+      byte[] context = context(format, headerJson);
+      prefix = Arrays.copyOf(context, context.length + PublicKeyCipher.KEY_LENGTH);
+      input.readFully(prefix, context.length, PublicKeyCipher.KEY_LENGTH);
       MessageDigest digest = Hashes.newSha256();
-      digest.update(start);
-      for (long left = size - start.length - SIGNATURE_LENGTH; left > 0; left -= BUFFER) {
-        digest.update(file.readNBytes((int) Math.min(left, BUFFER)));
+      digest.update(prefix);
+      for (long remainingBytes = size - prefix.length - SIGNATURE_LENGTH;
+          remainingBytes > 0;
+          remainingBytes -= BUFFER_BYTES) {
+        digest.update(input.readNBytes((int) Math.min(remainingBytes, BUFFER_BYTES)));
       }
       byte[] hash = digest.digest();
-      String signature = Base64.getEncoder().encodeToString(file.readNBytes(SIGNATURE_LENGTH));
+      String signature = Base64.getEncoder().encodeToString(input.readNBytes(SIGNATURE_LENGTH));
       require(header.recoveryKey().matches("[0-9a-f]{32}"));
       require(
           BackupSigner.verifies(
               header.signer(), PURPOSE, HexFormat.of().formatHex(hash), signature));
-      id = Hashes.shortName(hash);
+      id = Hashes.shortSha256Hex(hash);
     } catch (EOFException | JsonProcessingException | CharConversionException e) {
       throw damaged();
     }
@@ -165,31 +167,31 @@ public final class SealedBackup {
   }
 
   /**
-   * Writes a backup to {@code file}: {@code content}, encrypted to {@code key} and signed by {@code
-   * signer}. Does not close the stream.
+   * Writes a backup to {@code output}: {@code content}, encrypted to {@code key} and signed by
+   * {@code signer}. Does not close the stream.
    */
   public static void write(
-      OutputStream file, Label label, PublicRecoveryKey key, BackupSigner signer, Content content)
+      OutputStream output, Label label, PublicRecoveryKey key, BackupSigner signer, Content content)
       throws IOException {
     byte[] context =
         context(
             DataFormat.CURRENT,
             StrictJson.bytes(new Header(label, key.fingerprint(), signer.publicKey())));
-    DigestOutputStream signed = new DigestOutputStream(file, Hashes.newSha256());
-    signed.write(context);
-    try (OutputStream plain = key.encrypt(context, signed)) {
-      content.writeTo(plain);
+    DigestOutputStream digestOutput = new DigestOutputStream(output, Hashes.newSha256());
+    digestOutput.write(context);
+    try (OutputStream plaintext = key.encrypt(context, digestOutput)) {
+      content.writeTo(plaintext);
     }
-    String hash = HexFormat.of().formatHex(signed.getMessageDigest().digest());
-    file.write(Base64.getDecoder().decode(signer.sign(PURPOSE, hash)));
+    String hash = HexFormat.of().formatHex(digestOutput.getMessageDigest().digest());
+    output.write(Base64.getDecoder().decode(signer.sign(PURPOSE, hash)));
   }
 
   /** Encrypts and signs a small backup in memory, and returns the bytes of its file. */
   public static byte[] seal(Label label, PublicRecoveryKey key, BackupSigner signer, byte[] content)
       throws IOException {
-    ByteArrayOutputStream file = new ByteArrayOutputStream();
-    write(file, label, key, signer, plain -> plain.write(content));
-    return file.toByteArray();
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    write(output, label, key, signer, plaintext -> plaintext.write(content));
+    return output.toByteArray();
   }
 
   private static byte[] context(int format, byte[] header) {
@@ -228,49 +230,49 @@ public final class SealedBackup {
   }
 
   /** Returns up to {@code length} bytes of the encrypted file. */
-  public byte[] piece(long offset, int length) throws IOException {
-    try (InputStream file = source.open()) {
-      file.skipNBytes(offset);
-      return file.readNBytes(length);
+  public byte[] readRange(long offset, int length) throws IOException {
+    try (InputStream input = source.open()) {
+      input.skipNBytes(offset);
+      return input.readNBytes(length);
     }
   }
 
   /** Writes the encrypted file. */
   public void copyTo(OutputStream target) throws IOException {
-    try (InputStream file = source.open()) {
-      file.transferTo(target);
+    try (InputStream input = source.open()) {
+      input.transferTo(target);
     }
   }
 
   /**
    * Returns the plain content.
    *
-   * @param maker the public key of the only machine that may have made this backup
+   * @param expectedSigner the public key of the only machine that may have made this backup
    * @throws IOException if the backup cannot be read, was encrypted for another recovery key, was
    *     signed by another machine, or needs a newer Sealift release
    */
-  public InputStream open(RecoveryKey key, String maker) throws IOException {
+  public InputStream open(RecoveryKey key, String expectedSigner) throws IOException {
     if (!isFor(key.publicHalf())) {
       throw new IOException(
           "%s: needs the recovery key with the fingerprint %s, and this one has %s"
               .formatted(name, header.recoveryKey(), key.publicHalf().fingerprint()));
     }
-    if (!signer().equals(maker)) {
+    if (!signer().equals(expectedSigner)) {
       throw new IOException(
           name + ": is forged, because another machine has signed it; use another backup");
     }
-    DataFormat.require("the backup " + name, format, json);
-    InputStream file = new BufferedInputStream(source.open());
+    DataFormat.require("the backup " + name, format, headerJson);
+    InputStream input = new BufferedInputStream(source.open());
     try {
       // Detect a file that was swapped after its signature was checked. Comparing the first bytes
       // is enough, because they determine the decryption key.
-      file.mark(start.length);
-      require(Arrays.equals(file.readNBytes(start.length), start));
-      file.reset();
-      byte[] context = file.readNBytes(start.length - PublicKeyCipher.KEY_LENGTH);
-      return PublicKeyCipher.decrypt(key.decryptionSecret(), context, file);
+      input.mark(prefix.length);
+      require(Arrays.equals(input.readNBytes(prefix.length), prefix));
+      input.reset();
+      byte[] context = input.readNBytes(prefix.length - PublicKeyCipher.KEY_LENGTH);
+      return PublicKeyCipher.decrypt(key.decryptionSecret(), context, input);
     } catch (IOException e) {
-      file.close();
+      input.close();
       throw e;
     }
   }
@@ -278,16 +280,16 @@ public final class SealedBackup {
   /**
    * Decrypts a small backup into memory.
    *
-   * @param maker the public key that must have signed the backup
+   * @param expectedSigner the public key that must have signed the backup
    */
-  public byte[] content(RecoveryKey key, String maker) throws IOException {
-    try (InputStream plain = open(key, maker)) {
-      return plain.readAllBytes();
+  public byte[] content(RecoveryKey key, String expectedSigner) throws IOException {
+    try (InputStream plaintext = open(key, expectedSigner)) {
+      return plaintext.readAllBytes();
     }
   }
 
-  private void require(boolean sound) throws IOException {
-    if (!sound) {
+  private void require(boolean condition) throws IOException {
+    if (!condition) {
       throw damaged();
     }
   }

@@ -28,9 +28,9 @@ import java.util.concurrent.TimeoutException;
  * a dead link or disk do not add up. Confined to one thread.
  */
 public final class CheckRunner {
-  private static final Duration LIMIT = Duration.ofSeconds(40);
+  private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
-  private static final Map<String, Set<String>> CAUSES =
+  private static final Map<String, Set<String>> ROOT_CAUSES =
       Map.of(
           "ready",
           Set.of("service", "certificate", "name", "port", "packet-size"),
@@ -39,27 +39,27 @@ public final class CheckRunner {
 
   private record Subject(String check, String name) {}
 
-  private final Map<Subject, Future<List<CheckResult>>> started = new LinkedHashMap<>();
+  private final Map<Subject, Future<List<CheckResult>>> futures = new LinkedHashMap<>();
 
   /**
    * Starts a check that returns several results, in a background thread. Does nothing if the same
    * check was already started for this subject, such as a directory or server.
    */
-  public void startAll(String check, Object subject, Callable<List<CheckResult>> work) {
-    FutureTask<List<CheckResult>> task = new FutureTask<>(work);
-    if (started.putIfAbsent(new Subject(check, subject.toString()), task) == null) {
+  public void startAll(String check, Object subject, Callable<List<CheckResult>> callable) {
+    FutureTask<List<CheckResult>> task = new FutureTask<>(callable);
+    if (futures.putIfAbsent(new Subject(check, subject.toString()), task) == null) {
       Thread thread = new Thread(task, "check-" + check);
       thread.setDaemon(true);
       thread.start();
     }
   }
 
-  public void start(String check, Object subject, Callable<CheckResult> work) {
-    startAll(check, subject, () -> List.of(work.call()));
+  public void start(String check, Object subject, Callable<CheckResult> callable) {
+    startAll(check, subject, () -> List.of(callable.call()));
   }
 
   public void add(CheckResult result) {
-    started.put(
+    futures.put(
         new Subject(result.check(), result.text().text()),
         CompletableFuture.completedFuture(List.of(result)));
   }
@@ -69,22 +69,23 @@ public final class CheckRunner {
    * without duplicates.
    */
   public List<CheckResult> results() throws InterruptedException {
-    long end = System.nanoTime() + LIMIT.toNanos();
+    long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
     Set<CheckResult> results = new LinkedHashSet<>();
-    for (var entry : started.entrySet()) {
+    for (var entry : futures.entrySet()) {
       Subject subject = entry.getKey();
       try {
-        results.addAll(entry.getValue().get(end - System.nanoTime(), TimeUnit.NANOSECONDS));
+        results.addAll(
+            entry.getValue().get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
       } catch (TimeoutException e) {
         entry.getValue().cancel(true);
         results.add(
             CheckResult.failed(
                 subject.check(),
-                "%s gives no answer in %d seconds".formatted(subject.name(), LIMIT.toSeconds()),
+                "%s gives no answer in %d seconds".formatted(subject.name(), TIMEOUT.toSeconds()),
                 "check the disk, mount or server behind it"));
       } catch (ExecutionException e) {
         results.add(
-            unfinished(
+            resultOfFailure(
                 subject.check(), subject.name(), Objects.requireNonNullElse(e.getCause(), e)));
       }
     }
@@ -96,14 +97,14 @@ public final class CheckRunner {
    * sees only the root cause.
    */
   public static List<CheckResult> withoutConsequences(Collection<CheckResult> results) {
-    List<String> failed =
+    List<String> failedChecks =
         results.stream().filter(CheckResult::hasFailed).map(CheckResult::check).toList();
     return results.stream()
         .map(
             result ->
                 result.hasFailed()
                         && !Collections.disjoint(
-                            failed, CAUSES.getOrDefault(result.check(), Set.of()))
+                            failedChecks, ROOT_CAUSES.getOrDefault(result.check(), Set.of()))
                     ? CheckResult.notChecked(
                         result.check(), "fix the other failure first: " + result.text().text())
                     : result)
@@ -116,7 +117,7 @@ public final class CheckRunner {
    *
    * @param subject the file, directory or server that was being checked
    */
-  public static CheckResult unfinished(String check, String subject, Throwable cause) {
+  public static CheckResult resultOfFailure(String check, String subject, Throwable cause) {
     if (cause instanceof AccessDeniedException && EffectiveUser.startedAsRoot()) {
       return CheckResult.failed(
           check,
@@ -130,8 +131,8 @@ public final class CheckRunner {
             check,
             subject
                 + ": "
-                + (cause instanceof IOException problem
-                    ? Directories.reason(problem)
+                + (cause instanceof IOException ioException
+                    ? Directories.reason(ioException)
                     : cause.getMessage()),
             "correct this, and run the doctor again");
   }

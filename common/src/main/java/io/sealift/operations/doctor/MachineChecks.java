@@ -30,16 +30,16 @@ public final class MachineChecks {
    */
   private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
 
-  private static final String SET_CLOCK =
+  private static final String CLOCK_REMEDY =
       "correct the clock, for example with: timedatectl set-ntp true";
 
   private MachineChecks() {}
 
   /**
-   * Checks that the directory is writable, and that its disk has more than {@code reserve} bytes
-   * free.
+   * Checks that the directory is writable, and that its disk has more than {@code reserveBytes}
+   * bytes free.
    */
-  public static CheckResult disk(Path directory, long reserve) throws IOException {
+  public static CheckResult checkDisk(Path directory, long reserveBytes) throws IOException {
     try {
       directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE);
     } catch (NoSuchFileException e) {
@@ -56,20 +56,21 @@ public final class MachineChecks {
     } catch (FileSystemException e) {
       return unwritable(directory, e.getReason());
     }
-    Optional<WriteFailureCause> refusal = WriteProbe.refusal(directory);
-    if (refusal.isPresent() && refusal.get() != WriteFailureCause.FULL) {
+    Optional<WriteFailureCause> writeFailure = WriteProbe.failureCause(directory);
+    if (writeFailure.isPresent() && writeFailure.get() != WriteFailureCause.FULL) {
       return unwritable(
           directory,
-          refusal.get() == WriteFailureCause.READ_ONLY
+          writeFailure.get() == WriteFailureCause.READ_ONLY
               ? "Read-only file system"
               : "a trial write has failed");
     }
-    DiskReserve disk = new DiskReserve(directory, reserve);
+    DiskReserve diskReserve = new DiskReserve(directory, reserveBytes);
     Optional<String> shortage =
-        disk.shortage()
+        diskReserve
+            .shortage()
             .or(
                 () ->
-                    refusal.equals(Optional.of(WriteFailureCause.FULL))
+                    writeFailure.equals(Optional.of(WriteFailureCause.FULL))
                         ? Optional.of(directory + " has no space, inodes or quota left")
                         : Optional.empty());
     return shortage.isPresent()
@@ -78,7 +79,7 @@ public final class MachineChecks {
         : CheckResult.ok(
             "disk",
             "%s is writable, and %s are free"
-                .formatted(directory, ByteSize.rounded(disk.allFreeBytes())));
+                .formatted(directory, ByteSize.formatRounded(diskReserve.allFreeBytes())));
   }
 
   private static CheckResult unwritable(Path directory, String reason) {
@@ -93,7 +94,7 @@ public final class MachineChecks {
    * Checks the validity period of the first certificate in a PEM file. A certificate that is not
    * valid yet indicates a wrong clock.
    */
-  public static CheckResult certificate(Path file, Instant now) throws IOException {
+  public static CheckResult checkCertificate(Path file, Instant now) throws IOException {
     file.getFileSystem().provider().checkAccess(file, AccessMode.READ);
     X509Certificate certificate = Pem.certificates(file).get(0);
     if (certificate.getNotBefore().toInstant().isAfter(now)) {
@@ -101,7 +102,7 @@ public final class MachineChecks {
           "clock",
           "the date here is %s, before this machine's certificate was issued"
               .formatted(LocalDate.ofInstant(now, ZoneOffset.UTC)),
-          SET_CLOCK);
+          CLOCK_REMEDY);
     }
     String text = file + " " + CertificateExpiry.describe(CertificateExpiry.of(certificate), now);
     return CertificateExpiry.of(certificate).isAfter(now)
@@ -116,21 +117,21 @@ public final class MachineChecks {
   /**
    * Checks the clock skew between this machine and the head office.
    *
-   * @param ahead how far this machine's clock is ahead; empty if unknown
+   * @param clockOffset how far this machine's clock is ahead; empty if unknown
    */
-  public static CheckResult clock(Optional<Duration> ahead) {
-    if (ahead.isEmpty()) {
+  public static CheckResult checkClock(Optional<Duration> clockOffset) {
+    if (clockOffset.isEmpty()) {
       return CheckResult.notChecked("clock", "the head office's time is not known");
     }
-    Duration distance = ahead.get().abs();
-    return distance.compareTo(CLOCK_TOLERANCE) < 0
+    Duration skew = clockOffset.get().abs();
+    return skew.compareTo(CLOCK_TOLERANCE) < 0
         ? CheckResult.ok("clock", "agrees with the head office's")
         : CheckResult.failed(
             "clock",
             "is %d minutes %s the head office's"
                 .formatted(
-                    distance.plusSeconds(30).toMinutes(),
-                    ahead.get().isNegative() ? "behind" : "ahead of"),
-            SET_CLOCK);
+                    skew.plusSeconds(30).toMinutes(),
+                    clockOffset.get().isNegative() ? "behind" : "ahead of"),
+            CLOCK_REMEDY);
   }
 }

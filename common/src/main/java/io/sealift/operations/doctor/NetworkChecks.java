@@ -61,8 +61,9 @@ public final class NetworkChecks {
       if (headOffice.isEmpty() || tunnelTo.isEmpty()) {
         return direct;
       }
-      var name = new QualifiedAgentId(region, tunnelTo.get());
-      return direct.orThrough(port -> headOffice.get().to(TunnelTarget.ofAgent(name, port)));
+      var agentId = new QualifiedAgentId(region, tunnelTo.get());
+      return direct.withTunnelFallback(
+          port -> headOffice.get().tunnelTo(TunnelTarget.ofAgent(agentId, port)));
     }
   }
 
@@ -79,79 +80,85 @@ public final class NetworkChecks {
     return LeafCertificateChecker.context(any -> {}).getSocketFactory();
   }
 
-  public static List<CheckResult> kafka(KafkaSettings kafka) {
+  public static List<CheckResult> checkKafka(KafkaSettings kafka) {
     String servers = kafka.bootstrapServers();
-    Optional<Path> unusable = kafka.clientCertificate().filter(file -> !isValid(file));
-    if (unusable.isPresent()) {
+    Optional<Path> invalidCertificate = kafka.clientCertificate().filter(file -> !isValid(file));
+    if (invalidCertificate.isPresent()) {
       return List.of(
           CheckResult.notChecked(
-              "port", "Kafka at %s needs the certificate %s".formatted(servers, unusable.get())));
+              "port",
+              "Kafka at %s needs the certificate %s".formatted(servers, invalidCertificate.get())));
     }
-    Optional<NetworkPathFault> fault = KafkaPathProbe.fault(kafka);
+    Optional<NetworkPathFault> fault = KafkaPathProbe.findFault(kafka);
     if (kafka.tunnel().isPresent()) {
-      return kafkaThrough(kafka.tunnel().get(), fault);
+      return checkKafkaThroughTunnel(kafka.tunnel().get(), fault);
     }
-    return fault.isEmpty() && KafkaPathProbe.needsLogin(kafka)
+    return fault.isEmpty() && KafkaPathProbe.requiresSasl(kafka)
         ? List.of(
             CheckResult.notChecked(
                 "port",
                 "Kafka at %s takes connections, but answers only after a login".formatted(servers)))
-        : lines("Kafka", servers, fault);
+        : toResults("Kafka", servers, fault);
   }
 
-  private static List<CheckResult> kafkaThrough(
+  private static List<CheckResult> checkKafkaThroughTunnel(
       TunnelClient tunnel, Optional<NetworkPathFault> fault) {
     if (tunnel.proxy().isEmpty()) {
-      return lines("Kafka", tunnel.server().toString(), fault);
+      return toResults("Kafka", tunnel.server().toString(), fault);
     }
-    String port = "Kafka at " + tunnel.server();
+    String portDescription = "Kafka at " + tunnel.server();
     return List.of(
         fault
-            .map(found -> unreachable(port, found))
+            .map(pathFault -> unreachable(portDescription, pathFault))
             .orElseGet(
                 () ->
                     CheckResult.ok(
-                        "port", port + " answers through the proxy " + tunnel.proxy().get())),
+                        "port",
+                        portDescription + " answers through the proxy " + tunnel.proxy().get())),
         HIDDEN_PATH);
   }
 
-  private static CheckResult unreachable(String what, NetworkPathFault fault) {
+  private static CheckResult unreachable(String portName, NetworkPathFault fault) {
     return CheckResult.failed(
-        "port", "cannot reach %s: %s".formatted(what, fault.finding()), fault.remedy());
+        "port", "cannot reach %s: %s".formatted(portName, fault.finding()), fault.remedy());
   }
 
   private static boolean isValid(Path certificate) {
     try {
-      return !MachineChecks.certificate(certificate, Instant.now()).hasFailed();
+      return !MachineChecks.checkCertificate(certificate, Instant.now()).hasFailed();
     } catch (IOException e) {
       return false;
     }
   }
 
   /** Checks the control port and the block port of an agent, on the route that transfers take. */
-  public static List<CheckResult> agent(
-      AgentAddress agent, AgentDialers routes, ProxySettings proxies) {
-    SSLSocketFactory trust =
+  public static List<CheckResult> checkAgent(
+      AgentAddress agent, AgentDialers dialers, ProxySettings proxies) {
+    SSLSocketFactory socketFactory =
         LeafCertificateChecker.pinned(agent.certificateSha256()).getSocketFactory();
-    String control = "the control port of " + agent.region();
-    String block = "the block port of " + agent.region();
-    DialRoute way;
-    try (DialedConnection dialed =
-        routes.control().orThrough(proxies).openTls(trust, TIMEOUT, TIMEOUT)) {
-      way = dialed.way();
+    String controlPortName = "the control port of " + agent.region();
+    String blockPortName = "the block port of " + agent.region();
+    DialRoute route;
+    try (DialedConnection connection =
+        dialers.control().withFallback(proxies).openTls(socketFactory, TIMEOUT, TIMEOUT)) {
+      route = connection.route();
     } catch (IOException e) {
-      return explain(
-          control, new NetworkPathProbe(routes.first(), PortKind.CONTROL, Optional.of(trust)), e);
+      return diagnoseFailure(
+          controlPortName,
+          new NetworkPathProbe(
+              dialers.primaryEndpoint(), PortKind.CONTROL, Optional.of(socketFactory)),
+          e);
     }
     List<CheckResult> results =
-        new ArrayList<>(along(way, control, PortKind.CONTROL, Optional.of(trust)));
+        new ArrayList<>(
+            checkRoute(route, controlPortName, PortKind.CONTROL, Optional.of(socketFactory)));
     if (agent.blockPort().isEmpty() || results.stream().anyMatch(CheckResult::hasFailed)) {
-      results.add(CheckResult.notChecked("port", block));
+      results.add(CheckResult.notChecked("port", blockPortName));
     } else {
       results.addAll(
-          along(
-              workingRoute(routes.block(way, agent.blockPort().get())),
-              block,
+          checkRoute(
+              workingRoute(dialers.block(route, agent.blockPort().get())),
+              blockPortName,
               PortKind.BLOCK,
               Optional.empty()));
     }
@@ -160,13 +167,13 @@ public final class NetworkChecks {
 
   /** Returns the route that a transfer would take, or the first one if none works. */
   private static DialRoute workingRoute(Dialer dialer) {
-    if (dialer.ways().size() == 1) {
-      return dialer.ways().get(0);
+    if (dialer.routes().size() == 1) {
+      return dialer.routes().get(0);
     }
-    try (DialedConnection dialed = dialer.open(TIMEOUT)) {
-      return dialed.way();
-    } catch (IOException explainedByTheCheck) {
-      return dialer.ways().get(0);
+    try (DialedConnection connection = dialer.open(TIMEOUT)) {
+      return connection.route();
+    } catch (IOException e) {
+      return dialer.routes().get(0);
     }
   }
 
@@ -174,41 +181,46 @@ public final class NetworkChecks {
    * Checks that a port is reachable on one route. Through a proxy or a tunnel, it only connects,
    * and cannot test large packets.
    *
-   * @param what the port's name in messages, such as {@code the API}
+   * @param portName the port's name in messages, such as {@code the API}
    */
-  public static List<CheckResult> along(
-      DialRoute way, String what, PortKind kind, Optional<SSLSocketFactory> tls) {
-    if (way.isDirect()) {
-      return lines(
-          what, way.endpoint().toString(), new NetworkPathProbe(way.endpoint(), kind, tls).fault());
+  public static List<CheckResult> checkRoute(
+      DialRoute route, String portName, PortKind kind, Optional<SSLSocketFactory> tls) {
+    if (route.isDirect()) {
+      return toResults(
+          portName,
+          route.endpoint().toString(),
+          new NetworkPathProbe(route.endpoint(), kind, tls).findFault());
     }
-    try (DialedConnection dialed = new Dialer(List.of(way)).open(TIMEOUT)) {
-      return way.tunnel().isPresent()
-          ? List.of(CheckResult.ok("port", what + " answers through the head office's port"))
+    try (DialedConnection connection = new Dialer(List.of(route)).open(TIMEOUT)) {
+      return route.tunnel().isPresent()
+          ? List.of(CheckResult.ok("port", portName + " answers through the head office's port"))
           : List.of(
               CheckResult.ok(
                   "port",
-                  "%s at %s answers through the proxy".formatted(what, dialed.way().endpoint())),
+                  "%s at %s answers through the proxy"
+                      .formatted(portName, connection.route().endpoint())),
               HIDDEN_PATH);
     } catch (IOException e) {
-      return List.of(refusedByProxy(what, e));
+      return List.of(proxyFailure(portName, e));
     }
   }
 
   /**
    * Probes the network path after a failed connection, and returns the cause as check results.
    *
-   * @param what the port's name in messages, such as {@code the API}
+   * @param portName the port's name in messages, such as {@code the API}
    */
-  public static List<CheckResult> explain(String what, NetworkPathProbe path, IOException failure) {
+  public static List<CheckResult> diagnoseFailure(
+      String portName, NetworkPathProbe probe, IOException failure) {
     if (Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
         .anyMatch(cause -> cause instanceof ProxyException || cause instanceof TunnelException)) {
-      return List.of(refusedByProxy(what, failure));
+      return List.of(proxyFailure(portName, failure));
     }
-    return lines(
-        what,
-        path.server().toString(),
-        path.fault()
+    return toResults(
+        portName,
+        probe.server().toString(),
+        probe
+            .findFault()
             .or(
                 () ->
                     Optional.of(
@@ -217,51 +229,52 @@ public final class NetworkChecks {
   }
 
   /** Describes a connection that has failed at a proxy, or in a tunnel. */
-  public static CheckResult refusedByProxy(String what, IOException failure) {
-    if (failure instanceof TunnelException tunnel) {
-      return unreachable(what + " through the head office's port", tunnel.fault());
+  public static CheckResult proxyFailure(String portName, IOException failure) {
+    if (failure instanceof TunnelException tunnelException) {
+      return unreachable(portName + " through the head office's port", tunnelException.fault());
     }
     return CheckResult.failed(
         "port",
-        "cannot reach %s: %s".formatted(what, failure.getMessage()),
+        "cannot reach %s: %s".formatted(portName, failure.getMessage()),
         "check HTTPS_PROXY and NO_PROXY, and the ports that the proxy allows");
   }
 
-  private static List<CheckResult> lines(
-      String what, String address, Optional<NetworkPathFault> fault) {
+  private static List<CheckResult> toResults(
+      String portName, String address, Optional<NetworkPathFault> fault) {
     String host = address.replaceAll(":\\d+(?=,|$)", "");
-    String port = what + " at " + address;
-    String packets = "large packets to and from " + host;
-    Predicate<Cause> is = cause -> fault.map(NetworkPathFault::cause).equals(Optional.of(cause));
-    Function<String, CheckResult> failed =
+    String portDescription = portName + " at " + address;
+    String packetsDescription = "large packets to and from " + host;
+    Predicate<Cause> hasCause =
+        cause -> fault.map(NetworkPathFault::cause).equals(Optional.of(cause));
+    Function<String, CheckResult> failedResult =
         check ->
             CheckResult.failed(
                 check,
                 "%s: %s"
                     .formatted(
-                        check.equals("port") ? "cannot reach " + port : host,
+                        check.equals("port") ? "cannot reach " + portDescription : host,
                         fault.orElseThrow().finding()),
                 fault.orElseThrow().remedy());
-    if (is.test(Cause.UNKNOWN_NAME)) {
+    if (hasCause.test(Cause.UNKNOWN_NAME)) {
       return List.of(
-          failed.apply("name"),
-          CheckResult.notChecked("port", port),
-          CheckResult.notChecked("packet-size", packets));
+          failedResult.apply("name"),
+          CheckResult.notChecked("port", portDescription),
+          CheckResult.notChecked("packet-size", packetsDescription));
     }
-    CheckResult name =
+    CheckResult nameResult =
         CheckResult.ok(
             "name", host + (host.matches("[\\d.]+|\\[.*") ? " needs no lookup" : " is known here"));
-    if (fault.isPresent() && !is.test(Cause.LARGE_PACKETS_LOST)) {
+    if (fault.isPresent() && !hasCause.test(Cause.LARGE_PACKETS_LOST)) {
       return List.of(
-          name,
-          failed.apply(is.test(Cause.CERTIFICATE_DATES) ? "certificate" : "port"),
-          CheckResult.notChecked("packet-size", packets));
+          nameResult,
+          failedResult.apply(hasCause.test(Cause.CERTIFICATE_DATES) ? "certificate" : "port"),
+          CheckResult.notChecked("packet-size", packetsDescription));
     }
     return List.of(
-        name,
-        CheckResult.ok("port", port + " answers"),
+        nameResult,
+        CheckResult.ok("port", portDescription + " answers"),
         fault.isPresent()
-            ? failed.apply("packet-size")
-            : CheckResult.ok("packet-size", packets + " arrive"));
+            ? failedResult.apply("packet-size")
+            : CheckResult.ok("packet-size", packetsDescription + " arrive"));
   }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 
 /** The last lines of this process's log. They are in memory, so they need no disk. Thread-safe. */
 public final class RecentLogBuffer {
-  public static final RecentLogBuffer OF_PROCESS = new RecentLogBuffer();
+  public static final RecentLogBuffer INSTANCE = new RecentLogBuffer();
 
   /**
    * The length at which a stored log line is truncated. The cut could leave half a secret, which

@@ -27,17 +27,17 @@ public final class SecretRedactor {
    * The minimum length of a secret to redact. Redacting shorter values would also hide ordinary
    * words.
    */
-  private static final int SHORTEST = 6;
+  private static final int MIN_SECRET_LENGTH = 6;
 
   private static final int MAX_FILE_BYTES = 64 << 10;
-  private static final String WORDS =
+  private static final String SECRET_WORDS =
       "secret|passw|passphrase|token|credential|signature|jaas|cookie|authorization|(?:api|private|keystore).?key|sealift_login";
-  private static final Pattern SECRET_NAME = Pattern.compile("(?i)" + WORDS);
-  private static final Pattern NAMES_A_FILE = Pattern.compile("(?i).*(file|directory)");
+  private static final Pattern SECRET_NAME = Pattern.compile("(?i)" + SECRET_WORDS);
+  private static final Pattern FILE_SETTING_NAME = Pattern.compile("(?i).*(file|directory)");
   private static final Pattern URL_PASSWORD = Pattern.compile(":(?!//)(\\S+)@");
 
   /** Patterns that match secrets. Each match is hidden, except for its first capture group. */
-  private static final List<Pattern> FORMS =
+  private static final List<Pattern> SECRET_PATTERNS =
       Stream.of(
               "(?s)()-----BEGIN [A-Z ]*PRIVATE KEY.*?(?:-----END [A-Z ]*-----|\\z)",
               // Hide all of a URL except its scheme and server, because webhook paths and download
@@ -45,7 +45,7 @@ public final class SecretRedactor {
               "(://)[^\\s\"]+(?=@)",
               "(?i)(https?://[^\\s/?\"]+[/?])[^\\s\"]+",
               "(\\b(?:Bearer|Basic) )[^\\s\"]+",
-              "(?i)((?:" + WORDS + ")[\\w-]{0,20}+(?<!file)(?:=|\": ?))(?:\"[^\"]*\"|\\S+)",
+              "(?i)((?:" + SECRET_WORDS + ")[\\w-]{0,20}+(?<!file)(?:=|\": ?))(?:\"[^\"]*\"|\\S+)",
               "(?i)(\\b(?:x-[\\w-]{1,20}-token|cookie): )\\S+",
               // Matches Sealift's tokens and recovery keys, Vault tokens and AWS key ids.
               "()\\b(?:sl1\\.|slr1-|sealift(?:-session|-link|-login)?1\\.|hv[sbr]\\.|A[KS]IA)[^\\s\"]{12,}",
@@ -57,7 +57,7 @@ public final class SecretRedactor {
           .toList();
 
   /** The known secrets, the longest first, because one may contain another. */
-  private final Set<String> known =
+  private final Set<String> knownSecrets =
       new ConcurrentSkipListSet<>(
           Comparator.comparing(String::length).reversed().thenComparing(Comparator.naturalOrder()));
 
@@ -65,21 +65,21 @@ public final class SecretRedactor {
    * Registers secrets to redact from these environment variables or settings. A value counts as a
    * secret if its name contains a word such as "password" or "token".
    */
-  public void learn(Map<?, ?> values) {
+  public void register(Map<?, ?> values) {
     values.forEach(
         (key, value) -> {
           String name = String.valueOf(key);
           if (SECRET_NAME.matcher(name).find()) {
-            if (NAMES_A_FILE.matcher(name).matches()) {
-              learn(Path.of(String.valueOf(value).replace("\0", "").strip()));
+            if (FILE_SETTING_NAME.matcher(name).matches()) {
+              register(Path.of(String.valueOf(value).replace("\0", "").strip()));
             } else {
-              learn(String.valueOf(value));
+              register(String.valueOf(value));
             }
           }
           URL_PASSWORD
               .matcher(String.valueOf(value))
               .results()
-              .forEach(found -> learn(found.group(1)));
+              .forEach(match -> register(match.group(1)));
         });
   }
 
@@ -87,15 +87,15 @@ public final class SecretRedactor {
    * Registers a file's content for redaction. The file holds one secret, or lines of the form
    * {@code name = secret}.
    */
-  public void learn(Path file) {
+  public void register(Path file) {
     try {
       if (Files.isRegularFile(file) && Files.size(file) <= MAX_FILE_BYTES) {
         new String(SymlinkSafeFile.readAllBytes(file), StandardCharsets.UTF_8)
             .lines()
             .forEach(
                 line -> {
-                  learn(line);
-                  learn(line.substring(line.indexOf('=') + 1));
+                  register(line);
+                  register(line.substring(line.indexOf('=') + 1));
                 });
       }
     } catch (IOException e) {
@@ -103,22 +103,22 @@ public final class SecretRedactor {
     }
   }
 
-  public void learn(String secret) {
-    if (secret.strip().length() >= SHORTEST) {
-      known.add(secret.strip());
+  public void register(String secret) {
+    if (secret.strip().length() >= MIN_SECRET_LENGTH) {
+      knownSecrets.add(secret.strip());
     }
   }
 
   /** Returns the text without secrets. */
   public String redact(String text) {
-    String rest = text;
-    for (String secret : known) {
-      rest = rest.replace(secret, HIDDEN);
+    String redacted = text;
+    for (String secret : knownSecrets) {
+      redacted = redacted.replace(secret, HIDDEN);
     }
-    for (Pattern form : FORMS) {
-      rest = form.matcher(rest).replaceAll("$1" + HIDDEN);
+    for (Pattern pattern : SECRET_PATTERNS) {
+      redacted = pattern.matcher(redacted).replaceAll("$1" + HIDDEN);
     }
-    return rest;
+    return redacted;
   }
 
   public CheckResult redact(CheckResult result) {

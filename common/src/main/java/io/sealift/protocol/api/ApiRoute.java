@@ -9,33 +9,34 @@ package io.sealift.protocol.api;
  * @param repeatable whether a client may send the request again when it got no answer
  */
 @SuppressWarnings("UnusedTypeParameter") // Q makes the compiler check the request's type.
-public record ApiRoute<Q, A>(String method, String path, Class<A> answer, boolean repeatable) {
-  public static <Q, A> ApiRoute<Q, A> get(String path, Class<A> answer) {
-    return new ApiRoute<>("GET", path, answer, true);
+public record ApiRoute<Q, A>(
+    String method, String path, Class<A> responseType, boolean repeatable) {
+  public static <Q, A> ApiRoute<Q, A> get(String path, Class<A> responseType) {
+    return new ApiRoute<>("GET", path, responseType, true);
   }
 
   /**
    * Declares an idempotent POST, which a client may retry, for example because it has a request
    * token.
    */
-  public static <Q, A> ApiRoute<Q, A> post(String path, Class<A> answer) {
-    return new ApiRoute<>("POST", path, answer, true);
+  public static <Q, A> ApiRoute<Q, A> post(String path, Class<A> responseType) {
+    return new ApiRoute<>("POST", path, responseType, true);
   }
 
-  public static <Q, A> ApiRoute<Q, A> postOnce(String path, Class<A> answer) {
-    return new ApiRoute<>("POST", path, answer, false);
+  public static <Q, A> ApiRoute<Q, A> postOnce(String path, Class<A> responseType) {
+    return new ApiRoute<>("POST", path, responseType, false);
   }
 
   /** Declares a DELETE that a client may retry, because it also succeeds if its object is gone. */
-  static <Q, A> ApiRoute<Q, A> repeatableDelete(String path, Class<A> answer) {
-    return new ApiRoute<>("DELETE", path, answer, true);
+  static <Q, A> ApiRoute<Q, A> repeatableDelete(String path, Class<A> responseType) {
+    return new ApiRoute<>("DELETE", path, responseType, true);
   }
 
   /**
    * Declares a DELETE that a client must not retry, because the retry may fail with "not found".
    */
-  static <Q, A> ApiRoute<Q, A> delete(String path, Class<A> answer) {
-    return new ApiRoute<>("DELETE", path, answer, false);
+  static <Q, A> ApiRoute<Q, A> delete(String path, Class<A> responseType) {
+    return new ApiRoute<>("DELETE", path, responseType, false);
   }
 
   /**
@@ -46,14 +47,14 @@ public record ApiRoute<Q, A>(String method, String path, Class<A> answer, boolea
    *     {@code /} that could lead to another route
    */
   public ApiRoute<Q, A> of(Object... ids) {
-    String filled = path;
+    String resolvedPath = path;
     for (Object id : ids) {
-      if (!filled.contains(":") || !id.toString().matches("[A-Za-z0-9_-]+")) {
+      if (!resolvedPath.contains(":") || !id.toString().matches("[A-Za-z0-9_-]+")) {
         throw new IllegalArgumentException("%s does not take the id \"%s\"".formatted(path, id));
       }
-      filled = filled.replaceFirst(":\\w+", id.toString());
+      resolvedPath = resolvedPath.replaceFirst(":\\w+", id.toString());
     }
-    return new ApiRoute<>(method, filled, answer, repeatable);
+    return new ApiRoute<>(method, resolvedPath, responseType, repeatable);
   }
 
   /** The action's name in the audit log and in permissions, as {@code GET /v1/images}. */

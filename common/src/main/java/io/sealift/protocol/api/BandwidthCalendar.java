@@ -31,7 +31,7 @@ public record BandwidthCalendar(
    * How far ahead to search for a change of the rate. It is more than one week, because a change to
    * daylight saving time can skip a window once.
    */
-  private static final Duration SEARCHED = Duration.ofDays(15);
+  private static final Duration SEARCH_HORIZON = Duration.ofDays(15);
 
   /** The rate for some hours of each week. */
   public record RateWindow(WeeklyHours hours, long bytesPerSecond) {}
@@ -59,49 +59,51 @@ public record BandwidthCalendar(
 
   /** Returns when the rate changes next. Empty if it never does. */
   public Optional<Instant> nextChange(Instant now) {
-    ZoneId clocks = ZoneId.of(zone);
-    LocalDate today = LocalDate.ofInstant(now, clocks);
+    ZoneId zoneId = ZoneId.of(zone);
+    LocalDate today = LocalDate.ofInstant(now, zoneId);
     // When the clocks go back, a window can start or end twice. When they go forward, a start or
     // end in the skipped hour takes effect at the jump.
-    Stream<Instant> edges =
+    Stream<Instant> boundaries =
         today
             .minusDays(1)
-            .datesUntil(today.plusDays(SEARCHED.toDays()))
+            .datesUntil(today.plusDays(SEARCH_HORIZON.toDays()))
             .flatMap(
                 day ->
                     windows.stream()
                         .map(RateWindow::hours)
                         .flatMap(hours -> Stream.of(hours.from(), hours.from() + hours.minutes()))
                         .map(day.atStartOfDay()::plusMinutes))
-            .flatMap(edge -> clocks.getRules().getValidOffsets(edge).stream().map(edge::toInstant));
+            .flatMap(
+                boundary ->
+                    zoneId.getRules().getValidOffsets(boundary).stream().map(boundary::toInstant));
     return Stream.concat(
-            edges,
-            Stream.ofNullable(clocks.getRules().nextTransition(now))
+            boundaries,
+            Stream.ofNullable(zoneId.getRules().nextTransition(now))
                 .map(ZoneOffsetTransition::getInstant))
         .filter(now::isBefore)
         .sorted()
-        .filter(edge -> !rateAt(edge).equals(rateAt(now)))
+        .filter(boundary -> !rateAt(boundary).equals(rateAt(now)))
         .findFirst();
   }
 
   /** Returns a message for users if this calendar for receiving allows no transfers now. */
-  public Optional<String> whyOff(RegionId region, Instant now) {
+  public Optional<String> receiveOffReason(RegionId region, Instant now) {
     return offUntil(now, "its bandwidth limit is changed")
         .map(end -> "region %s receives nothing until %s".formatted(region, end));
   }
 
   /** Returns a message for users if this calendar for sending allows no transfers now. */
-  public Optional<String> whyNotSending(RegionId region, Instant now) {
+  public Optional<String> sendOffReason(RegionId region, Instant now) {
     return offUntil(now, "its send limit is changed")
         .map(end -> "region %s sends nothing until %s".formatted(region, end));
   }
 
-  private Optional<String> offUntil(Instant now, String never) {
+  private Optional<String> offUntil(Instant now, String fallbackText) {
     if (!isOffAt(now)) {
       return Optional.empty();
     }
     DateTimeFormatter format =
         DateTimeFormatter.ofPattern("EEE HH:mm VV", Locale.ENGLISH).withZone(ZoneId.of(zone));
-    return Optional.of(nextChange(now).map(format::format).orElse(never));
+    return Optional.of(nextChange(now).map(format::format).orElse(fallbackText));
   }
 }

@@ -53,15 +53,15 @@ public final class DiagnosisApi {
     /**
      * Converts a check's result to its JSON form.
      *
-     * @param shown turns the text and the remedy into strings. It must quote them if they come from
-     *     another machine, because they are then untrusted
+     * @param formatter turns the text and the remedy into strings. It must quote them if they come
+     *     from another machine, because they are then untrusted
      */
-    public static CheckJson of(CheckResult result, Function<UntrustedText, String> shown) {
+    public static CheckJson of(CheckResult result, Function<UntrustedText, String> formatter) {
       return new CheckJson(
           result.check(),
           OpenEnum.of(result.verdict()),
-          shown.apply(result.text()),
-          result.remedy().map(shown));
+          formatter.apply(result.text()),
+          result.remedy().map(formatter));
     }
   }
 

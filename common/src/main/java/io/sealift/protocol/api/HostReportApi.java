@@ -40,7 +40,7 @@ public final class HostReportApi {
       Optional<ProgramRelease> program) {
     /** Returns the error as a quotation that names the host, because the text is untrusted. */
     public Optional<String> quotedError() {
-      return error.map(text -> new UntrustedText(text).by("host " + host));
+      return error.map(text -> new UntrustedText(text).attributedTo("host " + host));
     }
   }
 

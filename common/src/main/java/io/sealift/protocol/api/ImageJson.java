@@ -71,7 +71,7 @@ public record ImageJson(
 
   /** Returns the image's digest with its boot facts. Empty if the image has failed. */
   public Optional<Build> build() {
-    return digest.map(known -> new Build(known, bootMode, architecture, platform));
+    return digest.map(imageDigest -> new Build(imageDigest, bootMode, architecture, platform));
   }
 
   /** Keeps the image from deletion, because the linked disk at this host and path reads it. */

@@ -15,12 +15,12 @@ import java.util.regex.Pattern;
  */
 public record ImageName(
     Optional<String> account, String name, Optional<String> version, Optional<String> digest) {
-  private static final Pattern FORM =
+  private static final Pattern PATTERN =
       Pattern.compile("(?:([^/]+)/)?([^/]+?)(?::([0-9]+|latest)|@([^/]*))?");
 
   /** Splits a text such as {@code acme/web:7} into its parts. Empty if it is not an image name. */
   public static Optional<ImageName> parse(String text) {
-    Matcher parts = FORM.matcher(text);
+    Matcher parts = PATTERN.matcher(text);
     if (!parts.matches()) {
       return Optional.empty();
     }
@@ -34,15 +34,15 @@ public record ImageName(
 
   /**
    * Whether an access key's scope covers the image {@code owner/name}. A scope entry without an
-   * account matches only images of {@code holder}, the account of the access key.
+   * account matches only images of {@code keyAccount}, the account of the access key.
    *
    * @param scope empty for all names
    */
   public static boolean isInScope(
-      List<String> scope, AccountId holder, AccountId owner, String name) {
+      List<String> scope, AccountId keyAccount, AccountId owner, String name) {
     return scope.isEmpty()
         || scope.contains(owner + "/" + name)
-        || (owner.equals(holder) && scope.contains(name));
+        || (owner.equals(keyAccount) && scope.contains(name));
   }
 
   /**

@@ -74,11 +74,11 @@ public record ImportRequest(
   }
 
   /**
-   * Returns the build that this request imports: the image digest {@code ofDisks}, with the
+   * Returns the build that this request imports: the image digest {@code imageDigest}, with the
    * request's boot mode, architecture and platform.
    */
-  public Build build(ImageDigest ofDisks) {
-    return new Build(ofDisks, bootMode, architecture, platform);
+  public Build build(ImageDigest imageDigest) {
+    return new Build(imageDigest, bootMode, architecture, platform);
   }
 
   /**

@@ -83,10 +83,10 @@ public final class JobApi {
    *     to end; by default 0
    */
   public record JobWait(Optional<Integer> waitMillis) {
-    private static final int MOST = 1_000;
+    private static final int MAX_WAIT_MILLIS = 1_000;
 
     public JobWait {
-      if (waitMillis.filter(millis -> millis < 0 || millis > MOST).isPresent()) {
+      if (waitMillis.filter(millis -> millis < 0 || millis > MAX_WAIT_MILLIS).isPresent()) {
         throw new IllegalArgumentException(
             "waitMillis: must be 0 to 1000, not " + waitMillis.get());
       }
@@ -145,8 +145,8 @@ public final class JobApi {
           .build();
     }
 
-    public PlannedTarget checked(KeyCheck check, Optional<TargetProblem> found) {
-      return withKeyCheck(Optional.of(OpenEnum.of(check))).withProblem(found);
+    public PlannedTarget withKeyCheckResult(KeyCheck check, Optional<TargetProblem> targetProblem) {
+      return withKeyCheck(Optional.of(OpenEnum.of(check))).withProblem(targetProblem);
     }
   }
 

@@ -18,8 +18,8 @@ public record ListFilter(Map<String, String> parameters) {
     return with("name", name);
   }
 
-  public ListFilter search(String part) {
-    return with("search", part);
+  public ListFilter search(String term) {
+    return with("search", term);
   }
 
   /**
@@ -31,8 +31,8 @@ public record ListFilter(Map<String, String> parameters) {
   }
 
   /** Limits the response to this many of the newest versions of each image name. */
-  public ListFilter versions(int newest) {
-    return with("versions", newest);
+  public ListFilter versions(int count) {
+    return with("versions", count);
   }
 
   /** Selects one version of an image name. Release 0.1.0 refuses this parameter. */
@@ -48,12 +48,12 @@ public record ListFilter(Map<String, String> parameters) {
     return with("allAccounts", true);
   }
 
-  public ListFilter offset(int skipped) {
-    return with("offset", skipped);
+  public ListFilter offset(int offset) {
+    return with("offset", offset);
   }
 
-  public ListFilter limit(Object most) {
-    return with("limit", most);
+  public ListFilter limit(Object max) {
+    return with("limit", max);
   }
 
   /**
@@ -61,8 +61,8 @@ public record ListFilter(Map<String, String> parameters) {
    * option.
    */
   public ListFilter with(String name, Object value) {
-    Map<String, String> more = new TreeMap<>(parameters);
-    more.put(name, value.toString());
-    return new ListFilter(more);
+    Map<String, String> updated = new TreeMap<>(parameters);
+    updated.put(name, value.toString());
+    return new ListFilter(updated);
   }
 }

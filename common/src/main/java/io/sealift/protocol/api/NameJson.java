@@ -63,7 +63,7 @@ public record NameJson(
       Optional<VersionCost> versionCost,
       Optional<List<RegionId>> pilots,
       Optional<Long> releaseAfterSeconds) {
-    public static final long USUAL_WAIT_SECONDS = 24 * 3600;
+    public static final long DEFAULT_WAIT_SECONDS = 24 * 3600;
   }
 
   /**
@@ -104,15 +104,16 @@ public record NameJson(
   public record TrustedKey(String fingerprint, String key, Optional<String> name) {}
 
   /**
-   * Returns a copy in which {@code change} is applied to every suggested command ({@link Remedy})
+   * Returns a copy in which {@code mapper} is applied to every suggested command ({@link Remedy})
    * of the versions.
    */
-  public NameJson mapRemedies(UnaryOperator<Remedy> change) {
-    UnaryOperator<VersionJson.VersionCopy> ofCopy =
-        copy -> copy.withRemedy(copy.remedy().map(change));
+  public NameJson mapRemedies(UnaryOperator<Remedy> mapper) {
+    UnaryOperator<VersionJson.VersionCopy> copyMapper =
+        copy -> copy.withRemedy(copy.remedy().map(mapper));
     return withVersions(
         versions.stream()
-            .map(each -> each.withRegions(each.regions().stream().map(ofCopy).toList()))
+            .map(
+                version -> version.withRegions(version.regions().stream().map(copyMapper).toList()))
             .toList());
   }
 }

@@ -14,18 +14,18 @@ public record OpenEnum<T>(@JsonValue String text) {
   @JsonCreator
   public OpenEnum {}
 
-  public static <T> OpenEnum<T> of(T known) {
-    return new OpenEnum<>(known.toString());
+  public static <T> OpenEnum<T> of(T value) {
+    return new OpenEnum<>(value.toString());
   }
 
-  public boolean is(T known) {
-    return text.equals(known.toString());
+  public boolean is(T value) {
+    return text.equals(value.toString());
   }
 
   @SafeVarargs
-  public final boolean isAnyOf(T... known) {
-    for (T each : known) {
-      if (is(each)) {
+  public final boolean isAnyOf(T... values) {
+    for (T value : values) {
+      if (is(value)) {
         return true;
       }
     }

@@ -41,27 +41,28 @@ public record Problem(
    * The maximum length of {@link #message}, in characters. It is chosen so that {@link #firstLine}
    * fits into 80 columns, if the formatted time has 16 characters.
    */
-  public static final int MAX_MESSAGE = 47;
+  public static final int MAX_MESSAGE_LENGTH = 47;
 
   /**
    * Returns a line such as {@code Problem: shop is offline since 08:50}.
    *
-   * @param times formats the time at which the problem began
+   * @param timeFormatter formats the time at which the problem began
    */
-  public String firstLine(Function<Instant, String> times) {
+  public String firstLine(Function<Instant, String> timeFormatter) {
     return "%s: %s since %s."
-        .formatted(needsPerson() ? "Problem" : "Warning", message, times.apply(since));
+        .formatted(needsPerson() ? "Problem" : "Warning", message, timeFormatter.apply(since));
   }
 
   /**
    * Returns {@link #detail}, followed by "It waits until TIME." if {@link #until} is present. Empty
    * if both are absent.
    *
-   * @param times formats that time
+   * @param timeFormatter formats that time
    */
-  public Optional<String> explanation(Function<Instant, String> times) {
-    Optional<String> wait = until.map(end -> "It waits until " + times.apply(end) + ".");
-    return Stream.concat(detail.stream(), wait.stream()).reduce((a, b) -> a + " " + b);
+  public Optional<String> explanation(Function<Instant, String> timeFormatter) {
+    Optional<String> waitSentence =
+        until.map(end -> "It waits until " + timeFormatter.apply(end) + ".");
+    return Stream.concat(detail.stream(), waitSentence.stream()).reduce((a, b) -> a + " " + b);
   }
 
   /**
@@ -91,8 +92,8 @@ public record Problem(
      * Formats this consequence for display below its problem, for example {@code web:3 waits for it
      * until tomorrow 08:50}.
      */
-    public String line(Function<Instant, String> times) {
-      return message + until.map(end -> " until " + times.apply(end)).orElse("") + ".";
+    public String line(Function<Instant, String> timeFormatter) {
+      return message + until.map(end -> " until " + timeFormatter.apply(end)).orElse("") + ".";
     }
   }
 

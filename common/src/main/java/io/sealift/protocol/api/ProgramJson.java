@@ -31,15 +31,15 @@ public record ProgramJson(String version, String date, OpenEnum<ProgramAge> age)
   }
 
   private static ProgramAge ageOf(ProgramRelease program) {
-    ProgramRelease own = ProgramRelease.CURRENT;
-    if (own.version().isNewerThan(program.version())) {
-      return program.isTooOldFor(own) ? ProgramAge.TOO_OLD : ProgramAge.OLDER;
+    ProgramRelease current = ProgramRelease.CURRENT;
+    if (current.version().isNewerThan(program.version())) {
+      return program.isTooOldFor(current) ? ProgramAge.TOO_OLD : ProgramAge.OLDER;
     }
-    return program.version().isNewerThan(own.version()) ? ProgramAge.NEWER : ProgramAge.SAME;
+    return program.version().isNewerThan(current.version()) ? ProgramAge.NEWER : ProgramAge.SAME;
   }
 
   /** Returns the release for display, as {@code 0.1.0} or {@code 0.1.0 (too old)}. */
-  public String words() {
+  public String displayText() {
     return version + (age.is(ProgramAge.TOO_OLD) ? " (too old)" : "");
   }
 }

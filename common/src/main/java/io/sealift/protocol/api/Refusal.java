@@ -77,8 +77,8 @@ public record Refusal(
         reason, field, List.of(details).stream().map(String::valueOf).toList(), Optional.empty());
   }
 
-  public Refusal with(Remedy command) {
-    return new Refusal(reason, field, details, Optional.of(command));
+  public Refusal with(Remedy newRemedy) {
+    return new Refusal(reason, field, details, Optional.of(newRemedy));
   }
 
   public Code code() {
@@ -93,6 +93,6 @@ public record Refusal(
   /** Returns one line for people: the field, the text and the remedy. */
   public String message() {
     String line = field.isEmpty() ? text() : field + ": " + text();
-    return remedy.map(command -> command.after(line)).orElse(line);
+    return remedy.map(command -> command.appendTo(line)).orElse(line);
   }
 }

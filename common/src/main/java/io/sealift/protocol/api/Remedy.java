@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 public record Remedy(String purpose, String command, List<String> arguments) {
   /** The option with which an administrator acts for another account. */
-  public static final String ACCOUNT = "--account";
+  public static final String ACCOUNT_OPTION = "--account";
 
   /**
    * A regular expression for the commands that only an image's owner runs. It lacks {@code copy}
@@ -46,8 +46,9 @@ public record Remedy(String purpose, String command, List<String> arguments) {
    * given options.
    */
   public static Remedy restore(String purpose, String... options) {
-    Stream<String> needed = Stream.of("FILE", "--recovery-key", "KEYFILE");
-    return new Remedy(purpose, "restore", Stream.concat(needed, Stream.of(options)).toList());
+    Stream<String> requiredArguments = Stream.of("FILE", "--recovery-key", "KEYFILE");
+    return new Remedy(
+        purpose, "restore", Stream.concat(requiredArguments, Stream.of(options)).toList());
   }
 
   /** Whether a command, such as {@code image repair}, accepts the option {@code --account}. */
@@ -60,18 +61,20 @@ public record Remedy(String purpose, String command, List<String> arguments) {
    * for the owner. Commands that do not take the option stay unchanged.
    */
   public Remedy forAccount(Object owner) {
-    if (!takesAccount(command) || arguments.contains(ACCOUNT)) {
+    if (!takesAccount(command) || arguments.contains(ACCOUNT_OPTION)) {
       return this;
     }
     return of(
-        purpose, command, Stream.concat(arguments.stream(), Stream.of(ACCOUNT, owner)).toArray());
+        purpose,
+        command,
+        Stream.concat(arguments.stream(), Stream.of(ACCOUNT_OPTION, owner)).toArray());
   }
 
   /**
    * Returns {@code TEXT; PURPOSE: sealift COMMAND ARGUMENTS}, for outputs that have no separate
    * field for a suggested command.
    */
-  public String after(String text) {
+  public String appendTo(String text) {
     return "%s; %s: sealift %s %s"
         .formatted(text, purpose, command, String.join(" ", arguments))
         .stripTrailing();

@@ -16,7 +16,7 @@ public record SignatureJson(
     String signer, Optional<String> signerName, String text, String signature) {
 
   /** Returns the signer for display: the key's name, if known, and its fingerprint. */
-  public String words() {
+  public String displayText() {
     return signerName.map(name -> "%s (%s)".formatted(name, signer)).orElse(signer);
   }
 }

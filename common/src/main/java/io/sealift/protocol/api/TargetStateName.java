@@ -18,7 +18,7 @@ public enum TargetStateName {
    * Returns the constant for the class that represents a target's state in the journal. They are
    * matched by the class's JSON type name, in upper case.
    */
-  public static TargetStateName of(Class<?> typeOfState) {
-    return valueOf(StrictJson.nameOf(typeOfState).toUpperCase(Locale.ROOT).replace('-', '_'));
+  public static TargetStateName of(Class<?> stateClass) {
+    return valueOf(StrictJson.nameOf(stateClass).toUpperCase(Locale.ROOT).replace('-', '_'));
   }
 }

@@ -22,11 +22,12 @@ import java.util.stream.Stream;
  * @param minutes the duration in wall-clock minutes, 1 to 1440
  */
 public record WeeklyHours(@JsonValue String text, Set<DayOfWeek> days, int from, int minutes) {
-  private static final List<String> DAYS = List.of("mon", "tue", "wed", "thu", "fri", "sat", "sun");
-  private static final int DAY = 24 * 60;
-  private static final String TIME = "((?:[01]?\\d|2[0-3]):[0-5]\\d";
-  private static final Pattern FORM =
-      Pattern.compile("([a-z,-]{3,60})? ?(?:" + TIME + ")-" + TIME + "|24:00))?");
+  private static final List<String> DAY_NAMES =
+      List.of("mon", "tue", "wed", "thu", "fri", "sat", "sun");
+  private static final int MINUTES_PER_DAY = 24 * 60;
+  private static final String TIME_REGEX = "((?:[01]?\\d|2[0-3]):[0-5]\\d";
+  private static final Pattern PATTERN =
+      Pattern.compile("([a-z,-]{3,60})? ?(?:" + TIME_REGEX + ")-" + TIME_REGEX + "|24:00))?");
 
   /**
    * Parses days, hours, or both, such as {@code mon-fri 08:00-18:00}.
@@ -34,49 +35,50 @@ public record WeeklyHours(@JsonValue String text, Set<DayOfWeek> days, int from,
    * @throws IllegalArgumentException for any other text
    */
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-  public static WeeklyHours parse(String given) {
-    String text = given.strip().toLowerCase(Locale.ROOT);
-    Matcher parts = FORM.matcher(text);
+  public static WeeklyHours parse(String input) {
+    String text = input.strip().toLowerCase(Locale.ROOT);
+    Matcher parts = PATTERN.matcher(text);
     if (text.isEmpty() || !parts.matches()) {
       throw malformed();
     }
-    int from = parts.group(2) == null ? 0 : minute(parts.group(2));
-    int until = parts.group(3) == null ? DAY : minute(parts.group(3));
+    int from = parts.group(2) == null ? 0 : parseMinuteOfDay(parts.group(2));
+    int until = parts.group(3) == null ? MINUTES_PER_DAY : parseMinuteOfDay(parts.group(3));
     if (from == until) {
       throw new IllegalArgumentException("must not start and end at the same time");
     }
     return new WeeklyHours(
         text,
-        days(Objects.requireNonNullElse(parts.group(1), "mon-sun")),
+        parseDays(Objects.requireNonNullElse(parts.group(1), "mon-sun")),
         from,
-        until > from ? until - from : until - from + DAY);
+        until > from ? until - from : until - from + MINUTES_PER_DAY);
   }
 
   /**
    * Wraps the text without parsing it, for a client that only displays it. A newer release may
    * allow forms that this one cannot parse.
    */
-  public static WeeklyHours onlyText(String text) {
+  public static WeeklyHours unparsed(String text) {
     return new WeeklyHours(text, Set.of(), 0, 0);
   }
 
-  private static int minute(String time) {
+  private static int parseMinuteOfDay(String time) {
     int colon = time.indexOf(':');
     return Integer.parseInt(time.substring(0, colon)) * 60
         + Integer.parseInt(time.substring(colon + 1));
   }
 
-  private static Set<DayOfWeek> days(String list) {
+  private static Set<DayOfWeek> parseDays(String list) {
     Set<DayOfWeek> days = new HashSet<>();
     for (String range : list.split(",", -1)) {
-      List<Integer> ends = Stream.of(range.split("-", 2)).map(DAYS::indexOf).toList();
-      if (ends.contains(-1)) {
+      List<Integer> bounds = Stream.of(range.split("-", 2)).map(DAY_NAMES::indexOf).toList();
+      if (bounds.contains(-1)) {
         throw malformed();
       }
-      for (int more = Math.floorMod(ends.get(ends.size() - 1) - ends.get(0), DAYS.size());
-          more >= 0;
-          more--) {
-        days.add(DayOfWeek.of(ends.get(0) + 1).plus(more));
+      for (int offset =
+              Math.floorMod(bounds.get(bounds.size() - 1) - bounds.get(0), DAY_NAMES.size());
+          offset >= 0;
+          offset--) {
+        days.add(DayOfWeek.of(bounds.get(0) + 1).plus(offset));
       }
     }
     return Set.copyOf(days);

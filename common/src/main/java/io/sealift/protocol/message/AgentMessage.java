@@ -21,43 +21,43 @@ import java.util.stream.Stream;
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 public sealed interface AgentMessage extends MessageFromRegion {
   /** The heartbeat timeout for a busy agent, which sends a heartbeat every two seconds. */
-  Duration SILENCE = Duration.ofSeconds(8);
+  Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(8);
 
   /**
    * How long after its heartbeat timeout a site counts as reconnecting, and not yet as offline. So
    * a busy site is offline after a minute of silence.
    */
-  Duration RECONNECT = Duration.ofMinutes(1).minus(SILENCE);
+  Duration RECONNECT_GRACE = Duration.ofMinutes(1).minus(HEARTBEAT_TIMEOUT);
 
   /**
    * The heartbeat interval of a resting (idle) agent. It is below the two minutes after which NAT
    * routers drop idle connections.
    */
-  Duration REST = Duration.ofMinutes(1);
+  Duration RESTING_HEARTBEAT_INTERVAL = Duration.ofMinutes(1);
 
   /**
    * The heartbeat timeout for a resting (idle) agent. It is long enough to tolerate one lost
    * heartbeat.
    */
-  Duration RESTING_SILENCE = Duration.ofSeconds(150);
+  Duration RESTING_HEARTBEAT_TIMEOUT = Duration.ofSeconds(150);
 
   /**
    * How often a resting (idle) agent repeats a status message that has not changed, such as its
    * certificate or a failed link probe.
    */
-  Duration RESTING_REPEAT = Duration.ofHours(1);
+  Duration RESTING_REPEAT_INTERVAL = Duration.ofHours(1);
 
   /**
    * The seconds of silence after which other agents treat an agent as gone. The timeout is long
    * enough to tolerate a short outage.
    */
-  int ADDRESS_SILENCE_SECONDS = 75;
+  int ADDRESS_TIMEOUT_SECONDS = 75;
 
   /**
    * How many rate-limited attempts an agent may run in addition to those in its regular slots. They
    * mostly wait, so they need memory but little processor time.
    */
-  int LIMITED_BESIDE_SLOTS = 3;
+  int EXTRA_RATE_LIMITED_ATTEMPTS = 3;
 
   AgentId agentId();
 
@@ -134,11 +134,11 @@ public sealed interface AgentMessage extends MessageFromRegion {
      * Returns the heartbeat timeout: the agent is considered gone unless it registers again within
      * this time.
      */
-    public Duration silence() {
-      return resting ? RESTING_SILENCE : SILENCE;
+    public Duration heartbeatTimeout() {
+      return resting ? RESTING_HEARTBEAT_TIMEOUT : HEARTBEAT_TIMEOUT;
     }
 
-    public QualifiedAgentId name() {
+    public QualifiedAgentId qualifiedId() {
       return new QualifiedAgentId(region, agentId);
     }
   }
@@ -152,7 +152,7 @@ public sealed interface AgentMessage extends MessageFromRegion {
    */
   record StoreOffered(AgentId agentId, RegionId region, Optional<StoreIdentity> store, Instant at)
       implements AgentMessage {
-    public QualifiedAgentId name() {
+    public QualifiedAgentId qualifiedId() {
       return new QualifiedAgentId(region, agentId);
     }
   }
@@ -218,13 +218,14 @@ public sealed interface AgentMessage extends MessageFromRegion {
       Optional<String> unsavedViewId,
       Optional<List<Integer>> missingPages)
       implements AgentMessage {
-    public static final int PAGES = 256;
+    public static final int PAGE_COUNT = 256;
     public static final int MAX_ACCESS_KEYS = 100;
     private static final int MAX_CHARACTERS = 128;
 
     public ViewApplied {
       List<Integer> pages = missingPages.orElse(List.of());
-      if (pages.size() > PAGES || pages.stream().anyMatch(page -> page < 0 || page >= PAGES)) {
+      if (pages.size() > PAGE_COUNT
+          || pages.stream().anyMatch(page -> page < 0 || page >= PAGE_COUNT)) {
         throw new IllegalArgumentException("a view has the pages 0 to 255");
       }
       if (usedAccessKeys.size() > MAX_ACCESS_KEYS

@@ -18,54 +18,55 @@ import java.util.TreeMap;
 /**
  * The last registration of each agent, and its time. An attacker with an agent's credentials could
  * register any number of names. Each name costs memory in every reader. So a region has at most
- * {@value #MOST_OF_REGION} agents. A further one is accepted only when another one has been silent
- * for a minute. Safe for use by many threads.
+ * {@value #MAX_AGENTS_PER_REGION} agents. A further one is accepted only when another one has been
+ * silent for a minute. Safe for use by many threads.
  */
 public class AgentRegistry {
   /** The most agents in one region. It is Kafka's limit for the members of a share group. */
-  public static final int MOST_OF_REGION = 1000;
+  public static final int MAX_AGENTS_PER_REGION = 1000;
 
-  private static final Duration SILENCE = Duration.ofMinutes(1);
+  private static final Duration EVICTION_TIMEOUT = Duration.ofMinutes(1);
 
   // The agents of each region, ordered by the time of their last registration.
-  private final Map<RegionId, Map<AgentId, LastRegistration>> regions = new TreeMap<>();
+  private final Map<RegionId, Map<AgentId, LastRegistration>> agentsByRegion = new TreeMap<>();
 
   /**
    * For each region that was removed or got a new machine, the time before which its agents'
    * registrations are ignored.
    */
-  private final Map<RegionId, Instant> admitted = new HashMap<>();
+  private final Map<RegionId, Instant> admittedSince = new HashMap<>();
 
-  private final Map<RegionId, UpgradeNeeded> unusable = new HashMap<>();
+  private final Map<RegionId, UpgradeNeeded> upgradesNeeded = new HashMap<>();
 
   private record UpgradeNeeded(String reason, Instant at) {}
 
   /**
    * An agent's last registration, which is also its heartbeat.
    *
-   * @param silence the heartbeat timeout: how long after {@code at} the agent still counts as alive
+   * @param heartbeatTimeout the heartbeat timeout: how long after {@code at} the agent still counts
+   *     as alive
    */
-  public record LastRegistration(AgentRegistered agent, Instant at, Duration silence) {
+  public record LastRegistration(AgentRegistered agent, Instant at, Duration heartbeatTimeout) {
     public boolean isAlive(Instant now) {
-      return isWithin(silence, now);
+      return isWithin(heartbeatTimeout, now);
     }
 
     /**
-     * Whether the last registration is within {@code lately} of now, in either direction. A
+     * Whether the last registration is within {@code window} of now, in either direction. A
      * registration can be in the future if the clock was set back.
      */
-    public boolean isWithin(Duration lately, Instant now) {
-      return Duration.between(at, now).abs().compareTo(lately) <= 0;
+    public boolean isWithin(Duration window, Instant now) {
+      return Duration.between(at, now).abs().compareTo(window) <= 0;
     }
   }
 
   public synchronized void recordRegistration(AgentRegistered agent, Instant at) {
-    unusable.remove(agent.region());
-    Map<AgentId, LastRegistration> known =
-        regions.computeIfAbsent(agent.region(), region -> new LinkedHashMap<>());
-    boolean isKnown = known.remove(agent.agentId()) != null;
-    if (isKnown || hasRoom(known, at)) {
-      known.put(agent.agentId(), new LastRegistration(agent, at, agent.silence()));
+    upgradesNeeded.remove(agent.region());
+    Map<AgentId, LastRegistration> registrations =
+        agentsByRegion.computeIfAbsent(agent.region(), region -> new LinkedHashMap<>());
+    boolean isKnown = registrations.remove(agent.agentId()) != null;
+    if (isKnown || tryMakeRoom(registrations, at)) {
+      registrations.put(agent.agentId(), new LastRegistration(agent, at, agent.heartbeatTimeout()));
     }
   }
 
@@ -74,9 +75,9 @@ public class AgentRegistry {
    * the need for an upgrade instead of an offline region.
    */
   public synchronized void recordNewerRelease(
-      RegionId region, NewerReleaseException why, Instant at) {
-    String reason = "for region %s, the head office %s".formatted(region, why.getMessage());
-    unusable.put(region, new UpgradeNeeded(reason, at));
+      RegionId region, NewerReleaseException cause, Instant at) {
+    String reason = "for region %s, the head office %s".formatted(region, cause.getMessage());
+    upgradesNeeded.put(region, new UpgradeNeeded(reason, at));
   }
 
   /**
@@ -84,22 +85,25 @@ public class AgentRegistry {
    * messages that this release cannot read.
    */
   public synchronized Optional<String> needsUpgrade(RegionId region, Instant now) {
-    return Optional.ofNullable(unusable.get(region))
-        .filter(last -> admits(region, last.at()))
+    return Optional.ofNullable(upgradesNeeded.get(region))
+        .filter(upgrade -> admits(region, upgrade.at()))
         .filter(
-            last ->
-                Duration.between(last.at(), now).abs().compareTo(AgentMessage.RESTING_SILENCE) <= 0)
+            upgrade ->
+                Duration.between(upgrade.at(), now)
+                        .abs()
+                        .compareTo(AgentMessage.RESTING_HEARTBEAT_TIMEOUT)
+                    <= 0)
         .map(UpgradeNeeded::reason);
   }
 
-  private static boolean hasRoom(Map<AgentId, LastRegistration> known, Instant now) {
-    if (known.size() < MOST_OF_REGION) {
+  private static boolean tryMakeRoom(Map<AgentId, LastRegistration> registrations, Instant now) {
+    if (registrations.size() < MAX_AGENTS_PER_REGION) {
       return true;
     }
-    LastRegistration longestSilent = known.values().iterator().next();
-    boolean isGone = !longestSilent.isWithin(SILENCE, now) && !longestSilent.isAlive(now);
+    LastRegistration longestSilent = registrations.values().iterator().next();
+    boolean isGone = !longestSilent.isWithin(EVICTION_TIMEOUT, now) && !longestSilent.isAlive(now);
     if (isGone) {
-      known.remove(longestSilent.agent().agentId());
+      registrations.remove(longestSilent.agent().agentId());
     }
     return isGone;
   }
@@ -108,14 +112,15 @@ public class AgentRegistry {
    * Records that an agent does not answer, by backdating its last registration to {@code time}. Its
    * next registration undoes this.
    */
-  public synchronized void silentSince(QualifiedAgentId agent, Instant time) {
-    Map<AgentId, LastRegistration> known = regions.getOrDefault(agent.region(), new HashMap<>());
-    known.computeIfPresent(
+  public synchronized void markSilentSince(QualifiedAgentId agent, Instant time) {
+    Map<AgentId, LastRegistration> registrations =
+        agentsByRegion.getOrDefault(agent.region(), new HashMap<>());
+    registrations.computeIfPresent(
         agent.agentId(),
-        (id, heard) ->
-            heard.at().isAfter(time)
-                ? new LastRegistration(heard.agent(), time, heard.silence())
-                : heard);
+        (id, registration) ->
+            registration.at().isAfter(time)
+                ? new LastRegistration(registration.agent(), time, registration.heartbeatTimeout())
+                : registration);
   }
 
   /**
@@ -128,37 +133,41 @@ public class AgentRegistry {
     List<LastRegistration> resting =
         of(region).stream()
             .filter(
-                heard -> heard.silence().equals(AgentMessage.RESTING_SILENCE) && heard.isAlive(now))
+                registration ->
+                    registration.heartbeatTimeout().equals(AgentMessage.RESTING_HEARTBEAT_TIMEOUT)
+                        && registration.isAlive(now))
             .toList();
-    for (LastRegistration heard : resting) {
-      Duration silence = Duration.between(heard.at(), now).plus(AgentMessage.SILENCE);
-      regions
+    for (LastRegistration registration : resting) {
+      Duration heartbeatTimeout =
+          Duration.between(registration.at(), now).plus(AgentMessage.HEARTBEAT_TIMEOUT);
+      agentsByRegion
           .getOrDefault(region, new HashMap<>())
           .replace(
-              heard.agent().agentId(), new LastRegistration(heard.agent(), heard.at(), silence));
+              registration.agent().agentId(),
+              new LastRegistration(registration.agent(), registration.at(), heartbeatTimeout));
     }
     return !resting.isEmpty();
   }
 
   /** Marks the region as removed, so that all registrations of its agents are ignored. */
-  public synchronized void removed(RegionId region) {
-    admitted.put(region, Instant.MAX);
+  public synchronized void markRemoved(RegionId region) {
+    admittedSince.put(region, Instant.MAX);
   }
 
   /**
    * Records that a removed region was added again under the same name. Its agents' registrations
    * count again from {@code at} on.
    */
-  public synchronized void added(RegionId region, Instant at) {
-    admitted.replace(region, Instant.MAX, at);
+  public synchronized void markAdded(RegionId region, Instant at) {
+    admittedSince.replace(region, Instant.MAX, at);
   }
 
   /**
    * Records that the region's machine was replaced at {@code at}. Earlier messages of the region
    * come from the old machine, and are ignored from now on.
    */
-  public synchronized void replaced(RegionId region, Instant at) {
-    admitted.put(region, at);
+  public synchronized void markReplaced(RegionId region, Instant at) {
+    admittedSince.put(region, at);
   }
 
   /**
@@ -167,16 +176,19 @@ public class AgentRegistry {
    * were ignored stay ignored.
    */
   protected synchronized void correctAdmissions(Instant now) {
-    for (RegionId region : List.copyOf(admitted.keySet())) {
+    for (RegionId region : List.copyOf(admittedSince.keySet())) {
       if (!isRemoved(region) && !admits(region, now)) {
-        regions.getOrDefault(region, new HashMap<>()).values().removeIf(heard -> !counts(heard));
-        admitted.put(region, now);
+        agentsByRegion
+            .getOrDefault(region, new HashMap<>())
+            .values()
+            .removeIf(registration -> !isAdmitted(registration));
+        admittedSince.put(region, now);
       }
     }
   }
 
   public synchronized boolean isRemoved(RegionId region) {
-    return Instant.MAX.equals(admitted.get(region));
+    return Instant.MAX.equals(admittedSince.get(region));
   }
 
   /**
@@ -184,40 +196,44 @@ public class AgentRegistry {
    * region's removal, or the replacement of its machine, are ignored.
    */
   public synchronized boolean admits(RegionId region, Instant at) {
-    return !at.isBefore(admitted.getOrDefault(region, Instant.MIN));
+    return !at.isBefore(admittedSince.getOrDefault(region, Instant.MIN));
   }
 
-  private boolean counts(LastRegistration heard) {
-    return admits(heard.agent().region(), heard.at());
+  private boolean isAdmitted(LastRegistration registration) {
+    return admits(registration.agent().region(), registration.at());
   }
 
-  public synchronized void left(QualifiedAgentId agent) {
-    unusable.remove(agent.region());
-    Optional.ofNullable(regions.get(agent.region())).ifPresent(all -> all.remove(agent.agentId()));
+  public synchronized void unregister(QualifiedAgentId agent) {
+    upgradesNeeded.remove(agent.region());
+    Optional.ofNullable(agentsByRegion.get(agent.region()))
+        .ifPresent(registrations -> registrations.remove(agent.agentId()));
   }
 
   public synchronized Optional<LastRegistration> find(QualifiedAgentId agent) {
-    return Optional.ofNullable(regions.getOrDefault(agent.region(), Map.of()).get(agent.agentId()))
-        .filter(this::counts);
+    return Optional.ofNullable(
+            agentsByRegion.getOrDefault(agent.region(), Map.of()).get(agent.agentId()))
+        .filter(this::isAdmitted);
   }
 
   /** The regions that have had an agent. */
   public synchronized List<RegionId> regions() {
-    return List.copyOf(regions.keySet());
+    return List.copyOf(agentsByRegion.keySet());
   }
 
   /** Lists the region's agents, including silent ones. */
   public synchronized List<LastRegistration> of(RegionId region) {
-    return regions.getOrDefault(region, Map.of()).values().stream().filter(this::counts).toList();
+    return agentsByRegion.getOrDefault(region, Map.of()).values().stream()
+        .filter(this::isAdmitted)
+        .toList();
   }
 
   /**
-   * Lists the region's agents whose last registration is within {@code lately} of {@code now},
+   * Lists the region's agents whose last registration is within {@code window} of {@code now},
    * ordered by id.
    */
-  public List<AgentRegistered> heardWithin(Duration lately, RegionId region, Instant now) {
+  public List<AgentRegistered> seenWithin(Duration window, RegionId region, Instant now) {
     return of(region).stream()
-        .filter(heard -> heard.isWithin(lately, now))
+        .filter(registration -> registration.isWithin(window, now))
         .map(LastRegistration::agent)
         .sorted(Comparator.comparing(AgentRegistered::agentId))
         .toList();
@@ -225,9 +241,9 @@ public class AgentRegistry {
 
   /** Lists the agents of all regions, including silent ones, ordered by id. */
   public synchronized List<AgentRegistered> all() {
-    return regions.values().stream()
+    return agentsByRegion.values().stream()
         .flatMap(agents -> agents.values().stream())
-        .filter(this::counts)
+        .filter(this::isAdmitted)
         .map(LastRegistration::agent)
         .sorted(
             Comparator.comparing(AgentRegistered::agentId).thenComparing(AgentRegistered::region))

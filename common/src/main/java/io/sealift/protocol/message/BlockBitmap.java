@@ -28,19 +28,19 @@ public final class BlockBitmap {
    *     names a block outside the segment
    */
   public static BitSet parse(String text, int blockCount) throws MessageFormatException {
-    int expected = bytesFor(blockCount);
-    if (!text.matches("[0-9a-fA-F]{%d}".formatted(2 * expected))) {
+    int expectedBytes = bytesFor(blockCount);
+    if (!text.matches("[0-9a-fA-F]{%d}".formatted(2 * expectedBytes))) {
       throw new MessageFormatException(
-          "the bitmap of blocks must have %d hexadecimal digits".formatted(2 * expected));
+          "the bitmap of blocks must have %d hexadecimal digits".formatted(2 * expectedBytes));
     }
-    BitSet blocks = bits(text);
+    BitSet blocks = toBitSet(text);
     if (blocks.isEmpty() || blocks.length() > blockCount) {
       throw new MessageFormatException("the bitmap of blocks must name blocks of the segment");
     }
     return blocks;
   }
 
-  static BitSet bits(String text) {
+  static BitSet toBitSet(String text) {
     byte[] bytes = HexFormat.of().parseHex(text);
     BitSet bits = new BitSet(8 * bytes.length);
     for (int bit = 0; bit < 8 * bytes.length; bit++) {

@@ -36,8 +36,8 @@ public record CheckResult(
         check, Verdict.FAILED, new UntrustedText(text), Optional.of(new UntrustedText(remedy)));
   }
 
-  public static CheckResult notChecked(String check, String why) {
-    return new CheckResult(check, Verdict.NOT_CHECKED, new UntrustedText(why), Optional.empty());
+  public static CheckResult notChecked(String check, String reason) {
+    return new CheckResult(check, Verdict.NOT_CHECKED, new UntrustedText(reason), Optional.empty());
   }
 
   public boolean hasFailed() {

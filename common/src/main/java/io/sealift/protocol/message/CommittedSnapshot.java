@@ -25,7 +25,7 @@ public record CommittedSnapshot(
    * The extra stored bytes that {@link #fits} tolerates for the manifest and the block tables. On a
    * tiny disk, these can be larger than the data.
    */
-  private static final long SPARE_BYTES = 16 << 20;
+  private static final long OVERHEAD_BYTES = 16 << 20;
 
   public CommittedSnapshot {
     if (!Hex.hasDigits(manifestDigest, 64)) {
@@ -53,25 +53,25 @@ public record CommittedSnapshot(
       Collection<SegmentReceipt> segments,
       String manifestDigest,
       long manifestBytes) {
-    BitSet data = new BitSet();
+    BitSet segmentsWithData = new BitSet();
     long plainBytes = 0;
     long storedBytes = manifestBytes;
     for (SegmentReceipt receipt : segments) {
-      data.set(receipt.segment());
+      segmentsWithData.set(receipt.segment());
       plainBytes += receipt.plainBytes();
       storedBytes += receipt.storedBytes();
     }
     return new CommittedSnapshot(
         snapshotId,
         manifestDigest,
-        BlockBitmap.format(data, geometry.segmentCount()),
+        BlockBitmap.format(segmentsWithData, geometry.segmentCount()),
         plainBytes,
         storedBytes);
   }
 
   /** Returns the segments that hold data. */
   public BitSet segments() {
-    return BlockBitmap.bits(dataSegments);
+    return BlockBitmap.toBitSet(dataSegments);
   }
 
   /**
@@ -82,7 +82,7 @@ public record CommittedSnapshot(
     return dataSegments.length() == 2 * BlockBitmap.bytesFor(geometry.segmentCount())
         && segments().length() <= geometry.segmentCount()
         && plainBytes <= geometry.sizeBytes()
-        && storedBytes <= 2 * geometry.sizeBytes() + SPARE_BYTES;
+        && storedBytes <= 2 * geometry.sizeBytes() + OVERHEAD_BYTES;
   }
 
   public boolean hasData(int segment) {

@@ -61,7 +61,7 @@ public sealed interface DirectiveMessage {
       ReleaseNumber release)
       implements DirectiveMessage {
     /** The prefix of the Kafka record keys for this type of directive. */
-    public static final String KIND = "ticket-key/";
+    public static final String KEY_PREFIX = "ticket-key/";
 
     /**
      * How many of its once-a-minute announcements a coordinator may miss before another coordinator
@@ -74,18 +74,21 @@ public sealed interface DirectiveMessage {
      * small.
      *
      * @param now the coordinator's wall-clock time
-     * @param sure a time that has certainly been reached, even if the clock has jumped ahead
+     * @param confirmedTime a time that has certainly been reached, even if the clock has jumped
+     *     ahead
      */
-    public TicketKey with(Instant now, Instant sure) {
-      Optional<Instant> wall =
+    public TicketKey withTimes(Instant now, Instant confirmedTime) {
+      Optional<Instant> wallClockTime =
           Duration.between(at, now).abs().toSeconds() > 0 ? Optional.of(now) : Optional.empty();
-      Optional<Instant> differing = sure.equals(now) ? Optional.empty() : Optional.of(sure);
-      return new TicketKey(coordinatorId, publicKey, at, wall, differing, release);
+      Optional<Instant> confirmedIfDifferent =
+          confirmedTime.equals(now) ? Optional.empty() : Optional.of(confirmedTime);
+      return new TicketKey(
+          coordinatorId, publicKey, at, wallClockTime, confirmedIfDifferent, release);
     }
 
     @Override
     public String key() {
-      return KIND + coordinatorId;
+      return KEY_PREFIX + coordinatorId;
     }
   }
 
@@ -93,11 +96,11 @@ public sealed interface DirectiveMessage {
   record StoreAccepted(RegionId region, StoreId storeId, ClusterId clusterId)
       implements DirectiveMessage {
     /** The prefix of the Kafka record keys for this type of directive. */
-    public static final String KIND = "store/";
+    public static final String KEY_PREFIX = "store/";
 
     @Override
     public String key() {
-      return KIND + region;
+      return KEY_PREFIX + region;
     }
   }
 
@@ -107,7 +110,7 @@ public sealed interface DirectiveMessage {
    */
   record RightWithdrawn(AccessRight right) implements DirectiveMessage {
     /** The prefix of the Kafka record keys for this type of directive. */
-    public static final String KIND = "withdrawn/";
+    public static final String KEY_PREFIX = "withdrawn/";
 
     @Override
     public String key() {
@@ -115,7 +118,7 @@ public sealed interface DirectiveMessage {
     }
 
     public static String key(AccessRight right) {
-      return KIND + right;
+      return KEY_PREFIX + right;
     }
   }
 
@@ -168,7 +171,7 @@ public sealed interface DirectiveMessage {
       KeyDescription description, List<Integer> lostVersions, Optional<Instant> givenUpAt)
       implements DirectiveMessage {
     /** The prefix of the Kafka record keys for this type of directive. */
-    public static final String KIND = "key/";
+    public static final String KEY_PREFIX = "key/";
 
     public KeyKnown {
       lostVersions = List.copyOf(lostVersions);
@@ -176,7 +179,7 @@ public sealed interface DirectiveMessage {
 
     @Override
     public String key() {
-      return KIND + description.keyId();
+      return KEY_PREFIX + description.keyId();
     }
   }
 
@@ -205,11 +208,11 @@ public sealed interface DirectiveMessage {
   record AgentAddress(AgentMessage.AgentRegistered agent, boolean silent)
       implements DirectiveMessage {
     /** The prefix of the Kafka record keys for this type of directive. */
-    public static final String KIND = "address/";
+    public static final String KEY_PREFIX = "address/";
 
     @Override
     public String key() {
-      return KIND + agent.region() + "/" + agent.agentId();
+      return KEY_PREFIX + agent.region() + "/" + agent.agentId();
     }
 
     /**
@@ -217,7 +220,7 @@ public sealed interface DirectiveMessage {
      * other key.
      */
     public static Optional<QualifiedAgentId> agentOf(String key) {
-      if (!key.matches(KIND + IdFormat.NAME + "/" + IdFormat.NAME)) {
+      if (!key.matches(KEY_PREFIX + IdFormat.NAME + "/" + IdFormat.NAME)) {
         return Optional.empty();
       }
       String[] parts = key.split("/", -1);
@@ -231,11 +234,11 @@ public sealed interface DirectiveMessage {
    */
   record RegionRemoved(RegionId region) implements DirectiveMessage {
     /** The prefix of the Kafka record keys for this type of directive. */
-    public static final String KIND = "removed/";
+    public static final String KEY_PREFIX = "removed/";
 
     @Override
     public String key() {
-      return KIND + region;
+      return KEY_PREFIX + region;
     }
   }
 

@@ -13,7 +13,7 @@ public record Endpoint(String host, int port) {
   private static final int MAX_PORT = 65_535;
 
   public Endpoint {
-    if (!HOST.matcher(host).matches() || !fitsUrl(host)) {
+    if (!HOST.matcher(host).matches() || !isValidUrlHost(host)) {
       throw new IllegalArgumentException("host is neither a name nor an address");
     }
     if (port < 1 || port > MAX_PORT) {
@@ -25,7 +25,7 @@ public record Endpoint(String host, int port) {
    * Whether the host name is valid in a URL. Sites supply these names, and an invalid one would
    * cause an exception later, when a URL is built.
    */
-  private static boolean fitsUrl(String host) {
+  private static boolean isValidUrlHost(String host) {
     try {
       return new URI("https://" + host).getHost() != null;
     } catch (URISyntaxException e) {
@@ -38,11 +38,11 @@ public record Endpoint(String host, int port) {
    * because it means nothing to other machines.
    */
   public static Endpoint of(String host, int port) {
-    return new Endpoint(inUrl(host), port);
+    return new Endpoint(toUrlHost(host), port);
   }
 
   /** Returns the host as a URL writes it, with brackets around an IPv6 address. */
-  public static String inUrl(String host) {
+  public static String toUrlHost(String host) {
     boolean needsBrackets = host.contains(":") && !host.startsWith("[");
     return needsBrackets ? "[" + host.replaceFirst("%.*", "") + "]" : host;
   }

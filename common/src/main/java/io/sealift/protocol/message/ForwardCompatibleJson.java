@@ -56,9 +56,9 @@ public final class ForwardCompatibleJson {
       if (!isUnknownPart(e)) {
         throw e;
       }
-      NewerReleaseException newer = new NewerReleaseException(Optional.empty());
-      newer.initCause(e);
-      throw newer;
+      NewerReleaseException exception = new NewerReleaseException(Optional.empty());
+      exception.initCause(e);
+      throw exception;
     }
   }
 
@@ -70,7 +70,7 @@ public final class ForwardCompatibleJson {
    * @throws NewerReleaseException if the value needs a newer release, or has an unknown field, type
    *     or constant
    */
-  public static <T> T readWhole(byte[] json, Class<T> type) throws IOException {
+  public static <T> T readStrict(byte[] json, Class<T> type) throws IOException {
     return type.cast(read(json, StrictJson.mapper().readerFor(type)));
   }
 
@@ -90,9 +90,10 @@ public final class ForwardCompatibleJson {
       while (parser.nextToken() == JsonToken.FIELD_NAME) {
         parser.nextToken();
         if (NEEDS_RELEASE.equals(parser.currentName())) {
-          Optional<ReleaseNumber> needed = ReleaseNumber.parse(parser.getText());
-          if (needed.isEmpty() || needed.get().isNewerThan(ProgramRelease.CURRENT.version())) {
-            throw new NewerReleaseException(needed);
+          Optional<ReleaseNumber> requiredRelease = ReleaseNumber.parse(parser.getText());
+          if (requiredRelease.isEmpty()
+              || requiredRelease.get().isNewerThan(ProgramRelease.CURRENT.version())) {
+            throw new NewerReleaseException(requiredRelease);
           }
         }
         parser.skipChildren();
@@ -100,10 +101,10 @@ public final class ForwardCompatibleJson {
     }
   }
 
-  private static boolean isUnknownPart(JsonMappingException problem) {
-    return problem instanceof UnrecognizedPropertyException
-        || (problem instanceof InvalidTypeIdException type && type.getTypeId() != null)
-        || (problem instanceof InvalidFormatException format
+  private static boolean isUnknownPart(JsonMappingException failure) {
+    return failure instanceof UnrecognizedPropertyException
+        || (failure instanceof InvalidTypeIdException type && type.getTypeId() != null)
+        || (failure instanceof InvalidFormatException format
             && format.getValue() instanceof String
             && format.getTargetType().isEnum());
   }

@@ -27,7 +27,7 @@ final class InterningDeserializer extends DelegatingDeserializer {
   private static final long serialVersionUID = 1;
 
   /** The number of cache slots for each type. Must be a power of two. */
-  private static final int PLACES = 512;
+  private static final int CACHE_SLOTS = 512;
 
   /** The longest text that is cached. Every valid id and time is shorter. */
   private static final int MAX_CHARACTERS = 64;
@@ -36,41 +36,44 @@ final class InterningDeserializer extends DelegatingDeserializer {
 
   // The cache needs no lock: its entries are immutable, and an entry that a race overwrites is
   // simply parsed again.
-  private final @Nullable Value[] recent;
+  private final @Nullable Value[] cache;
 
-  private InterningDeserializer(JsonDeserializer<?> reader, @Nullable Value[] recent) {
-    super(reader);
-    this.recent = recent;
+  private InterningDeserializer(JsonDeserializer<?> delegate, @Nullable Value[] cache) {
+    super(delegate);
+    this.cache = cache;
   }
 
   static Module module() {
     // Keep one cache per type, because Jackson may create a separate deserializer for each field of
     // that type.
-    Map<Class<?>, @Nullable Value[]> types = new ConcurrentHashMap<>();
+    Map<Class<?>, @Nullable Value[]> cachesByType = new ConcurrentHashMap<>();
     return new SimpleModule()
         .setDeserializerModifier(
             new BeanDeserializerModifier() {
               @Override
               public JsonDeserializer<?> modifyDeserializer(
-                  DeserializationConfig config, BeanDescription type, JsonDeserializer<?> reader) {
-                return isShared(type.getBeanClass())
+                  DeserializationConfig config,
+                  BeanDescription type,
+                  JsonDeserializer<?> delegate) {
+                return isInternable(type.getBeanClass())
                     ? new InterningDeserializer(
-                        reader,
-                        types.computeIfAbsent(type.getBeanClass(), key -> new Value[PLACES]))
-                    : reader;
+                        delegate,
+                        cachesByType.computeIfAbsent(
+                            type.getBeanClass(), key -> new Value[CACHE_SLOTS]))
+                    : delegate;
               }
             });
   }
 
-  private static boolean isShared(Class<?> type) {
+  private static boolean isInternable(Class<?> type) {
     return ComparableId.class.isAssignableFrom(type)
         || type == KeyReference.class
         || type == Instant.class;
   }
 
   @Override
-  protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> reader) {
-    return new InterningDeserializer(reader, recent);
+  protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> delegate) {
+    return new InterningDeserializer(delegate, cache);
   }
 
   @Override
@@ -80,14 +83,14 @@ final class InterningDeserializer extends DelegatingDeserializer {
       return super.deserialize(parser, context);
     }
     String text = parser.getText();
-    int place = text.hashCode() & (PLACES - 1);
-    @Nullable Value known = recent[place];
-    if (known != null && known.text().equals(text)) {
-      return known.object();
+    int slot = text.hashCode() & (CACHE_SLOTS - 1);
+    @Nullable Value cached = cache[slot];
+    if (cached != null && cached.text().equals(text)) {
+      return cached.object();
     }
     @Nullable Object object = super.deserialize(parser, context);
     if (object != null && text.length() <= MAX_CHARACTERS) {
-      recent[place] = new Value(text, object);
+      cache[slot] = new Value(text, object);
     }
     return object;
   }

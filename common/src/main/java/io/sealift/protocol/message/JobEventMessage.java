@@ -26,13 +26,13 @@ public record JobEventMessage(
     String datacontenttype,
     Map<String, Object> data) {
   /** The type of the event about a damaged snapshot. */
-  public static final String DAMAGE = "io.sealift.snapshot.damaged";
+  public static final String DAMAGE_TYPE = "io.sealift.snapshot.damaged";
 
   /** The type of the events that report how many bytes a running target has copied. */
-  public static final String PROGRESS = "io.sealift.target.progress";
+  public static final String PROGRESS_TYPE = "io.sealift.target.progress";
 
   /** The type of the event that reports a refused request. */
-  public static final String REFUSAL = "io.sealift.job.refused";
+  public static final String REFUSAL_TYPE = "io.sealift.job.refused";
 
   public JobEventMessage {
     data = Map.copyOf(data);
@@ -46,9 +46,9 @@ public record JobEventMessage(
   }
 
   /** Returns the same event with additional data. */
-  public JobEventMessage with(Map<String, Object> more) {
-    Map<String, Object> all = new HashMap<>(data);
-    all.putAll(more);
-    return of(id, type, subject, time, all);
+  public JobEventMessage with(Map<String, Object> extraData) {
+    Map<String, Object> mergedData = new HashMap<>(data);
+    mergedData.putAll(extraData);
+    return of(id, type, subject, time, mergedData);
   }
 }

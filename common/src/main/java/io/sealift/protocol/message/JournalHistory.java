@@ -15,7 +15,7 @@ public record JournalHistory(JournalPosition end, List<Term> earlier) {
    * The maximum number of terms (periods in which one coordinator owned the engine) that a history
    * keeps. Older ones are dropped, because each view carries the whole list.
    */
-  public static final int MOST_TERMS = 100;
+  public static final int MAX_TERMS = 100;
 
   /**
    * A period in which one coordinator owned the engine, with the last journal revision of that
@@ -24,26 +24,27 @@ public record JournalHistory(JournalPosition end, List<Term> earlier) {
   public record Term(String id, long revision) {}
 
   public JournalHistory {
-    earlier =
-        List.copyOf(earlier.subList(Math.max(0, earlier.size() - MOST_TERMS), earlier.size()));
+    earlier = List.copyOf(earlier.subList(Math.max(0, earlier.size() - MAX_TERMS), earlier.size()));
   }
 
   /**
-   * Whether this journal has lost decisions: true if {@code seen}, a state of the journal that a
-   * site or coordinator has observed, is not part of this history. States from before the last
+   * Whether this journal has lost decisions: true if {@code observed}, a state of the journal that
+   * a site or coordinator has observed, is not part of this history. States from before the last
    * restore give false, because the restore has already handled that loss.
    */
-  public boolean lacks(JournalPosition seen) {
-    if (seen.journal() != end.journal()) {
-      return seen.journal() > end.journal();
+  public boolean lacks(JournalPosition observed) {
+    if (observed.journal() != end.journal()) {
+      return observed.journal() > end.journal();
     }
     // A site that was offline for long may have seen a position from before the oldest retained
     // term. That does not indicate lost records.
     boolean mayBeDropped =
-        earlier.size() == MOST_TERMS && seen.revision() < earlier.get(0).revision();
+        earlier.size() == MAX_TERMS && observed.revision() < earlier.get(0).revision();
     return !mayBeDropped
         && terms()
-            .noneMatch(term -> term.id().equals(seen.term()) && seen.revision() <= term.revision());
+            .noneMatch(
+                term ->
+                    term.id().equals(observed.term()) && observed.revision() <= term.revision());
   }
 
   /**

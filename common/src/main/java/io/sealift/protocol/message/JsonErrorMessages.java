@@ -24,16 +24,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JsonErrorMessages {
   private static final int MAX_CHARACTERS = 300;
-  private static final Pattern DUPLICATE =
+  private static final Pattern DUPLICATE_FIELD =
       Pattern.compile("Duplicate (?:field|Object property) [\"'](.{1,200}?)[\"'].*");
 
   private JsonErrorMessages() {}
 
-  public static String explain(IOException problem) {
+  public static String explain(IOException failure) {
     String line =
-        problem instanceof JsonMappingException mapping
+        failure instanceof JsonMappingException mapping
             ? explainMapping(mapping)
-            : explainSyntax(problem);
+            : explainSyntax(failure);
     String printable = TextSanitizer.printable(line.lines().findFirst().orElse(""));
     return printable.length() <= MAX_CHARACTERS
         ? printable
@@ -49,11 +49,11 @@ public final class JsonErrorMessages {
       return "there is text after the end of the JSON value";
     }
     StringBuilder path = new StringBuilder();
-    for (JsonMappingException.Reference step : mapping.getPath()) {
-      if (step.getFieldName() == null) {
-        path.append('[').append(step.getIndex()).append(']');
+    for (JsonMappingException.Reference reference : mapping.getPath()) {
+      if (reference.getFieldName() == null) {
+        path.append('[').append(reference.getIndex()).append(']');
       } else {
-        path.append(path.isEmpty() ? "" : ".").append(step.getFieldName());
+        path.append(path.isEmpty() ? "" : ".").append(reference.getFieldName());
       }
     }
     if (mapping instanceof InvalidTypeIdException) {
@@ -78,62 +78,64 @@ public final class JsonErrorMessages {
         || message.startsWith("Cannot map `null`")) {
       return "must not be null";
     }
-    if (mapping.getCause() instanceof IllegalArgumentException refused) {
-      return String.valueOf(refused.getMessage());
+    if (mapping.getCause() instanceof IllegalArgumentException invalidValue) {
+      return String.valueOf(invalidValue.getMessage());
     }
     if (mapping.getCause() instanceof InputCoercionException) {
       return "is out of range";
     }
-    @Nullable Class<?> target =
-        mapping instanceof MismatchedInputException wrong ? wrong.getTargetType() : null;
-    return target == null ? "has the wrong form" : "must be " + describe(target);
+    @Nullable Class<?> targetType =
+        mapping instanceof MismatchedInputException mismatch ? mismatch.getTargetType() : null;
+    return targetType == null ? "has the wrong form" : "must be " + describe(targetType);
   }
 
-  private static String describe(Class<?> target) {
-    if (target.isEnum()) {
+  private static String describe(Class<?> targetType) {
+    if (targetType.isEnum()) {
       return "one of "
-          + Arrays.stream(target.getEnumConstants())
+          + Arrays.stream(targetType.getEnumConstants())
               .map(constant -> StrictJson.mapper().valueToTree(constant).asText())
               .collect(Collectors.joining(", "));
     }
-    if (target == boolean.class || target == Boolean.class) {
+    if (targetType == boolean.class || targetType == Boolean.class) {
       return "true or false";
     }
-    if (target == Instant.class) {
+    if (targetType == Instant.class) {
       return "a time such as 2026-01-02T03:04:05Z";
     }
-    if (target.isPrimitive() || Number.class.isAssignableFrom(target)) {
+    if (targetType.isPrimitive() || Number.class.isAssignableFrom(targetType)) {
       return "a whole number in range";
     }
-    if (Collection.class.isAssignableFrom(target)) {
+    if (Collection.class.isAssignableFrom(targetType)) {
       return "a list";
     }
-    if (target == String.class || isText(target)) {
+    if (targetType == String.class || isStringWrapper(targetType)) {
       return "text";
     }
-    return Map.class.isAssignableFrom(target) || target.isRecord() || target.isInterface()
+    return Map.class.isAssignableFrom(targetType)
+            || targetType.isRecord()
+            || targetType.isInterface()
         ? "an object"
         : "text";
   }
 
   // Whether the type is a record that wraps a single string, such as an id. JSON has such a record
   // as a plain string.
-  private static boolean isText(Class<?> target) {
-    return target.isRecord()
-        && target.getRecordComponents().length == 1
-        && target.getRecordComponents()[0].getType() == String.class;
+  private static boolean isStringWrapper(Class<?> targetType) {
+    return targetType.isRecord()
+        && targetType.getRecordComponents().length == 1
+        && targetType.getRecordComponents()[0].getType() == String.class;
   }
 
-  private static String explainSyntax(IOException problem) {
-    if (!(problem instanceof JsonProcessingException json)) {
+  private static String explainSyntax(IOException failure) {
+    if (!(failure instanceof JsonProcessingException jsonException)) {
       return "not valid JSON: cannot be read as text";
     }
-    String message = String.valueOf(json.getOriginalMessage());
-    Matcher duplicate = DUPLICATE.matcher(message);
+    String message = String.valueOf(jsonException.getOriginalMessage());
+    Matcher duplicate = DUPLICATE_FIELD.matcher(message);
     if (duplicate.lookingAt()) {
       return duplicate.group(1) + ": appears twice";
     }
-    if (problem instanceof StreamConstraintsException) {
+    if (failure instanceof StreamConstraintsException) {
       return message.contains("nesting depth")
           ? "JSON is nested deeper than " + StrictJson.MAX_DEPTH
           : "JSON has a name, text or number that is too long";

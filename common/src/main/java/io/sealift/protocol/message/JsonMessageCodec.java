@@ -26,8 +26,9 @@ public final class JsonMessageCodec<M> {
   public static final int VERSION = 1;
 
   private static final String VERSION_FIELD = "version";
-  private static final byte[] ONLY_VERSION = "{\"version\":1".getBytes(StandardCharsets.UTF_8);
-  private static final byte[] START = "{\"version\":1,".getBytes(StandardCharsets.UTF_8);
+  private static final byte[] EMPTY_MESSAGE_PREFIX =
+      "{\"version\":1".getBytes(StandardCharsets.UTF_8);
+  private static final byte[] MESSAGE_PREFIX = "{\"version\":1,".getBytes(StandardCharsets.UTF_8);
 
   private final ObjectReader reader;
 
@@ -42,48 +43,49 @@ public final class JsonMessageCodec<M> {
    * Creates a strict codec, which rejects unknown fields. Use it to write messages, and to read
    * messages from users.
    */
-  public static <M> JsonMessageCodec<M> of(Class<M> family) {
-    return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family), false);
+  public static <M> JsonMessageCodec<M> of(Class<M> messageType) {
+    return new JsonMessageCodec<>(StrictJson.mapper().readerFor(messageType), false);
   }
 
   /**
    * Creates a strict codec: a message with unknown fields is rejected as needing a newer Sealift
    * release.
    */
-  public static <M> JsonMessageCodec<M> whole(Class<M> family) {
-    return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family), true);
+  public static <M> JsonMessageCodec<M> strictForPeers(Class<M> messageType) {
+    return new JsonMessageCodec<>(StrictJson.mapper().readerFor(messageType), true);
   }
 
   /**
    * Creates a codec for texts that only {@link #encode} writes. It refuses unknown fields, but does
    * not look for duplicate fields, because that check takes a tenth of the decoding time.
    */
-  public static <M> JsonMessageCodec<M> withoutDuplicateCheck(Class<M> family) {
+  public static <M> JsonMessageCodec<M> withoutDuplicateCheck(Class<M> messageType) {
     // Build a new parser factory, because ObjectReader.without cannot switch off duplicate
     // detection.
-    JsonFactory parsers =
+    JsonFactory jsonFactory =
         StrictJson.mapper()
             .getFactory()
             .rebuild()
             .disable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
-    return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family).with(parsers), true);
+    return new JsonMessageCodec<>(
+        StrictJson.mapper().readerFor(messageType).with(jsonFactory), true);
   }
 
   /**
    * Creates a codec that ignores unknown fields, for messages from peers that may run a newer
    * release.
    */
-  public static <M> JsonMessageCodec<M> lenient(Class<M> family) {
-    return new JsonMessageCodec<>(StrictJson.lenient(family), true);
+  public static <M> JsonMessageCodec<M> lenient(Class<M> messageType) {
+    return new JsonMessageCodec<>(StrictJson.lenient(messageType), true);
   }
 
   public byte[] encode(M message) {
     byte[] fields = StrictJson.bytes(message);
     boolean isEmpty = fields.length == "{}".length();
-    byte[] start = isEmpty ? ONLY_VERSION : START;
-    byte[] bytes = Arrays.copyOf(start, start.length + fields.length - 1);
-    System.arraycopy(fields, 1, bytes, start.length, fields.length - 1);
+    byte[] prefix = isEmpty ? EMPTY_MESSAGE_PREFIX : MESSAGE_PREFIX;
+    byte[] bytes = Arrays.copyOf(prefix, prefix.length + fields.length - 1);
+    System.arraycopy(fields, 1, bytes, prefix.length, fields.length - 1);
     return bytes;
   }
 
@@ -95,7 +97,7 @@ public final class JsonMessageCodec<M> {
    */
   public M decode(byte[] bytes) throws MessageFormatException {
     try {
-      if (Arrays.mismatch(bytes, START) == START.length) {
+      if (Arrays.mismatch(bytes, MESSAGE_PREFIX) == MESSAGE_PREFIX.length) {
         return read(withoutVersion(bytes));
       }
       JsonNode node = StrictJson.mapper().readTree(bytes);
@@ -120,14 +122,14 @@ public final class JsonMessageCodec<M> {
   }
 
   /**
-   * Reads only the fields that the class {@code fields} declares, and ignores the rest. Used to
+   * Reads only the fields that the class {@code type} declares, and ignores the rest. Used to
    * answer the sender of a message that only a newer release can decode completely.
    *
    * @throws MessageFormatException if even these fields cannot be read
    */
-  public static <T> T outline(byte[] bytes, Class<T> fields) throws MessageFormatException {
+  public static <T> T decodePartially(byte[] bytes, Class<T> type) throws MessageFormatException {
     try {
-      return StrictJson.readLenient(new String(bytes, StandardCharsets.UTF_8), fields);
+      return StrictJson.readLenient(new String(bytes, StandardCharsets.UTF_8), type);
     } catch (IOException e) {
       throw new MessageFormatException(JsonErrorMessages.explain(e), e);
     }
@@ -141,7 +143,7 @@ public final class JsonMessageCodec<M> {
   // Strips the version field from the start of a message. The rest can then be parsed directly,
   // without a JSON tree, in half the time.
   private static byte[] withoutVersion(byte[] bytes) {
-    byte[] fields = Arrays.copyOfRange(bytes, START.length - 1, bytes.length);
+    byte[] fields = Arrays.copyOfRange(bytes, MESSAGE_PREFIX.length - 1, bytes.length);
     fields[0] = '{';
     return fields;
   }

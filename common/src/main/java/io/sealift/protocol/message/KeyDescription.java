@@ -31,10 +31,10 @@ public record KeyDescription(
     Optional<KeyRotation> rotation,
     long revision)
     implements KeyDescriptionBuilder.With {
-  public static final int MAX_DESCRIPTION = 8_192;
+  public static final int MAX_DESCRIPTION_LENGTH = 8_192;
 
   public KeyDescription {
-    description = TextSanitizer.of(description, MAX_DESCRIPTION);
+    description = TextSanitizer.of(description, MAX_DESCRIPTION_LENGTH);
   }
 
   /**

@@ -18,8 +18,8 @@ public record KeyRotation(
       new KeyRotation(List.of(), Optional.empty(), Optional.empty());
 
   public static final int MAX_VERSIONS = 50;
-  public static final long LEAST_INTERVAL_SECONDS = 7 * 86_400L;
-  public static final long MOST_INTERVAL_SECONDS = 730 * 86_400L;
+  public static final long MIN_INTERVAL_SECONDS = 7 * 86_400L;
+  public static final long MAX_INTERVAL_SECONDS = 730 * 86_400L;
 
   public KeyRotation {
     madeAt = List.copyOf(madeAt);

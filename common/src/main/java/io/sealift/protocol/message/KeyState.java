@@ -9,13 +9,13 @@ public enum KeyState {
   DISABLED("disabled", Optional.of(FailureCode.KEY_DISABLED)),
   PENDING_DELETION("scheduled for deletion", Optional.of(FailureCode.KEY_PENDING_DELETION));
 
-  private final String words;
+  private final String description;
 
   @SuppressWarnings("ImmutableEnumChecker") // FailureCode never changes.
   private final Optional<FailureCode> failure;
 
-  KeyState(String words, Optional<FailureCode> failure) {
-    this.words = words;
+  KeyState(String description, Optional<FailureCode> failure) {
+    this.description = description;
     this.failure = failure;
   }
 
@@ -25,7 +25,7 @@ public enum KeyState {
   }
 
   /** Returns the state as words that complete the sentence "the key is ...". */
-  public String words() {
-    return words;
+  public String description() {
+    return description;
   }
 }

@@ -28,11 +28,11 @@ public record LinkProbeResult(
   public static final Duration INTERVAL = Duration.ofSeconds(30);
 
   public LinkProbeResult {
-    problem = problem.map(why -> new UntrustedText(TextSanitizer.of(why.text(), 200)));
+    problem = problem.map(text -> new UntrustedText(TextSanitizer.of(text.text(), 200)));
     certificateSha256 = "%.64s".formatted(certificateSha256);
   }
 
-  public LinkProbeResult with(Optional<Long> rate) {
+  public LinkProbeResult withRate(Optional<Long> rate) {
     return new LinkProbeResult(
         source, certificateSha256, address, problem, roundTripMicros, rate, tunnel);
   }

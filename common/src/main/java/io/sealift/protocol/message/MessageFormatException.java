@@ -20,7 +20,7 @@ public class MessageFormatException extends Exception {
    * Returns the cause if the message was refused only because it needs a newer Sealift release;
    * otherwise empty.
    */
-  public Optional<NewerReleaseException> newer() {
-    return NewerReleaseException.in(this);
+  public Optional<NewerReleaseException> newerReleaseCause() {
+    return NewerReleaseException.findIn(this);
   }
 }

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /** A time in which an agent had no contact with the head office, by the site's clock. */
 public record OfflinePeriod(
     Cause cause, Instant from, Instant until, Optional<UntrustedText> detail) {
-  private static final Instant LAST = Instant.parse("9999-01-01T00:00:00Z");
+  private static final Instant MAX_TIME = Instant.parse("9999-01-01T00:00:00Z");
 
   /** The cause of the absence, as the agent has diagnosed it. */
   public enum Cause {
@@ -22,20 +22,20 @@ public record OfflinePeriod(
     @JsonEnumDefaultValue
     OTHER("only a newer release of Sealift can name the cause");
 
-    private final String words;
+    private final String description;
 
-    Cause(String words) {
-      this.words = words;
+    Cause(String description) {
+      this.description = description;
     }
 
-    public String words() {
-      return words;
+    public String description() {
+      return description;
     }
   }
 
   public OfflinePeriod {
     if (Stream.of(from, until)
-        .anyMatch(time -> time.isBefore(Instant.EPOCH) || time.isAfter(LAST))) {
+        .anyMatch(time -> time.isBefore(Instant.EPOCH) || time.isAfter(MAX_TIME))) {
       throw new IllegalArgumentException("an absence must be between the years 1970 and 9999");
     }
   }

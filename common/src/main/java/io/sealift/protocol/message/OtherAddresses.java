@@ -20,7 +20,7 @@ public record OtherAddresses(
     List<String> hosts, Optional<Integer> controlPort, Optional<Integer> blockPort) {
   public static final int MAX_HOSTS = 6;
 
-  private static final Pattern LITERAL = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}|\\[.*]");
+  private static final Pattern IP_LITERAL = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}|\\[.*]");
 
   public OtherAddresses {
     hosts = List.copyOf(hosts);
@@ -36,7 +36,7 @@ public record OtherAddresses(
   private static void requireUsable(Endpoint endpoint) {
     String problem = "other addresses must be IP addresses that other machines can use";
     try {
-      if (!LITERAL.matcher(endpoint.host()).matches()
+      if (!IP_LITERAL.matcher(endpoint.host()).matches()
           || !isUsable(InetAddress.getByName(endpoint.host()))) {
         throw new IllegalArgumentException(problem);
       }

@@ -16,7 +16,7 @@ public record PartiallyParsedRequest(boolean cancels, Optional<RequestToken> tok
   /** The maximum size of a request, both on Kafka and in the API. */
   public static final int MAX_BYTES = 64 << 10;
 
-  private static final PartiallyParsedRequest NOTHING =
+  private static final PartiallyParsedRequest EMPTY =
       new PartiallyParsedRequest(false, Optional.empty());
 
   /**
@@ -25,16 +25,16 @@ public record PartiallyParsedRequest(boolean cancels, Optional<RequestToken> tok
    */
   public static PartiallyParsedRequest of(byte[] value) {
     if (value.length > MAX_BYTES) {
-      return NOTHING;
+      return EMPTY;
     }
     try {
       JsonNode fields = StrictJson.mapper().readTree(value);
       return new PartiallyParsedRequest(
           fields.has("cancel"),
           Optional.ofNullable(fields.path("requestToken").textValue())
-              .flatMap(PartiallyParsedRequest::validToken));
+              .flatMap(PartiallyParsedRequest::parseToken));
     } catch (IOException e) {
-      return NOTHING;
+      return EMPTY;
     }
   }
 
@@ -44,14 +44,14 @@ public record PartiallyParsedRequest(boolean cancels, Optional<RequestToken> tok
    *
    * @throws MessageFormatException if the record is meant as a cancel, but is not valid
    */
-  public static Optional<CancelRequest> cancelIn(byte[] value) throws MessageFormatException {
+  public static Optional<CancelRequest> parseCancel(byte[] value) throws MessageFormatException {
     return of(value).cancels()
         ? Optional.of(JsonMessageCodec.of(CancelRequest.class).decode(value))
         : Optional.empty();
   }
 
   /** Returns the text as a token, if it is a valid one. */
-  public static Optional<RequestToken> validToken(String text) {
+  public static Optional<RequestToken> parseToken(String text) {
     try {
       return Optional.of(new RequestToken(text));
     } catch (IllegalArgumentException e) {

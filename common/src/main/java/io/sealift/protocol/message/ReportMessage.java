@@ -35,11 +35,11 @@ public sealed interface ReportMessage extends MessageFromRegion {
   /** All attempts that an agent is running. Sent every two seconds while there are any. */
   record AttemptsRunning(AgentId agentId, RegionId region, List<RunningAttempt> attempts)
       implements ReportMessage {
-    private static final int MOST = 100;
+    private static final int MAX_ATTEMPTS = 100;
 
     public AttemptsRunning {
       attempts = List.copyOf(attempts);
-      if (attempts.size() > MOST) {
+      if (attempts.size() > MAX_ATTEMPTS) {
         throw new IllegalArgumentException("an agent runs at most 100 attempts");
       }
       if (attempts.stream().anyMatch(attempt -> !attempt.head().region().equals(region))) {

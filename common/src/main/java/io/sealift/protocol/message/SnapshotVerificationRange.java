@@ -21,7 +21,7 @@ public record SnapshotVerificationRange(
    * The placeholder job id for the tasks of a scrub, which belong to no job. These tasks do not
    * occupy a slot of the agent.
    */
-  public static final CopyJobId SCRUB = new CopyJobId("j-scrub");
+  public static final CopyJobId SCRUB_JOB_ID = new CopyJobId("j-scrub");
 
   public static SnapshotVerificationRange of(CommittedSnapshot snapshot, DiskDigest digest) {
     return of(snapshot, digest, 0, snapshot.segments().length());

@@ -73,7 +73,7 @@ public final class StrictJson {
 
   /** Reads one value. Unlike Jackson's methods, it refuses the text {@code null}. */
   public static <T> T read(byte[] json, Class<T> type) throws IOException {
-    return present(MAPPER.readValue(json, type), type);
+    return requireNonNullValue(MAPPER.readValue(json, type), type);
   }
 
   /**
@@ -83,10 +83,11 @@ public final class StrictJson {
    *     type
    */
   public static <T> T readLenient(String json, Class<T> type) throws JsonProcessingException {
-    return present(lenient(type).readValue(json), type);
+    return requireNonNullValue(lenient(type).readValue(json), type);
   }
 
-  private static <T> T present(@Nullable T value, Class<T> type) throws JsonProcessingException {
+  private static <T> T requireNonNullValue(@Nullable T value, Class<T> type)
+      throws JsonProcessingException {
     if (value == null) {
       throw MismatchedInputException.from(null, type, "the whole value is null");
     }
@@ -150,10 +151,10 @@ public final class StrictJson {
   }
 
   /** Returns the concrete subtypes of a sealed interface that can appear in JSON. */
-  public static Stream<Class<?>> typesOf(Class<?> family) {
-    return Arrays.stream(family.getPermittedSubclasses())
+  public static Stream<Class<?>> subtypesOf(Class<?> sealedType) {
+    return Arrays.stream(sealedType.getPermittedSubclasses())
         .filter(type -> !type.isAnnotationPresent(JsonTypeInfo.class))
-        .flatMap(type -> type.isSealed() ? typesOf(type) : Stream.of(type));
+        .flatMap(type -> type.isSealed() ? subtypesOf(type) : Stream.of(type));
   }
 
   /**
@@ -161,10 +162,10 @@ public final class StrictJson {
    * copy-segment}.
    */
   public static String nameOf(Class<?> type) {
-    @Nullable JsonTypeName given = type.getAnnotation(JsonTypeName.class);
-    return given == null
+    @Nullable JsonTypeName annotation = type.getAnnotation(JsonTypeName.class);
+    return annotation == null
         ? type.getSimpleName().replaceAll("(?<=.)([A-Z])", "-$1").toLowerCase(Locale.ROOT)
-        : given.value();
+        : annotation.value();
   }
 
   /**
@@ -183,10 +184,10 @@ public final class StrictJson {
     }
 
     @Override
-    public @Nullable List<NamedType> findSubtypes(Annotated family) {
-      return family.getRawType().isSealed()
-          ? typesOf(family.getRawType()).map(NamedType::new).toList()
-          : super.findSubtypes(family);
+    public @Nullable List<NamedType> findSubtypes(Annotated sealedType) {
+      return sealedType.getRawType().isSealed()
+          ? subtypesOf(sealedType.getRawType()).map(NamedType::new).toList()
+          : super.findSubtypes(sealedType);
     }
 
     @Override

@@ -28,6 +28,6 @@ public record TaskHeader(
 
   /** Whether a journal from before the one with this epoch has issued the task. */
   public boolean isBefore(long otherEpoch) {
-    return epoch.filter(own -> own < otherEpoch).isPresent();
+    return epoch.filter(taskEpoch -> taskEpoch < otherEpoch).isPresent();
   }
 }

@@ -14,17 +14,18 @@ public final class TextSanitizer {
   public static final int MAX_CHARACTERS = 1_000;
 
   /** The error message for a field that contains control or bidirectional characters. */
-  public static final String REFUSAL = "must not have control or bidirectional characters";
+  public static final String UNSAFE_TEXT_MESSAGE =
+      "must not have control or bidirectional characters";
 
   /**
    * Matches control and invisible characters. That includes the four Hangul fillers, which are
    * letters that show nothing.
    */
-  private static final Pattern STEERING =
+  private static final Pattern UNSAFE_CHARACTER =
       Pattern.compile(
           "[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}\\u115f\\u1160\\u3164\\uffa0&&[^\\u200c\\u200d]]");
 
-  private static final String CUT = "…";
+  private static final String ELLIPSIS = "…";
 
   private TextSanitizer() {}
 
@@ -36,7 +37,7 @@ public final class TextSanitizer {
     // Nearly all texts are plain ASCII, and the pattern is slow.
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
-        return !STEERING.matcher(text).find(i);
+        return !UNSAFE_CHARACTER.matcher(text).find(i);
       }
     }
     return true;
@@ -47,7 +48,7 @@ public final class TextSanitizer {
    * question mark.
    */
   public static String printable(String text) {
-    return isPrintable(text) ? text : STEERING.matcher(text).replaceAll("?");
+    return isPrintable(text) ? text : UNSAFE_CHARACTER.matcher(text).replaceAll("?");
   }
 
   /**
@@ -55,13 +56,13 @@ public final class TextSanitizer {
    * be in one line.
    */
   public static String escapedJson(String json) {
-    return STEERING.matcher(json).replaceAll(found -> escaped(found.group()));
+    return UNSAFE_CHARACTER.matcher(json).replaceAll(match -> escape(match.group()));
   }
 
-  private static String escaped(String character) {
-    StringBuilder units = new StringBuilder();
-    character.chars().forEach(unit -> units.append("\\\\u%04x".formatted(unit)));
-    return units.toString();
+  private static String escape(String character) {
+    StringBuilder escapes = new StringBuilder();
+    character.chars().forEach(codeUnit -> escapes.append("\\\\u%04x".formatted(codeUnit)));
+    return escapes.toString();
   }
 
   /**
@@ -71,12 +72,12 @@ public final class TextSanitizer {
     return of(text, MAX_CHARACTERS);
   }
 
-  static String of(String text, int mostCharacters) {
-    if (text.length() <= mostCharacters) {
+  static String of(String text, int maxCharacters) {
+    if (text.length() <= maxCharacters) {
       return printable(text);
     }
-    int end = mostCharacters - CUT.length();
+    int end = maxCharacters - ELLIPSIS.length();
     boolean splitsPair = Character.isHighSurrogate(text.charAt(end - 1));
-    return printable(text.substring(0, splitsPair ? end - 1 : end)) + CUT;
+    return printable(text.substring(0, splitsPair ? end - 1 : end)) + ELLIPSIS;
   }
 }

@@ -41,7 +41,7 @@ public enum TransferMode {
   /**
    * Returns the mode's lower-case name, such as {@code compact}, as used in options and settings.
    */
-  public String word() {
+  public String lowerCaseName() {
     return name().toLowerCase(Locale.ROOT);
   }
 }

@@ -18,15 +18,16 @@ public final class UnknownFieldPreserver {
    *
    * @throws IOException if the older text is malformed, or needs a newer release
    */
-  public static byte[] keep(byte[] older, Record value) throws IOException {
-    JsonNode known =
-        StrictJson.mapper().valueToTree(ForwardCompatibleJson.read(older, value.getClass()));
-    ObjectNode changed = StrictJson.mapper().valueToTree(value);
-    for (Map.Entry<String, JsonNode> field : StrictJson.mapper().readTree(older).properties()) {
-      if (known.path(field.getKey()).equals(changed.path(field.getKey()))) {
-        changed.set(field.getKey(), field.getValue());
+  public static byte[] merge(byte[] previousJson, Record value) throws IOException {
+    JsonNode previousKnownFields =
+        StrictJson.mapper().valueToTree(ForwardCompatibleJson.read(previousJson, value.getClass()));
+    ObjectNode updated = StrictJson.mapper().valueToTree(value);
+    for (Map.Entry<String, JsonNode> field :
+        StrictJson.mapper().readTree(previousJson).properties()) {
+      if (previousKnownFields.path(field.getKey()).equals(updated.path(field.getKey()))) {
+        updated.set(field.getKey(), field.getValue());
       }
     }
-    return StrictJson.bytes(changed);
+    return StrictJson.bytes(updated);
   }
 }

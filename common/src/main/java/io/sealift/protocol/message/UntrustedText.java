@@ -21,7 +21,7 @@ public record UntrustedText(@JsonValue String text) {
    * The length, in characters, at which the text is truncated. API error messages have a higher
    * limit of their own, so they do not cut off the quoted text's closing quotation mark.
    */
-  private static final int MOST_SHOWN = 700;
+  private static final int MAX_QUOTED_CHARACTERS = 700;
 
   /**
    * The allowlist of letters. A denylist would not work, because many Unicode characters look like
@@ -31,19 +31,20 @@ public record UntrustedText(@JsonValue String text) {
   private static final String LETTERS =
       "A-Za-zÀ-ňŊ-žΆΈ-ώЀ-џ\\u3041-\\u3096\\u30a1-\\u30fa\\u30fc\\u4e00-\\u9fff\\uac00-\\ud7a3";
 
-  private static final Pattern UNKNOWN = Pattern.compile("[^ -~…" + LETTERS + "]");
+  private static final Pattern DISALLOWED_CHARACTER = Pattern.compile("[^ -~…" + LETTERS + "]");
 
   /**
    * The characters to remove: quotation marks, and shell characters that work even inside them, as
    * in {@code $(…)}. An apostrophe inside a word stays.
    */
-  private static final Pattern MARKS = Pattern.compile("[\"`$\\\\]|(?<![A-Za-z])'|'(?![A-Za-z])");
+  private static final Pattern QUOTES_AND_SHELL_CHARACTERS =
+      Pattern.compile("[\"`$\\\\]|(?<![A-Za-z])'|'(?![A-Za-z])");
 
   /**
    * Runs of spaces are collapsed, because they could make a terminal wrap the text so that it looks
    * like a separate line.
    */
-  private static final Pattern SPACES = Pattern.compile(" {2,}");
+  private static final Pattern REPEATED_SPACES = Pattern.compile(" {2,}");
 
   private static final Pattern WORD = Pattern.compile("[\\w./:@+\\[\\]-]{1,255}");
 
@@ -59,8 +60,8 @@ public record UntrustedText(@JsonValue String text) {
   }
 
   /** Quotes the text as a region's statement: {@code region north reports: "…"}. */
-  public String by(RegionId region) {
-    return by("region " + region);
+  public String attributedTo(RegionId region) {
+    return attributedTo("region " + region);
   }
 
   /**
@@ -69,7 +70,7 @@ public record UntrustedText(@JsonValue String text) {
    * @param author the author's kind and name, such as {@code host pve1}. Without the kind, a host
    *     named "Sealift" could impersonate the program
    */
-  public String by(String author) {
+  public String attributedTo(String author) {
     return author + " reports: " + quoted(text);
   }
 
@@ -82,9 +83,9 @@ public record UntrustedText(@JsonValue String text) {
   }
 
   /** Quotes several texts of one region: {@code region north reports: "…", "…"}. */
-  public static String allBy(RegionId region, List<UntrustedText> texts) {
+  public static String allAttributedTo(RegionId region, List<UntrustedText> texts) {
     return texts.stream()
-        .map(one -> quoted(one.text))
+        .map(item -> quoted(item.text))
         .collect(Collectors.joining(", ", "region " + region + " reports: ", ""));
   }
 
@@ -114,12 +115,18 @@ public record UntrustedText(@JsonValue String text) {
   }
 
   private static String quoted(String text) {
-    String known = UNKNOWN.matcher(TextSanitizer.of(text, MOST_SHOWN)).replaceAll("?");
-    return '"' + SPACES.matcher(MARKS.matcher(known).replaceAll("")).replaceAll(" ").strip() + '"';
+    String filtered =
+        DISALLOWED_CHARACTER.matcher(TextSanitizer.of(text, MAX_QUOTED_CHARACTERS)).replaceAll("?");
+    return '"'
+        + REPEATED_SPACES
+            .matcher(QUOTES_AND_SHELL_CHARACTERS.matcher(filtered).replaceAll(""))
+            .replaceAll(" ")
+            .strip()
+        + '"';
   }
 
   @Override
   public String toString() {
-    return by("an agent");
+    return attributedTo("an agent");
   }
 }

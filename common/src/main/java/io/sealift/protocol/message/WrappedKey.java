@@ -17,10 +17,10 @@ public record WrappedKey(KeyId keyId, int keyVersion, String blob) {
    * The prefix of every ciphertext from Vault's transit engine. Its length is a multiple of 3, so
    * all such ciphertexts also share a prefix in base64, and can be recognized without decoding.
    */
-  public static final String VAULT_START = "vault:";
+  public static final String VAULT_PREFIX = "vault:";
 
-  private static final String VAULT_START_BASE64 =
-      Base64.getEncoder().encodeToString(VAULT_START.getBytes(StandardCharsets.US_ASCII));
+  private static final String VAULT_PREFIX_BASE64 =
+      Base64.getEncoder().encodeToString(VAULT_PREFIX.getBytes(StandardCharsets.US_ASCII));
   private static final int MAX_BLOB_CHARACTERS = 4096;
 
   public WrappedKey {
@@ -38,6 +38,6 @@ public record WrappedKey(KeyId keyId, int keyVersion, String blob) {
    * Unwrapping it then needs a call to Vault.
    */
   public boolean needsVault() {
-    return blob.startsWith(VAULT_START_BASE64);
+    return blob.startsWith(VAULT_PREFIX_BASE64);
   }
 }

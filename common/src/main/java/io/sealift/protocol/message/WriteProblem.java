@@ -24,7 +24,7 @@ public record WriteProblem(Target target, WriteFailureCause cause) {
   }
 
   /** Describes the problem, for example "the disk of its store is read-only". */
-  public String words() {
+  public String describe() {
     return switch (target) {
           case BUCKET -> "its bucket";
           case STORE -> "the disk of its store";

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 public record HostAccessKeyProof(String accessKeyId, String challenge, String signature) {
   private static final String PURPOSE = "sealift/1/host-proof";
   private static final String PREFIX = "host:";
-  private static final Pattern FORM =
+  private static final Pattern PATTERN =
       Pattern.compile(PREFIX + "([^: ]{1,128}):([A-Za-z0-9._-]{1,200}):([^: ]{1,128})");
 
   /**
@@ -46,7 +46,7 @@ public record HostAccessKeyProof(String accessKeyId, String challenge, String si
 
   /** Reads the result of {@link #text}. Empty for any other text, such as a ticket. */
   public static Optional<HostAccessKeyProof> parse(String text) {
-    Matcher parts = FORM.matcher(text);
+    Matcher parts = PATTERN.matcher(text);
     return parts.matches()
         ? Optional.of(new HostAccessKeyProof(parts.group(1), parts.group(2), parts.group(3)))
         : Optional.empty();

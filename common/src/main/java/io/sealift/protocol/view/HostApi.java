@@ -56,15 +56,15 @@ public final class HostApi {
       return new Greeting(certificateSha256, signature, challenge, alone, Optional.of(port));
     }
 
-    public static String sign(TextSigner agent, RegionId region, String certificateSha256) {
-      return agent.sign(PURPOSE, region + "\n" + certificateSha256);
+    public static String sign(TextSigner agentSigner, RegionId region, String certificateSha256) {
+      return agentSigner.sign(PURPOSE, region + "\n" + certificateSha256);
     }
 
     /**
      * Whether the agent with this long-term key has signed this greeting. False for a malformed
      * key.
      */
-    public boolean isOf(RegionId region, String agentKey) {
+    public boolean isSignedBy(RegionId region, String agentKey) {
       try {
         return TextVerifier.of(List.of(agentKey))
             .verifies(PURPOSE, region + "\n" + certificateSha256, signature);

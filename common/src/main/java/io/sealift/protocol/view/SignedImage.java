@@ -18,7 +18,7 @@ public record SignedImage(String text, String signature) {
     return new SignedImage(text, signer.sign(PURPOSE, text));
   }
 
-  public boolean isSignedBy(TextVerifier coordinators) {
-    return coordinators.verifies(PURPOSE, text, signature);
+  public boolean isSignedBy(TextVerifier verifier) {
+    return verifier.verifies(PURPOSE, text, signature);
   }
 }

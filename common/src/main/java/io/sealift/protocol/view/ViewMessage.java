@@ -30,7 +30,7 @@ public sealed interface ViewMessage {
    * The number of pages (Kafka records) into which a region's view is split. With 50,000 images in
    * a region, a page has about 400 KiB.
    */
-  int PAGES = AgentMessage.ViewApplied.PAGES;
+  int PAGE_COUNT = AgentMessage.ViewApplied.PAGE_COUNT;
 
   String key();
 
@@ -163,10 +163,13 @@ public sealed interface ViewMessage {
    */
   record BackupPiece(String backupId, int size, int offset, String data) implements ViewMessage {
     /** The maximum size in bytes of a backup that a site accepts. */
-    public static final int MAX_SIZE = 4 << 20;
+    public static final int MAX_BACKUP_BYTES = 4 << 20;
 
     public BackupPiece {
-      if (!backupId.matches("[0-9a-f]{32}") || offset < 0 || offset >= size || size > MAX_SIZE) {
+      if (!backupId.matches("[0-9a-f]{32}")
+          || offset < 0
+          || offset >= size
+          || size > MAX_BACKUP_BYTES) {
         throw new IllegalArgumentException("a piece of a backup has a malformed id or size");
       }
       // Validate the base64 here, so that the receiver need not.

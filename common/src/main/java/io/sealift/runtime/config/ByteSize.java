@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /** A number of bytes. In text, it has a unit that is a power of 1024: {@code 64MiB}. */
 public record ByteSize(long bytes) implements Comparable<ByteSize> {
-  private static final Pattern FORM = Pattern.compile("(\\d{1,15})(B|KiB|MiB|GiB|TiB)");
+  private static final Pattern PATTERN = Pattern.compile("(\\d{1,15})(B|KiB|MiB|GiB|TiB)");
 
   public ByteSize {
     if (bytes < 0) {
@@ -20,7 +20,7 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
    * @throws IllegalArgumentException if the text has another form, or the size is too large
    */
   public static ByteSize parse(String text) {
-    Matcher matcher = FORM.matcher(text);
+    Matcher matcher = PATTERN.matcher(text);
     if (!matcher.matches()) {
       throw new IllegalArgumentException(
           "must be a whole number with a unit B, KiB, MiB, GiB or TiB");
@@ -46,15 +46,15 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
   }
 
   /** Returns a text for people, such as {@code 1.5 GiB}. */
-  public static String rounded(long count) {
+  public static String formatRounded(long byteCount) {
     String[] units = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
-    double value = count;
+    double value = byteCount;
     int unit = 0;
     while (value >= 1024 && unit < units.length - 1) {
       value /= 1024;
       unit++;
     }
-    return unit == 0 ? count + " B" : String.format(Locale.ROOT, "%.1f %s", value, units[unit]);
+    return unit == 0 ? byteCount + " B" : String.format(Locale.ROOT, "%.1f %s", value, units[unit]);
   }
 
   /**

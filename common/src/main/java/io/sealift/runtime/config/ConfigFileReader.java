@@ -28,7 +28,7 @@ final class ConfigFileReader {
    * Returns the entries of a configuration file. A key that appears twice is reported in {@code
    * problems}.
    */
-  static Map<String, String> entries(Path file, List<String> problems) {
+  static Map<String, String> readEntries(Path file, List<String> problems) {
     Map<String, String> entries = new TreeMap<>();
     try {
       new Properties() {
@@ -39,7 +39,7 @@ final class ConfigFileReader {
           }
           return value;
         }
-      }.load(new StringReader(text(file)));
+      }.load(new StringReader(readText(file)));
     } catch (IOException e) {
       problems.add("%s: %s".formatted(file, reason(e)));
     } catch (IllegalArgumentException e) {
@@ -49,17 +49,17 @@ final class ConfigFileReader {
   }
 
   /** Reads a file with one secret, without the line end that editors add. */
-  static String secret(Path file) throws IOException {
-    String text = text(file);
+  static String readSecret(Path file) throws IOException {
+    String text = readText(file);
     if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
       throw new IOException("every user can read the file: run chmod o-r " + file);
     }
     return text.stripTrailing();
   }
 
-  private static String text(Path file) throws IOException {
+  private static String readText(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
-      throw new IOException(Directories.whyNoFile(file));
+      throw new IOException(Directories.missingFileReason(file));
     }
     RootPathChecks.requireSafeContent(file);
     if (Files.size(file) > MAX_BYTES) {
@@ -72,14 +72,14 @@ final class ConfigFileReader {
     return text;
   }
 
-  static String reason(IOException problem) {
-    if (problem instanceof CharacterCodingException) {
+  static String reason(IOException failure) {
+    if (failure instanceof CharacterCodingException) {
       return "is not UTF-8 text";
     }
-    if (problem instanceof AccessDeniedException denied) {
+    if (failure instanceof AccessDeniedException denied) {
       return "this user may not read " + denied.getFile();
     }
-    String message = problem.getMessage();
+    String message = failure.getMessage();
     return message == null ? "cannot be read" : message;
   }
 }

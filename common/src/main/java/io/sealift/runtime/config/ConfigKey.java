@@ -14,21 +14,21 @@ import java.util.regex.Pattern;
  *
  * @param name lower-case words, joined by hyphens and dots
  * @param defaultText the default, written as a user would write it
- * @param meaning one or two sentences for the reference page
+ * @param description one or two sentences for the reference page
  */
 public record ConfigKey<T>(
     String name,
     ConfigType<T> type,
     boolean isRequired,
     Optional<String> defaultText,
-    String meaning) {
-  private static final Pattern FORM = Pattern.compile("[a-z0-9]+([.-][a-z0-9]+)*");
+    String description) {
+  private static final Pattern NAME_PATTERN = Pattern.compile("[a-z0-9]+([.-][a-z0-9]+)*");
   private static final String FILE_SUFFIX = ".file";
 
   public ConfigKey {
     // Every setting x has an implicit "x.file", which is read once at startup. Declare a name
     // ending in ".file" only as the path of a secret that must be reread at runtime.
-    if (!FORM.matcher(name).matches()
+    if (!NAME_PATTERN.matcher(name).matches()
         || (name.endsWith(FILE_SUFFIX) && !type.equals(ConfigType.PATH))) {
       throw new IllegalArgumentException("not a name for a setting: " + name);
     }
@@ -39,22 +39,22 @@ public record ConfigKey<T>(
     }
   }
 
-  public static <T> ConfigKey<T> required(String name, ConfigType<T> type, String meaning) {
-    return new ConfigKey<>(name, type, true, Optional.empty(), meaning);
+  public static <T> ConfigKey<T> required(String name, ConfigType<T> type, String description) {
+    return new ConfigKey<>(name, type, true, Optional.empty(), description);
   }
 
-  public static <T> ConfigKey<T> optional(String name, ConfigType<T> type, String meaning) {
-    return new ConfigKey<>(name, type, false, Optional.empty(), meaning);
+  public static <T> ConfigKey<T> optional(String name, ConfigType<T> type, String description) {
+    return new ConfigKey<>(name, type, false, Optional.empty(), description);
   }
 
   /**
    * Declares a setting with a default value.
    *
-   * @param text the default, in the syntax of the configuration file
+   * @param defaultText the default, in the syntax of the configuration file
    */
   public static <T> ConfigKey<T> withDefault(
-      String name, ConfigType<T> type, String text, String meaning) {
-    return new ConfigKey<>(name, type, false, Optional.of(text), meaning);
+      String name, ConfigType<T> type, String defaultText, String description) {
+    return new ConfigKey<>(name, type, false, Optional.of(defaultText), description);
   }
 
   /**

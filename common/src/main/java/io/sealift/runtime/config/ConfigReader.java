@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * can be in a separate file: {@code <key>.file} is the path of this file.
  */
 public final class ConfigReader {
-  private static final int LIKELY_TYPO = 2;
+  private static final int MAX_TYPO_DISTANCE = 2;
 
   /**
    * Matches the environment variables that Kubernetes sets for a service. If the service is named
@@ -36,14 +36,14 @@ public final class ConfigReader {
   private static final Pattern SERVICE_LINK =
       Pattern.compile("\\w+_(SERVICE_(HOST|PORT)|PORT)(_\\w+)?");
 
-  private final List<ConfigKey<?>> declared;
-  private final Optional<PassThroughKeys> openKeys;
+  private final List<ConfigKey<?>> declaredKeys;
+  private final Optional<PassThroughKeys> passThroughKeys;
   private final List<String> problems = new ArrayList<>();
   private final Set<ConfigKey<?>> setKeys = new HashSet<>();
 
-  private ConfigReader(List<ConfigKey<?>> declared, Optional<PassThroughKeys> openKeys) {
-    this.declared = List.copyOf(declared);
-    this.openKeys = openKeys;
+  private ConfigReader(List<ConfigKey<?>> declaredKeys, Optional<PassThroughKeys> passThroughKeys) {
+    this.declaredKeys = List.copyOf(declaredKeys);
+    this.passThroughKeys = passThroughKeys;
   }
 
   /**
@@ -53,9 +53,9 @@ public final class ConfigReader {
    * @throws ConfigException with every problem that was found
    */
   public static ConfigValues read(
-      List<ConfigKey<?>> declared, Optional<Path> file, Map<String, String> environment)
+      List<ConfigKey<?>> declaredKeys, Optional<Path> file, Map<String, String> environment)
       throws ConfigException {
-    return new ConfigReader(declared, Optional.empty()).readAll(List.of(), file, environment);
+    return new ConfigReader(declaredKeys, Optional.empty()).readAll(List.of(), file, environment);
   }
 
   /**
@@ -65,43 +65,44 @@ public final class ConfigReader {
    * @throws ConfigException with every problem that was found
    */
   public static ConfigValues read(
-      List<ConfigKey<?>> declared,
-      PassThroughKeys openKeys,
+      List<ConfigKey<?>> declaredKeys,
+      PassThroughKeys passThroughKeys,
       List<ConfigCheck> checks,
       Optional<Path> file,
       Map<String, String> environment)
       throws ConfigException {
-    return new ConfigReader(declared, Optional.of(openKeys)).readAll(checks, file, environment);
+    return new ConfigReader(declaredKeys, Optional.of(passThroughKeys))
+        .readAll(checks, file, environment);
   }
 
   private ConfigValues readAll(
       List<ConfigCheck> checks, Optional<Path> file, Map<String, String> environment)
       throws ConfigException {
     Map<String, String> entries =
-        file.map(path -> ConfigFileReader.entries(path, problems)).orElse(Map.of());
-    refuseUnknown(entries, environment);
+        file.map(path -> ConfigFileReader.readEntries(path, problems)).orElse(Map.of());
+    reportUnknownKeys(entries, environment);
     Map<ConfigKey<?>, Object> values = new HashMap<>();
-    for (ConfigKey<?> key : declared) {
+    for (ConfigKey<?> key : declaredKeys) {
       parse(key, entries, environment).ifPresent(value -> values.put(key, value));
     }
-    Map<String, String> open =
-        openKeys.map(keys -> open(keys, entries, environment)).orElse(Map.of());
-    ConfigValues read = new ConfigValues(values, setKeys, open);
-    checks.forEach(check -> problems.addAll(check.problems(read)));
+    Map<String, String> passThrough =
+        passThroughKeys.map(keys -> readPassThrough(keys, entries, environment)).orElse(Map.of());
+    ConfigValues configValues = new ConfigValues(values, setKeys, passThrough);
+    checks.forEach(check -> problems.addAll(check.problems(configValues)));
     if (!problems.isEmpty()) {
       throw new ConfigException(problems);
     }
-    return read;
+    return configValues;
   }
 
   private Optional<Object> parse(
       ConfigKey<?> key, Map<String, String> entries, Map<String, String> environment) {
-    int before = problems.size();
-    Optional<String> text = given(key, entries, environment);
+    int problemCountBefore = problems.size();
+    Optional<String> text = findRawValue(key, entries, environment);
     if (text.isPresent()) {
       setKeys.add(key);
     }
-    if (problems.size() > before) {
+    if (problems.size() > problemCountBefore) {
       return Optional.empty();
     }
     if (text.isEmpty() && key.isRequired()) {
@@ -109,7 +110,7 @@ public final class ConfigReader {
     }
     try {
       Optional<Object> value =
-          text.or(key::defaultText).map(given -> key.type().parser().apply(given));
+          text.or(key::defaultText).map(rawValue -> key.type().parser().apply(rawValue));
       if (value.orElse(null) instanceof Path path) {
         RootPathChecks.requireSafeLocation(path);
       }
@@ -120,28 +121,30 @@ public final class ConfigReader {
     }
   }
 
-  private Optional<String> given(
+  private Optional<String> findRawValue(
       ConfigKey<?> key, Map<String, String> entries, Map<String, String> environment) {
-    Optional<String> direct = Optional.ofNullable(environment.get(key.variable()));
-    Optional<String> reference = Optional.ofNullable(environment.get(key.fileVariable()));
-    if (direct.isEmpty() && reference.isEmpty()) {
-      direct = Optional.ofNullable(entries.get(key.name()));
-      reference = Optional.ofNullable(entries.get(key.fileName()));
+    Optional<String> directValue = Optional.ofNullable(environment.get(key.variable()));
+    Optional<String> fileReference = Optional.ofNullable(environment.get(key.fileVariable()));
+    if (directValue.isEmpty() && fileReference.isEmpty()) {
+      directValue = Optional.ofNullable(entries.get(key.name()));
+      fileReference = Optional.ofNullable(entries.get(key.fileName()));
     }
-    if (direct.isPresent() && reference.isPresent()) {
+    if (directValue.isPresent() && fileReference.isPresent()) {
       problems.add("%s: is set both directly and by %s".formatted(key.name(), key.fileName()));
     }
     Optional<String> text =
-        reference.isPresent() ? content(key.fileName(), reference.get()) : direct;
+        fileReference.isPresent()
+            ? readValueFile(key.fileName(), fileReference.get())
+            : directValue;
     if (text.isPresent() && text.get().isBlank()) {
       problems.add(key.name() + ": is empty");
     }
     return text.map(String::strip);
   }
 
-  private Optional<String> content(String name, String file) {
+  private Optional<String> readValueFile(String name, String file) {
     try {
-      return Optional.of(ConfigFileReader.secret(ConfigType.PATH.parser().apply(file)));
+      return Optional.of(ConfigFileReader.readSecret(ConfigType.PATH.parser().apply(file)));
     } catch (IOException e) {
       problems.add("%s: %s".formatted(name, ConfigFileReader.reason(e)));
     } catch (IllegalArgumentException e) {
@@ -150,25 +153,29 @@ public final class ConfigReader {
     return Optional.empty();
   }
 
-  private void refuseUnknown(Map<String, String> entries, Map<String, String> environment) {
+  private void reportUnknownKeys(Map<String, String> entries, Map<String, String> environment) {
     List<String> names =
-        declared.stream().flatMap(key -> Stream.of(key.name(), key.fileName())).toList();
-    for (String given : entries.keySet()) {
-      if (!names.contains(given)
-          && openKeys.map(PassThroughKeys::prefix).filter(given::startsWith).isEmpty()) {
-        refuse(given, names, Math.max(LIKELY_TYPO, given.length() / 3));
+        declaredKeys.stream().flatMap(key -> Stream.of(key.name(), key.fileName())).toList();
+    for (String suppliedName : entries.keySet()) {
+      if (!names.contains(suppliedName)
+          && passThroughKeys
+              .map(PassThroughKeys::prefix)
+              .filter(suppliedName::startsWith)
+              .isEmpty()) {
+        reportUnknownKey(
+            suppliedName, names, Math.max(MAX_TYPO_DISTANCE, suppliedName.length() / 3));
       }
     }
     List<String> variables = names.stream().map(ConfigKey::variable).toList();
-    for (String given : new TreeSet<>(environment.keySet())) {
+    for (String suppliedName : new TreeSet<>(environment.keySet())) {
       // Other Sealift programs also use SEALIFT_* variables. If a variable is not clearly meant for
       // this
       // program, refuse it only if it looks like a typo.
-      if (given.startsWith("SEALIFT_")
-          && !variables.contains(given)
-          && (isOurs(given)
-              || SpellingSuggestion.find(given, variables, LIKELY_TYPO).isPresent())) {
-        refuse(given, variables, LIKELY_TYPO);
+      if (suppliedName.startsWith("SEALIFT_")
+          && !variables.contains(suppliedName)
+          && (hasOwnGroupPrefix(suppliedName)
+              || SpellingSuggestion.find(suppliedName, variables, MAX_TYPO_DISTANCE).isPresent())) {
+        reportUnknownKey(suppliedName, variables, MAX_TYPO_DISTANCE);
       }
     }
   }
@@ -177,65 +184,68 @@ public final class ConfigReader {
    * Whether the environment variable has the prefix of a settings group that only this process
    * uses, such as {@code SEALIFT_AGENT_}.
    */
-  private boolean isOurs(String variable) {
+  private boolean hasOwnGroupPrefix(String variable) {
     return !SERVICE_LINK.matcher(variable).matches()
-        && declared.stream()
+        && declaredKeys.stream()
             .map(key -> key.name().substring(0, key.name().indexOf('.') + 1))
             .filter(group -> !group.isEmpty())
-            .filter(group -> openKeys.filter(open -> open.prefix().startsWith(group)).isEmpty())
+            .filter(
+                group -> passThroughKeys.filter(keys -> keys.prefix().startsWith(group)).isEmpty())
             .anyMatch(group -> variable.startsWith(ConfigKey.variable(group)));
   }
 
-  private void refuse(String given, List<String> names, int distance) {
-    String advice =
-        SpellingSuggestion.find(given, names, distance)
+  private void reportUnknownKey(String suppliedName, List<String> names, int maxDistance) {
+    String hint =
+        SpellingSuggestion.find(suppliedName, names, maxDistance)
             .map(name -> ", did you mean %s?".formatted(name))
             // Mention the version: after a downgrade, a setting may belong to a newer Sealift.
             .orElse(" of Sealift " + ProgramRelease.CURRENT.version());
-    problems.add("%s: is not a setting%s".formatted(printable(given), advice));
+    problems.add("%s: is not a setting%s".formatted(printable(suppliedName), hint));
   }
 
-  private Map<String, String> open(
+  private Map<String, String> readPassThrough(
       PassThroughKeys keys, Map<String, String> entries, Map<String, String> environment) {
     String prefix = keys.prefix();
-    Map<String, String> open = new TreeMap<>();
-    entries.forEach((name, value) -> putOpen(open, prefix, name, value));
+    Map<String, String> passThrough = new TreeMap<>();
+    entries.forEach((name, value) -> putPassThrough(passThrough, prefix, name, value));
     String variablePrefix = ConfigKey.variable(prefix);
     environment.forEach(
         (variable, value) -> {
           if (variable.startsWith(variablePrefix)) {
-            String rest =
+            String key =
                 variable
                     .substring(variablePrefix.length())
                     .toLowerCase(Locale.ROOT)
                     .replace('_', '.');
-            putOpen(open, prefix, prefix + rest, value);
+            putPassThrough(passThrough, prefix, prefix + key, value);
           }
         });
-    open.forEach(
+    passThrough.forEach(
         (key, value) ->
-            keys.problem()
+            keys.validator()
                 .apply(key, value)
                 .ifPresent(
                     problem -> problems.add("%s: %s".formatted(printable(prefix + key), problem))));
-    return open;
+    return passThrough;
   }
 
-  private void putOpen(Map<String, String> open, String prefix, String name, String value) {
+  private void putPassThrough(
+      Map<String, String> passThrough, String prefix, String name, String value) {
     if (!name.startsWith(prefix)) {
       return;
     }
-    String rest = name.substring(prefix.length());
-    if (rest.endsWith(".file")) {
-      content(name, value)
-          .ifPresent(text -> open.put(rest.substring(0, rest.length() - ".file".length()), text));
+    String key = name.substring(prefix.length());
+    if (key.endsWith(".file")) {
+      readValueFile(name, value)
+          .ifPresent(
+              text -> passThrough.put(key.substring(0, key.length() - ".file".length()), text));
     } else {
-      open.put(rest, value);
+      passThrough.put(key, value);
     }
   }
 
   private static String printable(String name) {
-    String clean = name.replaceAll("\\P{Print}", "?");
-    return clean.length() <= 100 ? clean : clean.substring(0, 100) + "…";
+    String sanitized = name.replaceAll("\\P{Print}", "?");
+    return sanitized.length() <= 100 ? sanitized : sanitized.substring(0, 100) + "…";
   }
 }

@@ -18,10 +18,10 @@ import java.util.stream.Collectors;
  * with an {@link IllegalArgumentException}. Its message, such as {@code must be 1 to 64}, is
  * printed after the setting's key, and must never quote the text, which may be a misplaced secret.
  *
- * @param form the valid texts in words, for the reference page
+ * @param syntax the valid texts in words, for the reference page
  * @param parser reads the text
  */
-public record ConfigType<T>(String form, Function<String, T> parser) {
+public record ConfigType<T>(String syntax, Function<String, T> parser) {
   private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
   public static final ConfigType<String> TEXT = new ConfigType<>("text", text -> text);
   public static final ConfigType<RegionId> REGION = new ConfigType<>("region id", RegionId::new);
@@ -33,38 +33,39 @@ public record ConfigType<T>(String form, Function<String, T> parser) {
       new ConfigType<>("true or false", ConfigType::parseBoolean);
 
   public static ConfigType<Integer> integer(int min, int max) {
-    String form = "%d to %d".formatted(min, max);
-    return new ConfigType<>(form, text -> inRange(parseInteger(text, form), min, max, form));
+    String syntax = "%d to %d".formatted(min, max);
+    return new ConfigType<>(
+        syntax, text -> requireInRange(parseInteger(text, syntax), min, max, syntax));
   }
 
   public static ConfigType<Duration> duration(Duration min, Duration max) {
-    String form = "%s to %s".formatted(write(min), write(max));
-    return new ConfigType<>(form, text -> inRange(parseDuration(text), min, max, form));
+    String syntax = "%s to %s".formatted(format(min), format(max));
+    return new ConfigType<>(syntax, text -> requireInRange(parseDuration(text), min, max, syntax));
   }
 
   public static ConfigType<ByteSize> size(ByteSize min, ByteSize max) {
-    String form = "%s to %s".formatted(min, max);
-    return new ConfigType<>(form, text -> inRange(ByteSize.parse(text), min, max, form));
+    String syntax = "%s to %s".formatted(min, max);
+    return new ConfigType<>(syntax, text -> requireInRange(ByteSize.parse(text), min, max, syntax));
   }
 
   /** One of an enum's constants, in lower case with hyphens. */
-  public static <E extends Enum<E>> ConfigType<E> oneOf(Class<E> constants) {
-    String form =
-        Arrays.stream(constants.getEnumConstants())
-            .map(ConfigType::write)
+  public static <E extends Enum<E>> ConfigType<E> oneOf(Class<E> enumType) {
+    String syntax =
+        Arrays.stream(enumType.getEnumConstants())
+            .map(ConfigType::format)
             .collect(Collectors.joining(", "));
     return new ConfigType<>(
-        "one of " + form,
+        "one of " + syntax,
         text ->
-            Arrays.stream(constants.getEnumConstants())
-                .filter(constant -> write(constant).equals(text))
+            Arrays.stream(enumType.getEnumConstants())
+                .filter(constant -> format(constant).equals(text))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("must be one of " + form)));
+                .orElseThrow(() -> new IllegalArgumentException("must be one of " + syntax)));
   }
 
   /** One or more values, separated by commas, without duplicates. */
   public static <T> ConfigType<List<T>> listOf(ConfigType<T> element) {
-    return new ConfigType<>("%s, …".formatted(element.form), text -> parseList(text, element));
+    return new ConfigType<>("%s, …".formatted(element.syntax), text -> parseList(text, element));
   }
 
   private static Path parsePath(String text) {
@@ -83,11 +84,11 @@ public record ConfigType<T>(String form, Function<String, T> parser) {
     };
   }
 
-  private static int parseInteger(String text, String form) {
+  private static int parseInteger(String text, String syntax) {
     try {
       return Integer.parseInt(text);
     } catch (NumberFormatException e) {
-      throw new IllegalArgumentException("must be a whole number, " + form, e);
+      throw new IllegalArgumentException("must be a whole number, " + syntax, e);
     }
   }
 
@@ -119,18 +120,18 @@ public record ConfigType<T>(String form, Function<String, T> parser) {
     return List.copyOf(values);
   }
 
-  private static <C extends Comparable<C>> C inRange(C value, C min, C max, String form) {
+  private static <C extends Comparable<C>> C requireInRange(C value, C min, C max, String syntax) {
     if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-      throw new IllegalArgumentException("must be " + form);
+      throw new IllegalArgumentException("must be " + syntax);
     }
     return value;
   }
 
-  private static String write(Enum<?> constant) {
+  private static String format(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  private static String write(Duration duration) {
+  private static String format(Duration duration) {
     long millis = duration.toMillis();
     long[] units = {86_400_000, 3_600_000, 60_000, 1_000};
     String[] names = {"d", "h", "m", "s"};

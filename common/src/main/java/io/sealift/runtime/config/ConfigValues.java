@@ -11,13 +11,15 @@ import java.util.Set;
 public final class ConfigValues {
   private final Map<ConfigKey<?>, Object> values;
   private final Set<ConfigKey<?>> setKeys;
-  private final Map<String, String> open;
+  private final Map<String, String> passThrough;
 
   ConfigValues(
-      Map<ConfigKey<?>, Object> values, Set<ConfigKey<?>> setKeys, Map<String, String> open) {
+      Map<ConfigKey<?>, Object> values,
+      Set<ConfigKey<?>> setKeys,
+      Map<String, String> passThrough) {
     this.setKeys = Set.copyOf(setKeys);
     this.values = Map.copyOf(values);
-    this.open = Map.copyOf(open);
+    this.passThrough = Map.copyOf(passThrough);
   }
 
   /**
@@ -47,6 +49,6 @@ public final class ConfigValues {
    * secrets.
    */
   public Map<String, String> passThrough() {
-    return open;
+    return passThrough;
   }
 }

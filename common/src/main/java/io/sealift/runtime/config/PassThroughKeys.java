@@ -8,8 +8,8 @@ import java.util.function.BiFunction;
  * keys with one prefix are accepted as text.
  *
  * @param prefix ends with a dot, for example {@code kafka.client.}
- * @param problem takes a key without the prefix and its value, and returns why operators may not
+ * @param validator takes a key without the prefix and its value, and returns why operators may not
  *     set it. Must not quote the value, which may be secret
  */
 public record PassThroughKeys(
-    String prefix, BiFunction<String, String, Optional<String>> problem) {}
+    String prefix, BiFunction<String, String, Optional<String>> validator) {}

@@ -9,19 +9,21 @@ final class SpellingSuggestion {
   private SpellingSuggestion() {}
 
   /**
-   * Returns the known name with the fewest differences, if there are at most {@code limit}.
+   * Returns the known name with the fewest differences, if there are at most {@code maxDistance}.
    * Otherwise, returns the nearest known name with the same last part, for example {@code api.port}
    * for {@code coordinator.port}.
    */
-  static Optional<String> find(String given, Collection<String> known, int limit) {
-    Comparator<String> nearest =
-        Comparator.comparingInt((String name) -> distance(given, name)).thenComparing(name -> name);
-    return known.stream()
-        .filter(name -> distance(given, name) <= limit)
-        .min(nearest)
+  static Optional<String> find(String input, Collection<String> candidates, int maxDistance) {
+    Comparator<String> byDistance =
+        Comparator.comparingInt((String name) -> distance(input, name)).thenComparing(name -> name);
+    return candidates.stream()
+        .filter(name -> distance(input, name) <= maxDistance)
+        .min(byDistance)
         .or(
             () ->
-                known.stream().filter(name -> lastPart(name).equals(lastPart(given))).min(nearest));
+                candidates.stream()
+                    .filter(name -> lastPart(name).equals(lastPart(input)))
+                    .min(byDistance));
   }
 
   private static String lastPart(String name) {

@@ -60,7 +60,7 @@ public final class AtomicFile {
     try {
       writePrivate(temporary, bytes);
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-      Directories.sync(Directories.of(file));
+      Directories.sync(Directories.parentOf(file));
     } finally {
       Files.deleteIfExists(temporary);
     }
@@ -88,26 +88,26 @@ public final class AtomicFile {
    */
   public static boolean create(Path file, byte[] bytes, FileAttribute<?>... attributes)
       throws IOException {
-    RootPathChecks.requireSafeLocation(Directories.of(file));
-    Path fresh = file.resolveSibling("." + file.getFileName() + "." + UUID.randomUUID());
-    boolean first = true;
+    RootPathChecks.requireSafeLocation(Directories.parentOf(file));
+    Path temporary = file.resolveSibling("." + file.getFileName() + "." + UUID.randomUUID());
+    boolean created = true;
     try {
-      writeFresh(fresh, output -> write(output, bytes), attributes);
-      Files.createLink(file, fresh);
+      writeAndSync(temporary, output -> write(output, bytes), attributes);
+      Files.createLink(file, temporary);
     } catch (FileAlreadyExistsException e) {
-      first = false;
+      created = false;
     } catch (IOException e) {
       // An existing file needs no space, so a repeated call must also succeed on a full disk.
       if (!Files.exists(file)) {
         throw e;
       }
-      first = false;
+      created = false;
     } finally {
-      Files.deleteIfExists(fresh);
+      Files.deleteIfExists(temporary);
     }
     // Sync even if the file existed: the other process may have died before its own sync.
-    Directories.sync(Directories.of(file));
-    return first;
+    Directories.sync(Directories.parentOf(file));
+    return created;
   }
 
   private static int write(OutputStream output, byte[] bytes) throws IOException {
@@ -120,40 +120,43 @@ public final class AtomicFile {
     try {
       write(file, mode, output -> write(output, bytes));
     } catch (IOException e) {
-      throw Directories.named(file, "write", e);
+      throw Directories.withPathContext(file, "write", e);
     }
   }
 
   private static <T> T write(Path file, Set<PosixFilePermission> mode, Content<T> content)
       throws IOException {
-    RootPathChecks.requireSafeLocation(Directories.of(file));
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    Files.deleteIfExists(fresh);
+    RootPathChecks.requireSafeLocation(Directories.parentOf(file));
+    Path temporary = file.resolveSibling(file.getFileName() + ".new");
+    Files.deleteIfExists(temporary);
     try {
       // Create the file as owner-only, so that others cannot read it while it is written.
-      T result = writeFresh(fresh, content, PosixFilePermissions.asFileAttribute(PRIVATE));
+      T result = writeAndSync(temporary, content, PosixFilePermissions.asFileAttribute(PRIVATE));
       // Change the mode only if needed, because FAT and some network shares refuse chmod.
       if (!mode.equals(PRIVATE)) {
-        Files.setPosixFilePermissions(fresh, mode);
+        Files.setPosixFilePermissions(temporary, mode);
       }
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      Directories.sync(Directories.of(file));
+      Files.move(
+          temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      Directories.sync(Directories.parentOf(file));
       return result;
     } finally {
-      Files.deleteIfExists(fresh);
+      Files.deleteIfExists(temporary);
     }
   }
 
-  private static <T> T writeFresh(Path fresh, Content<T> content, FileAttribute<?>... attributes)
-      throws IOException {
+  private static <T> T writeAndSync(
+      Path temporary, Content<T> content, FileAttribute<?>... attributes) throws IOException {
     try (FileChannel channel =
         FileChannel.open(
-            fresh, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {
+            temporary,
+            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+            attributes)) {
       T result = content.writeTo(Channels.newOutputStream(channel));
       try {
         channel.force(true);
       } catch (IOException e) {
-        throw Directories.named(fresh, "sync", e);
+        throw Directories.withPathContext(temporary, "sync", e);
       }
       return result;
     }

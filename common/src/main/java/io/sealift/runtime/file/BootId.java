@@ -18,15 +18,15 @@ public final class BootId {
    * This machine's boot id, as 32 hexadecimal digits. Without Linux's {@code /proc}, the id is
    * unique to this process instead.
    */
-  public static final String OWN = compute();
+  public static final String CURRENT = compute();
 
   private BootId() {}
 
   private static String compute() {
-    String boot =
+    String kernelBootId =
         read("/proc/sys/kernel/random/boot_id").orElseGet(() -> UUID.randomUUID().toString());
-    return Hashes.shortName(
-        (boot + read("/etc/machine-id").orElse("")).getBytes(StandardCharsets.UTF_8));
+    return Hashes.shortSha256Hex(
+        (kernelBootId + read("/etc/machine-id").orElse("")).getBytes(StandardCharsets.UTF_8));
   }
 
   private static Optional<String> read(String file) {

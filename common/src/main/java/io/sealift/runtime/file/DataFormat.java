@@ -19,21 +19,21 @@ public final class DataFormat {
    * The oldest readable format, that of 0.1.0. Never raise it, because all later releases must read
    * it.
    */
-  private static final int OLDEST = 2;
+  private static final int OLDEST_READABLE = 2;
 
   /**
    * Thrown for data in a format that this release cannot read. The data is not damaged, so nothing
    * may repair or replace the data.
    */
   public static final class OtherFormatException extends IOException {
-    public OtherFormatException(String subject, int found) {
+    public OtherFormatException(String subject, int format) {
       super(
           "%s has %s data format (%d, not %d), and was not changed: use the release that wrote it"
-              .formatted(subject, found < CURRENT ? "an older" : "a newer", found, CURRENT));
+              .formatted(subject, format < CURRENT ? "an older" : "a newer", format, CURRENT));
     }
 
-    public OtherFormatException(String subject, NewerReleaseException newer) {
-      super("%s %s, and was not changed".formatted(subject, newer.getMessage()), newer);
+    public OtherFormatException(String subject, NewerReleaseException cause) {
+      super("%s %s, and was not changed".formatted(subject, cause.getMessage()), cause);
     }
   }
 
@@ -41,33 +41,33 @@ public final class DataFormat {
 
   /** Whether this release reads the format. */
   public static boolean isKnown(int format) {
-    return format >= OLDEST && format <= CURRENT;
+    return format >= OLDEST_READABLE && format <= CURRENT;
   }
 
   /**
-   * Checks that this release can read the data: both its format number {@code found}, and the
+   * Checks that this release can read the data: both its format number {@code format}, and the
    * minimum release that its JSON states. {@code subject} names the data in the error message.
    *
    * @throws OtherFormatException if the format is unknown, or the data needs a newer release
    */
-  public static void require(String subject, int found, byte[] json) throws IOException {
+  public static void require(String subject, int format, byte[] json) throws IOException {
     try {
       ForwardCompatibleJson.requireRelease(json);
     } catch (NewerReleaseException e) {
       throw new OtherFormatException(subject, e);
     }
-    require(subject, found);
+    require(subject, format);
   }
 
   /**
-   * Checks that the data format {@code found} is supported.
+   * Checks that the data format {@code format} is supported.
    *
    * @param subject describes the data and its location, for the error message
    * @throws OtherFormatException if this release does not read that format
    */
-  public static void require(String subject, int found) throws OtherFormatException {
-    if (!isKnown(found)) {
-      throw new OtherFormatException(subject, found);
+  public static void require(String subject, int format) throws OtherFormatException {
+    if (!isKnown(format)) {
+      throw new OtherFormatException(subject, format);
     }
   }
 
@@ -76,15 +76,15 @@ public final class DataFormat {
    *
    * @throws OtherFormatException if it is among the failure's causes
    */
-  public static void rethrowRefusal(Throwable failure) throws OtherFormatException {
-    Optional<OtherFormatException> refusal = refusalIn(failure);
-    if (refusal.isPresent()) {
-      throw refusal.get();
+  public static void rethrowFormatException(Throwable failure) throws OtherFormatException {
+    Optional<OtherFormatException> formatException = findFormatException(failure);
+    if (formatException.isPresent()) {
+      throw formatException.get();
     }
   }
 
   /** Finds an {@link OtherFormatException} in the failure's chain of causes. */
-  public static Optional<OtherFormatException> refusalIn(Throwable failure) {
+  public static Optional<OtherFormatException> findFormatException(Throwable failure) {
     return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
         .filter(OtherFormatException.class::isInstance)
         .map(OtherFormatException.class::cast)

@@ -40,7 +40,7 @@ public final class Directories {
    * Returns an error text for a path that is not a regular file. It says "no such file" only if
    * that is certain, because an inaccessible directory hides whether the file exists.
    */
-  public static String whyNoFile(Path path) {
+  public static String missingFileReason(Path path) {
     return Files.notExists(path) ? "there is no such file" : "is not a file that you may read";
   }
 
@@ -68,7 +68,7 @@ public final class Directories {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     } catch (IOException e) {
-      throw named(directory, "sync", e);
+      throw withPathContext(directory, "sync", e);
     }
   }
 
@@ -92,7 +92,7 @@ public final class Directories {
    * Adds the path and the operation to a plain {@link IOException}, whose message is only the
    * operating system's error text.
    */
-  static IOException named(Path path, String operation, IOException failure) {
+  static IOException withPathContext(Path path, String operation, IOException failure) {
     if (failure.getClass() != IOException.class) {
       return failure;
     }
@@ -115,20 +115,20 @@ public final class Directories {
           }
 
           @Override
-          public FileVisitResult visitFileFailed(Path file, IOException problem)
+          public FileVisitResult visitFileFailed(Path file, IOException failure)
               throws IOException {
-            if (problem instanceof NoSuchFileException) {
+            if (failure instanceof NoSuchFileException) {
               // The file was deleted after it was listed.
               return FileVisitResult.CONTINUE;
             }
-            throw problem;
+            throw failure;
           }
 
           @Override
-          public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException problem)
+          public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException failure)
               throws IOException {
-            if (problem != null) {
-              throw problem;
+            if (failure != null) {
+              throw failure;
             }
             sync(visited);
             return FileVisitResult.CONTINUE;
@@ -170,10 +170,10 @@ public final class Directories {
 
   /**
    * Whether the file exists, and belongs to another user than this process. Symbolic links are not
-   * followed. Unlike {@link #isOwn}, it creates no temporary file, so root can use it in a
-   * directory that another user could redirect.
+   * followed. Unlike {@link #isOwnedByCurrentUser}, it creates no temporary file, so root can use
+   * it in a directory that another user could redirect.
    */
-  public static boolean isForeign(Path file) throws IOException {
+  public static boolean isOwnedByOtherUser(Path file) throws IOException {
     Path self = Path.of("/proc/self");
     return Files.exists(self)
         && Files.exists(file, LinkOption.NOFOLLOW_LINKS)
@@ -212,7 +212,7 @@ public final class Directories {
    */
   public static void createMissingPublic(Path directory) throws IOException {
     if (!Files.exists(directory)) {
-      createMissingPublic(of(directory));
+      createMissingPublic(parentOf(directory));
       create(directory);
       Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
@@ -224,19 +224,19 @@ public final class Directories {
    * @throws UntrustedPathException if root would write into a directory of another user
    */
   public static void create(Path directory, FileAttribute<?>... attributes) throws IOException {
-    List<Path> changed = new ArrayList<>();
+    List<Path> changedParents = new ArrayList<>();
     @Nullable Path missing = directory.toAbsolutePath().normalize();
     while (missing != null && !Files.exists(missing)) {
       missing = missing.getParent();
       if (missing != null) {
-        changed.add(missing);
+        changedParents.add(missing);
       }
     }
     RootPathChecks.requireSafeLocation(directory);
     Files.createDirectories(directory, attributes);
     // Check again: in a shared directory like /tmp, another user may have created the path first.
     RootPathChecks.requireSafeLocation(directory);
-    for (Path parent : changed) {
+    for (Path parent : changedParents) {
       sync(parent);
     }
   }
@@ -248,17 +248,17 @@ public final class Directories {
    *
    * @param directory a writable directory in the same file system
    */
-  public static boolean isOwn(Path file, Path directory) throws IOException {
-    Path own = Files.createTempFile(directory, ".sealift", "");
+  public static boolean isOwnedByCurrentUser(Path file, Path directory) throws IOException {
+    Path probeFile = Files.createTempFile(directory, ".sealift", "");
     try {
       return !Files.isSymbolicLink(file)
-          && Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(own));
+          && Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(probeFile));
     } finally {
-      Files.delete(own);
+      Files.delete(probeFile);
     }
   }
 
-  public static Path of(Path file) {
+  public static Path parentOf(Path file) {
     return file.toAbsolutePath().resolveSibling("");
   }
 

@@ -12,17 +12,17 @@ public final class DiskReserve {
   private static final long MEBIBYTE = 1 << 20;
 
   private final Path directory;
-  private final long bytes;
+  private final long reserveBytes;
 
   /**
    * Creates a reserve on the disk of this directory.
    *
-   * @param bytes how much must stay free
+   * @param reserveBytes how much must stay free
    * @throws IOException if the disk's free space cannot be determined
    */
-  public DiskReserve(Path directory, long bytes) throws IOException {
+  public DiskReserve(Path directory, long reserveBytes) throws IOException {
     this.directory = directory;
-    this.bytes = bytes;
+    this.reserveBytes = reserveBytes;
     long unused = usableBytes();
   }
 
@@ -40,11 +40,11 @@ public final class DiskReserve {
 
   /** Number of bytes that may still be written. 0 if only the reserve is left. */
   public long freeBytes() throws IOException {
-    return Math.max(0, usableBytes() - bytes);
+    return Math.max(0, usableBytes() - reserveBytes);
   }
 
   public long reserveBytes() {
-    return bytes;
+    return reserveBytes;
   }
 
   public long totalBytes() {
@@ -62,11 +62,11 @@ public final class DiskReserve {
   public Optional<String> shortage() {
     try {
       long free = usableBytes();
-      return free > bytes
+      return free > reserveBytes
           ? Optional.empty()
           : Optional.of(
               "no space left on the disk of %s: %d MiB are free, and %d MiB must stay free"
-                  .formatted(directory, free / MEBIBYTE, bytes / MEBIBYTE));
+                  .formatted(directory, free / MEBIBYTE, reserveBytes / MEBIBYTE));
     } catch (IOException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     }
@@ -77,7 +77,7 @@ public final class DiskReserve {
    *
    * @throws IOException with the text of {@link #shortage}
    */
-  public void require() throws IOException {
+  public void requireFreeSpace() throws IOException {
     Optional<String> shortage = shortage();
     if (shortage.isPresent()) {
       throw new IOException(shortage.get());

@@ -17,23 +17,27 @@ public final class SidecarPath {
    */
   private static final int RESERVE_BYTES = 15;
 
-  private static final int MAX_BYTES_OF_CHARACTER = 3;
+  private static final int MAX_BYTES_PER_CHARACTER = 3;
 
   private SidecarPath() {}
 
   public static Path of(Path file, String suffix) {
     String name = String.valueOf(file.getFileName());
-    if (bytes(name + suffix) <= MAX_NAME_BYTES - RESERVE_BYTES) {
+    if (utf8Length(name + suffix) <= MAX_NAME_BYTES - RESERVE_BYTES) {
       return file.resolveSibling(name + suffix);
     }
-    String end = "~%08x%s".formatted(name.hashCode(), suffix);
-    int kept = (MAX_NAME_BYTES - RESERVE_BYTES - bytes(end)) / MAX_BYTES_OF_CHARACTER;
+    String hashedSuffix = "~%08x%s".formatted(name.hashCode(), suffix);
+    int keptCharacters =
+        (MAX_NAME_BYTES - RESERVE_BYTES - utf8Length(hashedSuffix)) / MAX_BYTES_PER_CHARACTER;
     // Do not split a surrogate pair.
-    int length = Character.isHighSurrogate(name.charAt(kept - 1)) ? kept - 1 : kept;
-    return file.resolveSibling(name.substring(0, length) + end);
+    int length =
+        Character.isHighSurrogate(name.charAt(keptCharacters - 1))
+            ? keptCharacters - 1
+            : keptCharacters;
+    return file.resolveSibling(name.substring(0, length) + hashedSuffix);
   }
 
-  private static int bytes(String name) {
+  private static int utf8Length(String name) {
     return name.getBytes(StandardCharsets.UTF_8).length;
   }
 }

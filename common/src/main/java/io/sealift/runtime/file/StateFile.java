@@ -41,7 +41,7 @@ public final class StateFile<T> {
      * Encodes the value, and preserves the fields of the file's previous JSON that this release
      * does not know. Throws if that JSON is damaged or needs a newer release.
      */
-    byte[] merge(byte[] older, T value) throws IOException;
+    byte[] merge(byte[] previousJson, T value) throws IOException;
 
     /**
      * Creates the exception for a file that only a newer Sealift release can read. The exception
@@ -152,9 +152,9 @@ public final class StateFile<T> {
    * @throws IOException also if the file needs a newer release; it is then unchanged
    */
   public void update(T value) throws IOException {
-    byte[] older;
+    byte[] previousJson;
     try {
-      older = SymlinkSafeFile.readAllBytes(path);
+      previousJson = SymlinkSafeFile.readAllBytes(path);
     } catch (IOException e) {
       if (isShared && !(e instanceof NoSuchFileException)) {
         throw e;
@@ -162,15 +162,15 @@ public final class StateFile<T> {
       write(value);
       return;
     }
-    replace(merged(older, value));
+    replace(merged(previousJson, value));
   }
 
-  private byte[] merged(byte[] older, T value) throws IOException {
+  private byte[] merged(byte[] previousJson, T value) throws IOException {
     try {
-      return codec.merge(older, value);
+      return codec.merge(previousJson, value);
     } catch (NewerReleaseException e) {
       throw codec.needsNewerRelease(path, e);
-    } catch (IOException damaged) {
+    } catch (IOException e) {
       return codec.encode(value);
     }
   }
@@ -180,7 +180,7 @@ public final class StateFile<T> {
       AtomicFile.writePrivate(path, json);
       return;
     }
-    Directories.createMissingPrivate(Directories.of(path));
+    Directories.createMissingPrivate(Directories.parentOf(path));
     AtomicFile.writeShared(path, json);
   }
 
@@ -196,9 +196,9 @@ public final class StateFile<T> {
     }
 
     @Override
-    public byte[] merge(byte[] older, T value) throws IOException {
-      return value instanceof Record fields
-          ? UnknownFieldPreserver.keep(older, fields)
+    public byte[] merge(byte[] previousJson, T value) throws IOException {
+      return value instanceof Record recordValue
+          ? UnknownFieldPreserver.merge(previousJson, recordValue)
           : encode(value);
     }
 

@@ -15,15 +15,15 @@ import java.util.Optional;
  */
 public final class TemporaryFile implements AutoCloseable {
   /** Space that must stay free, because untrusted input may be larger than the disk. */
-  private static final long FREE_BYTES = 64L << 20;
+  private static final long MIN_FREE_BYTES = 64L << 20;
 
   private final FileChannel channel;
-  private final Path name;
+  private final Path filePath;
   private final Optional<Path> descriptor;
 
-  private TemporaryFile(FileChannel channel, Path name, Optional<Path> descriptor) {
+  private TemporaryFile(FileChannel channel, Path filePath, Optional<Path> descriptor) {
     this.channel = channel;
-    this.name = name;
+    this.filePath = filePath;
     this.descriptor = descriptor;
   }
 
@@ -34,17 +34,18 @@ public final class TemporaryFile implements AutoCloseable {
    */
   public static TemporaryFile create(Path directory) throws IOException {
     RootPathChecks.requireSafeLocation(directory);
-    Path name = Files.createTempFile(directory, "sealift-", ".tmp");
-    FileChannel channel = FileChannel.open(name, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    Path filePath = Files.createTempFile(directory, "sealift-", ".tmp");
+    FileChannel channel =
+        FileChannel.open(filePath, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
-      Optional<Path> descriptor = descriptorOf(name);
+      Optional<Path> descriptor = descriptorOf(filePath);
       if (descriptor.isPresent()) {
-        Files.delete(name);
+        Files.delete(filePath);
       }
-      return new TemporaryFile(channel, name, descriptor);
+      return new TemporaryFile(channel, filePath, descriptor);
     } catch (IOException e) {
       channel.close();
-      Files.deleteIfExists(name);
+      Files.deleteIfExists(filePath);
       throw e;
     }
   }
@@ -58,8 +59,8 @@ public final class TemporaryFile implements AutoCloseable {
     if (!Files.isDirectory(descriptors)) {
       return Optional.empty();
     }
-    try (DirectoryStream<Path> open = Files.newDirectoryStream(descriptors)) {
-      for (Path descriptor : open) {
+    try (DirectoryStream<Path> openDescriptors = Files.newDirectoryStream(descriptors)) {
+      for (Path descriptor : openDescriptors) {
         if (leadsTo(descriptor, file)) {
           return Optional.of(descriptor);
         }
@@ -85,24 +86,24 @@ public final class TemporaryFile implements AutoCloseable {
    */
   public static void requireSpace(Path file) throws IOException {
     long free = file.toFile().getUsableSpace();
-    if (free < FREE_BYTES) {
-      Path name = Files.isSymbolicLink(file) ? Files.readSymbolicLink(file) : file;
+    if (free < MIN_FREE_BYTES) {
+      Path filePath = Files.isSymbolicLink(file) ? Files.readSymbolicLink(file) : file;
       throw new IOException(
           "No space left in %s: %d MiB must stay free after the file is written"
-              .formatted(name.toAbsolutePath().getParent(), FREE_BYTES >> 20));
+              .formatted(filePath.toAbsolutePath().getParent(), MIN_FREE_BYTES >> 20));
     }
   }
 
   /** The path to open the file, in this process and its children, until {@link #close}. */
   public Path path() {
-    return descriptor.orElse(name);
+    return descriptor.orElse(filePath);
   }
 
   @Override
   public void close() throws IOException {
     channel.close();
     if (descriptor.isEmpty()) {
-      Files.deleteIfExists(name);
+      Files.deleteIfExists(filePath);
     }
   }
 }

@@ -19,7 +19,7 @@ public final class WriteProbe {
    * The size of the test write. A smaller write could succeed on a full disk, because some file
    * systems store tiny files in the inode.
    */
-  private static final int BYTES = 4096;
+  private static final int PROBE_BYTES = 4096;
 
   private WriteProbe() {}
 
@@ -28,19 +28,19 @@ public final class WriteProbe {
    * read-only disks, or a disk without free inodes, looks writable. Empty on success, and for a
    * missing directory, which has a separate check.
    */
-  public static Optional<WriteFailureCause> refusal(Path directory) {
+  public static Optional<WriteFailureCause> failureCause(Path directory) {
     try (FileChannel file =
         FileChannel.open(
             directory.resolve("probe-" + UUID.randomUUID() + ".tmp"),
             StandardOpenOption.CREATE_NEW,
             StandardOpenOption.WRITE,
             StandardOpenOption.DELETE_ON_CLOSE)) {
-      file.write(ByteBuffer.allocate(BYTES));
+      file.write(ByteBuffer.allocate(PROBE_BYTES));
       return Optional.empty();
     } catch (NoSuchFileException | ClosedByInterruptException e) {
       return Optional.empty();
     } catch (IOException e) {
-      return Optional.of(refusal(e).orElse(WriteFailureCause.OTHER));
+      return Optional.of(failureCause(e).orElse(WriteFailureCause.OTHER));
     }
   }
 
@@ -48,7 +48,7 @@ public final class WriteProbe {
    * Classifies an error as a denied write, a full disk or a read-only disk. Empty for any other
    * error.
    */
-  public static Optional<WriteFailureCause> refusal(IOException error) {
+  public static Optional<WriteFailureCause> failureCause(IOException error) {
     return error instanceof AccessDeniedException
         ? Optional.of(WriteFailureCause.DENIED)
         : WriteFailureCause.ofDisk(error);
@@ -57,7 +57,7 @@ public final class WriteProbe {
   /**
    * Whether a write would probably fail. Writes nothing, so it does not spin up a sleeping disk.
    */
-  public static boolean isSuspect(Path directory) {
-    return !Files.isWritable(directory) || directory.toFile().getUsableSpace() < BYTES;
+  public static boolean isProbablyUnwritable(Path directory) {
+    return !Files.isWritable(directory) || directory.toFile().getUsableSpace() < PROBE_BYTES;
   }
 }

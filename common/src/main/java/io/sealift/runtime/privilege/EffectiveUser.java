@@ -20,7 +20,7 @@ import java.util.List;
  */
 public record EffectiveUser(int uid, List<Integer> groups) {
   private static final EffectiveUser ROOT = new EffectiveUser(0, List.of(0));
-  private static final boolean STARTED_AS_ROOT = isProcessOfRoot();
+  private static final boolean STARTED_AS_ROOT = isRootProcess();
 
   /**
    * The user that each thread acts as. New threads inherit the value, as they inherit their user
@@ -47,7 +47,7 @@ public record EffectiveUser(int uid, List<Integer> groups) {
     T run() throws IOException, E;
   }
 
-  private static boolean isProcessOfRoot() {
+  private static boolean isRootProcess() {
     try {
       // Prefer the uid, because Java takes user.name from /etc/passwd, which a container may lack.
       return Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
@@ -81,12 +81,12 @@ public record EffectiveUser(int uid, List<Integer> groups) {
    * @throws IOException if the kernel refuses, or native code cannot be loaded
    */
   public Scope enter() throws IOException {
-    EffectiveUser before = CURRENT.get();
-    if (!STARTED_AS_ROOT || equals(before)) {
+    EffectiveUser previousUser = CURRENT.get();
+    if (!STARTED_AS_ROOT || equals(previousUser)) {
       return () -> {};
     }
-    become();
-    return before::become;
+    switchThread();
+    return previousUser::switchThread;
   }
 
   /**
@@ -105,13 +105,13 @@ public record EffectiveUser(int uid, List<Integer> groups) {
    * @throws E if the work throws it
    */
   @SuppressWarnings("try") // The scope only has to be open.
-  public static <T, E extends Exception> T asRoot(Work<T, E> work) throws IOException, E {
+  public static <T, E extends Exception> T asRoot(Work<T, E> action) throws IOException, E {
     try (Scope root = enterRoot()) {
-      return work.run();
+      return action.run();
     }
   }
 
-  private void become() throws IOException {
+  private void switchThread() throws IOException {
     try {
       SystemCalls.setUser(this);
       CURRENT.set(this);
@@ -126,15 +126,16 @@ public record EffectiveUser(int uid, List<Integer> groups) {
    * of all threads.
    */
   private static final class SystemCalls {
-    private static final String PROCESSOR = System.getProperty("os.arch", "");
+    private static final String ARCHITECTURE = System.getProperty("os.arch", "");
 
     // From asm/unistd_64.h for amd64, and from asm-generic/unistd.h for arm64.
-    private static final long SETRESUID = PROCESSOR.equals("amd64") ? 117 : 147;
-    private static final long SETRESGID = PROCESSOR.equals("amd64") ? 119 : 149;
-    private static final long SETGROUPS = PROCESSOR.equals("amd64") ? 116 : 159;
+    private static final long SETRESUID = ARCHITECTURE.equals("amd64") ? 117 : 147;
+    private static final long SETRESGID = ARCHITECTURE.equals("amd64") ? 119 : 149;
+    private static final long SETGROUPS = ARCHITECTURE.equals("amd64") ? 116 : 159;
 
     static {
-      if (!PROCESSOR.matches("amd64|aarch64") || !"Linux".equals(System.getProperty("os.name"))) {
+      if (!ARCHITECTURE.matches("amd64|aarch64")
+          || !"Linux".equals(System.getProperty("os.name"))) {
         throw new UnsatisfiedLinkError("this needs Linux on amd64 or arm64");
       }
       Native.register(SystemCalls.class, "c");

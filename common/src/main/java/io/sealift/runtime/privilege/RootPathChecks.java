@@ -30,10 +30,11 @@ public final class RootPathChecks {
    * The system property that turns off the {@code LOCATION} and {@code CONTENT} path checks. It is
    * meant for containers, where root has no more rights than the owners of the files.
    */
-  private static final String TRUST_ALL = "sealift.trust-all-directories";
+  private static final String TRUST_ALL_PROPERTY = "sealift.trust-all-directories";
 
   /** The environment variables that name the directories with the logins and the cache. */
-  private static final List<String> HOMES = List.of("HOME", "XDG_CONFIG_HOME", "XDG_CACHE_HOME");
+  private static final List<String> HOME_VARIABLES =
+      List.of("HOME", "XDG_CONFIG_HOME", "XDG_CACHE_HOME");
 
   /** How strictly a path must be protected against changes by other users. */
   private enum Strictness {
@@ -72,7 +73,7 @@ public final class RootPathChecks {
    * @throws UntrustedPathException if another user can change one of these directories
    */
   public static void requireHomes(Map<String, String> environment) throws IOException {
-    for (String name : HOMES) {
+    for (String name : HOME_VARIABLES) {
       String value = environment.getOrDefault(name, "");
       if (!value.isBlank()) {
         requireOnlyRoot(
@@ -84,13 +85,13 @@ public final class RootPathChecks {
   /**
    * Checks that only root can modify a path. Not even the user who called sudo is trusted.
    *
-   * @param what a label for the path in the error message, such as {@code --run}
+   * @param label a label for the path in the error message, such as {@code --run}
    * @throws UntrustedPathException unless only root can change the path and its content
    */
-  public static void requireOnlyRoot(Path path, String what, String advice) throws IOException {
+  public static void requireOnlyRoot(Path path, String label, String advice) throws IOException {
     Optional<String> flaw = whyUntrusted(path);
     if (flaw.isPresent()) {
-      throw new UntrustedPathException(what + ": " + refusal(path, flaw.get(), advice));
+      throw new UntrustedPathException(label + ": " + refusalMessage(path, flaw.get(), advice));
     }
   }
 
@@ -112,11 +113,11 @@ public final class RootPathChecks {
     require(file, Strictness.CONTENT);
   }
 
-  private static void require(Path path, Strictness demand) throws IOException {
-    Optional<String> flaw = whyUntrusted(path, demand);
+  private static void require(Path path, Strictness strictness) throws IOException {
+    Optional<String> flaw = whyUntrusted(path, strictness);
     if (flaw.isPresent()) {
       throw new UntrustedPathException(
-          refusal(
+          refusalMessage(
               path,
               flaw.get(),
               "use a directory that only root can write, or run this as that user, with runuser or"
@@ -124,7 +125,7 @@ public final class RootPathChecks {
     }
   }
 
-  static String refusal(Path path, String cause, String advice) {
+  static String refusalMessage(Path path, String cause, String advice) {
     return "root does not trust %s, because %s; %s".formatted(path, cause, advice);
   }
 
@@ -135,13 +136,16 @@ public final class RootPathChecks {
     return whyUntrusted(path, Strictness.ONLY_ROOT);
   }
 
-  private static Optional<String> whyUntrusted(Path path, Strictness demand) throws IOException {
+  private static Optional<String> whyUntrusted(Path path, Strictness strictness)
+      throws IOException {
     try {
-      return walk(path.toAbsolutePath(), demand, 0).map(Exposure::cause);
+      return walk(path.toAbsolutePath(), strictness, 0).map(Exposure::cause);
     } catch (NoSuchFileException e) {
       // Also check the normalized path: creating "missing/../name" in Java creates "name".
-      Path normal = path.toAbsolutePath().normalize();
-      return normal.equals(path.toAbsolutePath()) ? Optional.empty() : whyUntrusted(normal, demand);
+      Path normalized = path.toAbsolutePath().normalize();
+      return normalized.equals(path.toAbsolutePath())
+          ? Optional.empty()
+          : whyUntrusted(normalized, strictness);
     }
   }
 
@@ -160,32 +164,35 @@ public final class RootPathChecks {
   }
 
   /** Follows the path as the kernel does, and looks at each directory and link on the way. */
-  private static Optional<Exposure> walk(Path path, Strictness demand, int links)
+  private static Optional<Exposure> walk(Path path, Strictness strictness, int linkCount)
       throws IOException {
     if (!EffectiveUser.isRoot()
-        || (demand != Strictness.ONLY_ROOT && Boolean.getBoolean(TRUST_ALL))
+        || (strictness != Strictness.ONLY_ROOT && Boolean.getBoolean(TRUST_ALL_PROPERTY))
         || !path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
       return Optional.empty();
     }
     Entry parent = Entry.of(Objects.requireNonNull(path.getRoot()));
     // Trust the owner of "/" like root: in a user namespace, the real root has another uid.
-    int system = parent.uid;
+    int systemUid = parent.uid;
     for (int i = 0; i < path.getNameCount() && parent.isDirectory; i++) {
       Entry entry = Entry.of(parent.path.resolve(path.getName(i)).normalize());
       boolean isLast = i + 1 == path.getNameCount();
-      Path rest = isLast ? Path.of("") : path.subpath(i + 1, path.getNameCount());
+      Path remainingPath = isLast ? Path.of("") : path.subpath(i + 1, path.getNameCount());
       Optional<String> cause =
-          entry.foreignOwner(parent, demand, system).or(() -> entry.otherWriters(demand, isLast));
+          entry
+              .foreignOwner(parent, strictness, systemUid)
+              .or(() -> entry.otherWriters(strictness, isLast));
       if (cause.isPresent()) {
-        return Optional.of(new Exposure(cause.get(), entry.path.resolve(rest).normalize()));
+        return Optional.of(
+            new Exposure(cause.get(), entry.path.resolve(remainingPath).normalize()));
       }
       if (entry.isLink && !(isLast && entry.isDescriptor())) {
-        return links == MAX_LINKS
+        return linkCount == MAX_LINKS
             ? Optional.of(new Exposure("its links form a loop", path))
             : walk(
-                parent.path.resolve(Files.readSymbolicLink(entry.path)).resolve(rest),
-                demand,
-                links + 1);
+                parent.path.resolve(Files.readSymbolicLink(entry.path)).resolve(remainingPath),
+                strictness,
+                linkCount + 1);
       }
       parent = entry;
     }
@@ -198,17 +205,17 @@ public final class RootPathChecks {
    */
   private record Entry(Path path, int uid, int gid, int mode, boolean isDirectory, boolean isLink) {
     static Entry of(Path path) throws IOException {
-      Map<String, Object> facts =
+      Map<String, Object> attributes =
           Files.readAttributes(
               path, "unix:uid,gid,mode,isDirectory,isSymbolicLink", LinkOption.NOFOLLOW_LINKS);
-      Function<String, Object> fact = name -> Objects.requireNonNull(facts.get(name));
+      Function<String, Object> attribute = name -> Objects.requireNonNull(attributes.get(name));
       return new Entry(
           path,
-          (int) fact.apply("uid"),
-          (int) fact.apply("gid"),
-          (int) fact.apply("mode"),
-          (boolean) fact.apply("isDirectory"),
-          (boolean) fact.apply("isSymbolicLink"));
+          (int) attribute.apply("uid"),
+          (int) attribute.apply("gid"),
+          (int) attribute.apply("mode"),
+          (boolean) attribute.apply("isDirectory"),
+          (boolean) attribute.apply("isSymbolicLink"));
     }
 
     /**
@@ -219,18 +226,19 @@ public final class RootPathChecks {
       return DESCRIPTOR.matcher(path.toString()).matches();
     }
 
-    Optional<String> foreignOwner(Entry parent, Strictness demand, int system) throws IOException {
+    Optional<String> foreignOwner(Entry parent, Strictness strictness, int systemUid)
+        throws IOException {
       // For a location check, a regular file's owner matters only in a sticky directory like /tmp,
       // where that owner can replace the file.
-      boolean matters =
-          isDirectory || isLink || demand != Strictness.LOCATION || (parent.mode & STICKY) != 0;
+      boolean ownerMatters =
+          isDirectory || isLink || strictness != Strictness.LOCATION || (parent.mode & STICKY) != 0;
       // Exempt /proc, because in a container it may belong to an unknown user.
-      boolean isOfKernel = Set.of("/proc", "/proc/self").contains(path.toString());
-      if (!matters
-          || isOfKernel
+      boolean isProcPath = Set.of("/proc", "/proc/self").contains(path.toString());
+      if (!ownerMatters
+          || isProcPath
           || uid == 0
-          || uid == system
-          || isOfCaller(demand, "SUDO_UID", uid)) {
+          || uid == systemUid
+          || isSudoCaller(strictness, "SUDO_UID", uid)) {
         return Optional.empty();
       }
       return Optional.of(
@@ -238,10 +246,10 @@ public final class RootPathChecks {
               .formatted(path, Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).getName()));
     }
 
-    Optional<String> otherWriters(Strictness demand, boolean isLast) {
+    Optional<String> otherWriters(Strictness strictness, boolean isLast) {
       // In a sticky directory like /tmp, other users can add files, but cannot replace root's.
       boolean protectsNames = !isDirectory || (mode & STICKY) != 0;
-      if (isLink || (protectsNames && (!isLast || demand == Strictness.LOCATION))) {
+      if (isLink || (protectsNames && (!isLast || strictness == Strictness.LOCATION))) {
         return Optional.empty();
       }
       if ((mode & OTHERS_WRITE) != 0) {
@@ -249,7 +257,7 @@ public final class RootPathChecks {
       }
       // Trust the sudo caller's personal group, recognized by a gid equal to the caller's uid.
       boolean isPrivateGroup =
-          isOfCaller(demand, "SUDO_GID", gid) && isOfCaller(demand, "SUDO_UID", gid);
+          isSudoCaller(strictness, "SUDO_GID", gid) && isSudoCaller(strictness, "SUDO_UID", gid);
       // Refuse group write access even for root's group, because that mode bit is also set when a
       // POSIX ACL lets another user write.
       return (mode & GROUP_WRITE) != 0 && !isPrivateGroup
@@ -257,8 +265,8 @@ public final class RootPathChecks {
           : Optional.empty();
     }
 
-    private static boolean isOfCaller(Strictness demand, String variable, int id) {
-      return demand != Strictness.ONLY_ROOT
+    private static boolean isSudoCaller(Strictness strictness, String variable, int id) {
+      return strictness != Strictness.ONLY_ROOT
           && id != 0
           && Integer.toString(id).equals(System.getenv(variable));
     }

@@ -39,10 +39,10 @@ public record ServiceUser(EffectiveUser user) {
     } catch (UserPrincipalNotFoundException e) {
       return Optional.empty();
     }
-    return Optional.of(new ServiceUser(new EffectiveUser(ids("-u").get(0), ids("-G"))));
+    return Optional.of(new ServiceUser(new EffectiveUser(lookUpIds("-u").get(0), lookUpIds("-G"))));
   }
 
-  private static List<Integer> ids(String option) throws IOException {
+  private static List<Integer> lookUpIds(String option) throws IOException {
     try (InputStream output =
         Subprocesses.systemTool(List.of("/usr/bin/id", option, NAME)).start().getInputStream()) {
       String text = new String(output.readAllBytes(), StandardCharsets.US_ASCII).strip();
@@ -68,12 +68,12 @@ public record ServiceUser(EffectiveUser user) {
    * {@code lost+found}.
    */
   public void chownIfEmpty(Path directory) throws IOException {
-    if (!isOfRoot(directory)) {
+    if (!isOwnedByRoot(directory)) {
       return;
     }
-    try (SymlinkSafeFile opened = SymlinkSafeFile.of(directory)) {
-      if (namesIn(opened).stream().allMatch(name -> name.endsWith("lost+found"))) {
-        give(opened);
+    try (SymlinkSafeFile openFile = SymlinkSafeFile.of(directory)) {
+      if (namesIn(openFile).stream().allMatch(name -> name.endsWith("lost+found"))) {
+        chown(openFile);
       }
     }
   }
@@ -91,13 +91,14 @@ public record ServiceUser(EffectiveUser user) {
     try {
       if (Files.isSymbolicLink(path)
           || path.endsWith("lost+found")
-          || !(Files.isDirectory(path) || isOfRoot(path))) {
+          || !(Files.isDirectory(path) || isOwnedByRoot(path))) {
         return;
       }
       List<Path> names;
-      try (SymlinkSafeFile opened = SymlinkSafeFile.of(path)) {
-        names = depth < MAX_DEPTH && Files.isDirectory(opened.path()) ? namesIn(opened) : List.of();
-        give(opened);
+      try (SymlinkSafeFile openFile = SymlinkSafeFile.of(path)) {
+        names =
+            depth < MAX_DEPTH && Files.isDirectory(openFile.path()) ? namesIn(openFile) : List.of();
+        chown(openFile);
       }
       names.forEach(name -> chownAll(path.resolve(name), depth + 1));
     } catch (IOException e) {
@@ -105,14 +106,14 @@ public record ServiceUser(EffectiveUser user) {
     }
   }
 
-  private void give(SymlinkSafeFile file) throws IOException {
-    if (isOfRoot(file.path()) && file.hasOneName()) {
+  private void chown(SymlinkSafeFile file) throws IOException {
+    if (isOwnedByRoot(file.path()) && file.hasSingleHardLink()) {
       Files.setAttribute(file.path(), "unix:gid", user.groups().get(0));
       Files.setAttribute(file.path(), "unix:uid", user.uid());
     }
   }
 
-  private static boolean isOfRoot(Path file) throws IOException {
+  private static boolean isOwnedByRoot(Path file) throws IOException {
     return Files.getAttribute(file, "unix:uid").equals(0);
   }
 

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * Thread-safe.
  */
 public final class Subprocesses {
-  private static final String USUAL_PATH = "/usr/bin:/bin";
+  private static final String DEFAULT_PATH = "/usr/bin:/bin";
 
   private Subprocesses() {}
 
@@ -50,22 +50,22 @@ public final class Subprocesses {
   public static ProcessBuilder builder(
       List<String> command, Map<String, String> environment, Predicate<String> isNeeded)
       throws IOException {
-    List<String> words = new ArrayList<>(command);
-    words.set(0, find(command.get(0)).toString());
-    ProcessBuilder builder = new ProcessBuilder(words);
-    Map<String, String> passed = builder.environment();
-    passed.clear();
-    passed.putAll(environment);
-    passed.keySet().removeIf(isNeeded.negate());
-    if (passed.containsKey("PATH")) {
-      passed.put("PATH", trusted(passed.get("PATH")));
+    List<String> resolvedCommand = new ArrayList<>(command);
+    resolvedCommand.set(0, find(command.get(0)).toString());
+    ProcessBuilder builder = new ProcessBuilder(resolvedCommand);
+    Map<String, String> childEnvironment = builder.environment();
+    childEnvironment.clear();
+    childEnvironment.putAll(environment);
+    childEnvironment.keySet().removeIf(isNeeded.negate());
+    if (childEnvironment.containsKey("PATH")) {
+      childEnvironment.put("PATH", trustedSearchPath(childEnvironment.get("PATH")));
     }
     return builder;
   }
 
   /** Returns the absolute path of a program, searching this process's {@code PATH}. */
   public static Path find(String program) throws IOException {
-    return find(program, System.getenv().getOrDefault("PATH", USUAL_PATH));
+    return find(program, System.getenv().getOrDefault("PATH", DEFAULT_PATH));
   }
 
   /**
@@ -76,32 +76,32 @@ public final class Subprocesses {
    */
   public static Path find(String program, String searchPath) throws IOException {
     IOException failure = new IOException(program + " is not installed, or not executable");
-    for (String folder : program.contains("/") ? List.of("") : folders(searchPath)) {
-      Path file = Path.of(folder).resolve(program).toAbsolutePath().normalize();
+    for (String directory : program.contains("/") ? List.of("") : splitSearchPath(searchPath)) {
+      Path file = Path.of(directory).resolve(program).toAbsolutePath().normalize();
       if (Files.isRegularFile(file) && Files.isExecutable(file)) {
-        Optional<String> flaw = flaw(file);
-        if (flaw.isEmpty()) {
+        Optional<String> untrustedReason = whyUntrusted(file);
+        if (untrustedReason.isEmpty()) {
           return file;
         }
         failure =
             new UntrustedPathException(
                 "root does not run %s, because %s; install it where only root can write, such as /usr/local/bin"
-                    .formatted(file, flaw.get()));
+                    .formatted(file, untrustedReason.get()));
       }
     }
     throw failure;
   }
 
   /** Filters a {@code PATH} down to the directories that {@link #find} trusts. */
-  public static String trusted(String searchPath) throws IOException {
-    List<String> trusted = new ArrayList<>();
-    for (String folder : folders(searchPath)) {
-      if (Files.isDirectory(Path.of(folder)) && flaw(Path.of(folder)).isEmpty()) {
-        trusted.add(folder);
+  public static String trustedSearchPath(String searchPath) throws IOException {
+    List<String> trustedDirectories = new ArrayList<>();
+    for (String directory : splitSearchPath(searchPath)) {
+      if (Files.isDirectory(Path.of(directory)) && whyUntrusted(Path.of(directory)).isEmpty()) {
+        trustedDirectories.add(directory);
       }
     }
     // Fall back to a standard PATH, because an empty one would mean the working directory.
-    return trusted.isEmpty() ? USUAL_PATH : String.join(":", trusted);
+    return trustedDirectories.isEmpty() ? DEFAULT_PATH : String.join(":", trustedDirectories);
   }
 
   /**
@@ -109,13 +109,13 @@ public final class Subprocesses {
    * none can. Switches to root for the check, because root may later start the program even if this
    * thread now acts as another user.
    */
-  private static Optional<String> flaw(Path path) throws IOException {
+  private static Optional<String> whyUntrusted(Path path) throws IOException {
     return EffectiveUser.asRoot(() -> RootPathChecks.whyUntrusted(path));
   }
 
-  private static List<String> folders(String searchPath) {
+  private static List<String> splitSearchPath(String searchPath) {
     return Stream.of(searchPath.split(":", -1))
-        .filter(folder -> folder.startsWith("/"))
+        .filter(directory -> directory.startsWith("/"))
         .distinct()
         .toList();
   }

@@ -48,31 +48,30 @@ public final class SymlinkSafeFile implements Closeable {
       return new SymlinkSafeFile(file, () -> {});
     }
     requireNoLink(file, file.toRealPath(), exposure.get());
-    Path descriptors = Path.of("/proc/self/fd").toRealPath();
-    int number;
+    Path fdDirectory = Path.of("/proc/self/fd").toRealPath();
+    int fd;
     try {
-      number = Descriptors.open(exposure.get().resolved().toString(), Descriptors.ONLY_PATH);
+      fd = Descriptors.open(exposure.get().resolved().toString(), Descriptors.O_PATH_CLOEXEC);
     } catch (LastErrorException | LinkageError e) {
       throw new IOException("cannot open %s: %s".formatted(file, e.getMessage()), e);
     }
-    SymlinkSafeFile opened =
-        new SymlinkSafeFile(
-            descriptors.resolve(Integer.toString(number)), () -> Descriptors.close(number));
+    SymlinkSafeFile safeFile =
+        new SymlinkSafeFile(fdDirectory.resolve(Integer.toString(fd)), () -> Descriptors.close(fd));
     try {
       // A link may have been swapped in since the first check, so check what was really opened.
-      requireNoLink(file, Files.readSymbolicLink(opened.path), exposure.get());
-      return opened;
+      requireNoLink(file, Files.readSymbolicLink(safeFile.path), exposure.get());
+      return safeFile;
     } catch (IOException e) {
-      opened.close();
+      safeFile.close();
       throw e;
     }
   }
 
-  private static void requireNoLink(Path file, Path real, RootPathChecks.Exposure exposure)
+  private static void requireNoLink(Path file, Path realPath, RootPathChecks.Exposure exposure)
       throws UntrustedPathException {
-    if (!real.equals(exposure.resolved())) {
+    if (!realPath.equals(exposure.resolved())) {
       throw new UntrustedPathException(
-          RootPathChecks.refusal(
+          RootPathChecks.refusalMessage(
               file,
               "it passes a link, and " + exposure.cause(),
               "if the link is yours, name its target"));
@@ -112,33 +111,35 @@ public final class SymlinkSafeFile implements Closeable {
 
   private static SeekableByteChannel openWithoutLinks(Path file, RootPathChecks.Exposure exposure)
       throws IOException {
-    Path whole = exposure.resolved();
+    Path resolvedPath = exposure.resolved();
     // These checks only give a clear message. The opening below follows no links, so it is safe
     // without them.
     requireNoLink(file, file.toRealPath(), exposure);
-    if (Files.readAttributes(whole, BasicFileAttributes.class).isOther()) {
+    if (Files.readAttributes(resolvedPath, BasicFileAttributes.class).isOther()) {
       throw new UntrustedPathException(
-          RootPathChecks.refusal(file, exposure.cause(), "only a regular file can be read there"));
+          RootPathChecks.refusalMessage(
+              file, exposure.cause(), "only a regular file can be read there"));
     }
-    try (DirectoryStream<Path> top = Files.newDirectoryStream(whole.getRoot())) {
-      if (top instanceof SecureDirectoryStream<Path> directory) {
-        return openBelow(directory, whole, 0);
+    try (DirectoryStream<Path> rootDirectory = Files.newDirectoryStream(resolvedPath.getRoot())) {
+      if (rootDirectory instanceof SecureDirectoryStream<Path> directory) {
+        return openBelow(directory, resolvedPath, 0);
       }
       throw new UntrustedPathException(
-          RootPathChecks.refusal(file, exposure.cause(), "run this as another user than root"));
+          RootPathChecks.refusalMessage(
+              file, exposure.cause(), "run this as another user than root"));
     }
   }
 
   private static SeekableByteChannel openBelow(
-      SecureDirectoryStream<Path> directory, Path whole, int index) throws IOException {
-    Path name = whole.getName(index);
-    if (index + 1 == whole.getNameCount()) {
+      SecureDirectoryStream<Path> directory, Path resolvedPath, int index) throws IOException {
+    Path name = resolvedPath.getName(index);
+    if (index + 1 == resolvedPath.getNameCount()) {
       return directory.newByteChannel(
           name, Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS));
     }
-    try (SecureDirectoryStream<Path> next =
+    try (SecureDirectoryStream<Path> subdirectory =
         directory.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {
-      return openBelow(next, whole, index + 1);
+      return openBelow(subdirectory, resolvedPath, index + 1);
     }
   }
 
@@ -147,7 +148,7 @@ public final class SymlinkSafeFile implements Closeable {
    * fs.protected_hardlinks}, an attacker could hard-link one of root's files into the directory,
    * and remove the link once it is opened.
    */
-  boolean hasOneName() throws IOException {
+  boolean hasSingleHardLink() throws IOException {
     return Files.isDirectory(path)
         || (Files.getAttribute(path, "unix:nlink").equals(1)
             && !(Files.isSymbolicLink(path)
@@ -170,7 +171,7 @@ public final class SymlinkSafeFile implements Closeable {
      * The flags O_PATH and O_CLOEXEC from asm-generic/fcntl.h. O_PATH only pins the file, so
      * opening it cannot block on a FIFO or activate a device.
      */
-    static final int ONLY_PATH = 010000000 | 02000000;
+    static final int O_PATH_CLOEXEC = 010000000 | 02000000;
 
     static {
       Native.register(Descriptors.class, "c");

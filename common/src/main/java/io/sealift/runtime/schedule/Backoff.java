@@ -66,25 +66,25 @@ public enum Backoff {
   /** Backoff for retrying a repair from the same source. */
   REPAIR(Duration.ofMinutes(1), Duration.ofDays(1));
 
-  private final Duration first;
-  private final Duration longest;
+  private final Duration initialDelay;
+  private final Duration maxDelay;
 
-  Backoff(Duration first, Duration longest) {
-    this.first = first;
-    this.longest = longest;
+  Backoff(Duration initialDelay, Duration maxDelay) {
+    this.initialDelay = initialDelay;
+    this.maxDelay = maxDelay;
   }
 
   /** Returns the pause after this number of tries. Less than 1 counts as 1. */
-  public Duration after(int tries) {
-    Duration pause = first.multipliedBy(1L << Math.min(Math.max(tries, 1) - 1, Short.SIZE));
-    return pause.compareTo(longest) < 0 ? pause : longest;
+  public Duration delayAfter(int tries) {
+    Duration delay = initialDelay.multipliedBy(1L << Math.min(Math.max(tries, 1) - 1, Short.SIZE));
+    return delay.compareTo(maxDelay) < 0 ? delay : maxDelay;
   }
 
   /**
    * Returns 0.5 to 1.5 times the pause, so that sites that failed together do not retry together.
    */
   public Duration withJitter(int tries, RandomGenerator random) {
-    long nanos = after(tries).toNanos();
+    long nanos = delayAfter(tries).toNanos();
     return Duration.ofNanos(nanos / 2 + random.nextLong(nanos));
   }
 
@@ -93,15 +93,17 @@ public enum Backoff {
    * arguments give equal pauses. The first pause is not shortened, because it often is the timeout
    * for an answer.
    *
-   * @param retried names the retried object, such as a region or a task
+   * @param jitterKey names the retried object, such as a region or a task
    */
-  public Duration withStableJitter(int tries, String retried) {
+  public Duration withStableJitter(int tries, String jitterKey) {
     // Fibonacci hashing, because similar names such as shop-1 and shop-2 have similar hash codes.
-    int fraction = ((retried + tries).hashCode() * 0x9E3779B9) >>> 24;
-    return tries <= 1 ? first : Duration.ofMillis(after(tries).toMillis() * (257 + fraction) / 512);
+    int fraction = ((jitterKey + tries).hashCode() * 0x9E3779B9) >>> 24;
+    return tries <= 1
+        ? initialDelay
+        : Duration.ofMillis(delayAfter(tries).toMillis() * (257 + fraction) / 512);
   }
 
-  public Duration longest() {
-    return longest;
+  public Duration maxDelay() {
+    return maxDelay;
   }
 }

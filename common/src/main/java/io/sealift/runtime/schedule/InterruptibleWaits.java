@@ -28,7 +28,7 @@ public final class InterruptibleWaits {
   public static void await(Time time, Time.TimedWait event, StopSignal stop)
       throws FailureException {
     try {
-      while (!time.await(event, StopSignal.CHECK)) {
+      while (!time.await(event, StopSignal.CHECK_INTERVAL)) {
         stop.check();
       }
     } catch (InterruptedException e) {
@@ -50,7 +50,7 @@ public final class InterruptibleWaits {
   public static void awaitEnd(Time time, CompletableFuture<?> result, StopSignal stop)
       throws FailureException {
     try {
-      while (!time.awaitDone(result, StopSignal.CHECK)) {
+      while (!time.awaitDone(result, StopSignal.CHECK_INTERVAL)) {
         stop.check();
       }
     } catch (InterruptedException e) {

@@ -10,7 +10,7 @@ public final class RetryLoop {
   private final long timeoutNanos;
   private final long startNanos;
   private int tries = 1;
-  private Duration nextPause;
+  private Duration nextDelay;
 
   /** Starts a retry loop without a deadline. */
   public RetryLoop(RoleRuntime runtime, Backoff backoff) {
@@ -21,25 +21,25 @@ public final class RetryLoop {
   public RetryLoop(RoleRuntime runtime, Backoff backoff, Duration timeout) {
     this.runtime = runtime;
     this.startNanos = runtime.nanoTime();
-    this.nextPause = backoff.withJitter(tries, runtime.random());
+    this.nextDelay = backoff.withJitter(tries, runtime.random());
     this.backoff = backoff;
     this.timeoutNanos = timeout.toNanos();
   }
 
   /** Whether the next pause would end after the deadline. */
-  public boolean isOver() {
-    return runtime.nanoTime() - startNanos + nextPause.toNanos() > timeoutNanos;
+  public boolean isTimedOut() {
+    return runtime.nanoTime() - startNanos + nextDelay.toNanos() > timeoutNanos;
   }
 
   /** Waits before the next try. Ignores the deadline. */
   public void pause() throws InterruptedException {
-    runtime.sleep(nextPause);
-    nextPause = backoff.withJitter(++tries, runtime.random());
+    runtime.sleep(nextDelay);
+    nextDelay = backoff.withJitter(++tries, runtime.random());
   }
 
   /** Pauses as long as the condition holds, or until the time is over. */
   public void pauseWhile(BooleanSupplier condition) throws InterruptedException {
-    while (condition.getAsBoolean() && !isOver()) {
+    while (condition.getAsBoolean() && !isTimedOut()) {
       pause();
     }
   }

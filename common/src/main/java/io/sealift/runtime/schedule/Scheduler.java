@@ -23,10 +23,10 @@ public interface Scheduler {
 
   /** Runs {@code work} on a new thread, which ends with it. */
   default void start(String name, Runnable work) {
-    Worker thread = worker(name);
-    thread.once(
+    Worker worker = worker(name);
+    worker.execute(
         () -> {
-          try (thread) {
+          try (worker) {
             work.run();
           }
         });

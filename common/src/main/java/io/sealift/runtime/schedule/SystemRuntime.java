@@ -29,8 +29,8 @@ public enum SystemRuntime implements RoleRuntime {
   }
 
   @Override
-  public void sleep(Duration time) throws InterruptedException {
-    TimeUnit.NANOSECONDS.sleep(time.toNanos());
+  public void sleep(Duration duration) throws InterruptedException {
+    TimeUnit.NANOSECONDS.sleep(duration.toNanos());
   }
 
   @Override
@@ -56,7 +56,7 @@ public enum SystemRuntime implements RoleRuntime {
 
   @Override
   public Executor threads(String name) {
-    Executor pool = Executors.newCachedThreadPool(ThreadWorker.daemons(name));
+    Executor pool = Executors.newCachedThreadPool(ThreadWorker.daemonThreadFactory(name));
     return task -> pool.execute(() -> ThreadWorker.run(task::run));
   }
 
@@ -77,6 +77,6 @@ public enum SystemRuntime implements RoleRuntime {
 
   @Override
   public String bootId() {
-    return BootId.OWN;
+    return BootId.CURRENT;
   }
 }

@@ -15,10 +15,10 @@ final class ThreadWorker implements Worker {
   private final ScheduledExecutorService executor;
 
   ThreadWorker(String name) {
-    this.executor = Executors.newSingleThreadScheduledExecutor(daemons(name));
+    this.executor = Executors.newSingleThreadScheduledExecutor(daemonThreadFactory(name));
   }
 
-  static ThreadFactory daemons(String name) {
+  static ThreadFactory daemonThreadFactory(String name) {
     return task -> {
       Thread thread = new Thread(task, name);
       thread.setDaemon(true);
@@ -27,14 +27,14 @@ final class ThreadWorker implements Worker {
   }
 
   @Override
-  public void repeat(Duration first, Duration interval, Worker.Work work) {
+  public void repeat(Duration initialDelay, Duration interval, Worker.Work work) {
     var unused =
         executor.scheduleWithFixedDelay(
-            () -> run(work), first.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+            () -> run(work), initialDelay.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override
-  public void once(Worker.Work work) {
+  public void execute(Worker.Work work) {
     executor.execute(() -> run(work));
   }
 

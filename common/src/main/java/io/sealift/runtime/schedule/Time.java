@@ -22,7 +22,7 @@ public interface Time extends InstantSource {
   long nanoTime();
 
   /** Blocks for this time. Returns at once if it is not positive. */
-  void sleep(Duration time) throws InterruptedException;
+  void sleep(Duration duration) throws InterruptedException;
 
   /**
    * Works as {@link Object#wait(long)}: the caller holds the monitor, and must check its condition
@@ -57,14 +57,14 @@ public interface Time extends InstantSource {
   }
 
   /** Works as {@link CompletableFuture#join}. An interrupt does not end the wait, but stays set. */
-  default void join(CompletableFuture<Void> work) {
-    waitUninterruptibly(work::isDone, () -> awaitDone(work, Duration.ofMinutes(1)));
-    work.join();
+  default void join(CompletableFuture<Void> future) {
+    waitUninterruptibly(future::isDone, () -> awaitDone(future, Duration.ofMinutes(1)));
+    future.join();
   }
 
-  private static void waitUninterruptibly(BooleanSupplier isOver, Worker.Work pause) {
+  private static void waitUninterruptibly(BooleanSupplier isDone, Worker.Work pause) {
     boolean isInterrupted = false;
-    while (!isOver.getAsBoolean()) {
+    while (!isDone.getAsBoolean()) {
       try {
         pause.run();
       } catch (InterruptedException e) {

@@ -13,17 +13,17 @@ public interface Worker extends AutoCloseable {
   }
 
   /**
-   * Runs the work after the delay {@code first}, and then with a pause of {@code interval} between
-   * runs.
+   * Runs the work after the delay {@code initialDelay}, and then with a pause of {@code interval}
+   * between runs.
    */
-  void repeat(Duration first, Duration interval, Work work);
+  void repeat(Duration initialDelay, Duration interval, Work work);
 
   /**
    * Runs the work as soon as the earlier work has ended.
    *
    * @throws java.util.concurrent.RejectedExecutionException if the worker is closed
    */
-  void once(Work work);
+  void execute(Work work);
 
   /** Interrupts the running work without waiting for it, and drops all other work. */
   @Override

@@ -29,20 +29,20 @@ public final class RoleMetricsRegistry implements AutoCloseable {
 
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private final JvmGcMetrics gc = new JvmGcMetrics();
-  private volatile Tags common = Tags.empty();
+  private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
+  private volatile Tags commonTags = Tags.empty();
 
   public RoleMetricsRegistry() {
     registry.config().meterFilter(new OwnMeters());
     new JvmMemoryMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
-    gc.bindTo(registry);
+    gcMetrics.bindTo(registry);
   }
 
   /** Adds a tag to all of the product's metrics that are registered from now on. */
-  public void tagAll(String name, String value) {
-    common = common.and(name, value);
+  public void addCommonTag(String name, String value) {
+    commonTags = commonTags.and(name, value);
   }
 
   public PrometheusMeterRegistry registry() {
@@ -56,7 +56,7 @@ public final class RoleMetricsRegistry implements AutoCloseable {
 
   @Override
   public void close() {
-    gc.close();
+    gcMetrics.close();
     registry.close();
   }
 
@@ -67,19 +67,18 @@ public final class RoleMetricsRegistry implements AutoCloseable {
   private final class OwnMeters implements MeterFilter {
     @Override
     public Meter.Id map(Meter.Id id) {
-      return id.getName().startsWith(PREFIX) ? id.withTags(common) : id;
+      return id.getName().startsWith(PREFIX) ? id.withTags(commonTags) : id;
     }
 
     @Override
-    public DistributionStatisticConfig configure(
-        Meter.Id id, DistributionStatisticConfig otherwise) {
+    public DistributionStatisticConfig configure(Meter.Id id, DistributionStatisticConfig config) {
       if (id.getType() != Meter.Type.TIMER || !id.getName().startsWith(PREFIX)) {
-        return otherwise;
+        return config;
       }
       return DistributionStatisticConfig.builder()
           .serviceLevelObjectives(BUCKETS.stream().mapToDouble(Duration::toNanos).toArray())
           .build()
-          .merge(otherwise);
+          .merge(config);
     }
   }
 }

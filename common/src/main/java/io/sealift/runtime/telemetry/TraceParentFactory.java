@@ -21,7 +21,7 @@ public final class TraceParentFactory {
    * @param header empty if there was none, or more than one
    */
   public TraceParent next(String header) {
-    return TraceParent.parse(header).map(this::next).orElseGet(this::begin);
+    return TraceParent.parse(header).map(this::next).orElseGet(this::newTrace);
   }
 
   /**
@@ -32,16 +32,16 @@ public final class TraceParentFactory {
     return next(headers.size() == 1 ? headers.get(0) : "");
   }
 
-  public TraceParent next(TraceParent cause) {
-    return cause.withSpanId(id(SPAN_ID_BYTES));
+  public TraceParent next(TraceParent parent) {
+    return parent.withSpanId(randomId(SPAN_ID_BYTES));
   }
 
   /** Starts a new trace. It is not sampled, because Sealift does not record spans. */
-  public TraceParent begin() {
-    return new TraceParent(id(TRACE_ID_BYTES), id(SPAN_ID_BYTES), false);
+  public TraceParent newTrace() {
+    return new TraceParent(randomId(TRACE_ID_BYTES), randomId(SPAN_ID_BYTES), false);
   }
 
-  private String id(int length) {
+  private String randomId(int length) {
     byte[] bytes = new byte[length];
     while (Arrays.equals(bytes, new byte[length])) {
       random.nextBytes(bytes);

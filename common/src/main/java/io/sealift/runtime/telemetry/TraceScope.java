@@ -31,15 +31,15 @@ public final class TraceScope {
    */
   public static <T extends @Nullable Object, E extends Exception> T within(
       TraceParent trace, Work<T, E> work) throws E {
-    @Nullable String before = MDC.get("traceId");
+    @Nullable String previousTraceId = MDC.get("traceId");
     MDC.put("traceId", trace.traceId());
     try {
       return work.run();
     } finally {
-      if (before == null) {
+      if (previousTraceId == null) {
         MDC.remove("traceId");
       } else {
-        MDC.put("traceId", before);
+        MDC.put("traceId", previousTraceId);
       }
     }
   }
@@ -53,7 +53,7 @@ public final class TraceScope {
         });
   }
 
-  public static Executor over(Executor executor, TraceParent trace) {
+  public static Executor wrap(Executor executor, TraceParent trace) {
     return work -> executor.execute(() -> run(trace, work));
   }
 }

@@ -31,17 +31,18 @@ import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
  * agents, and server certificates for Kafka and the API.
  */
 public record CertificateAuthority(TlsCertificate self) {
-  private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|[0-9a-fA-F:]*:[0-9a-fA-F:.]*");
+  private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+|[0-9a-fA-F:]*:[0-9a-fA-F:.]*");
 
   /**
    * Creates a new authority. The certificates that it signs expire no later than the authority
    * itself.
    */
-  public static TlsCertificate create(String commonName, Instant now, Duration valid) {
+  public static TlsCertificate create(String commonName, Instant now, Duration validity) {
     return new CertificateBuilder(commonName)
-        .critical(Extension.basicConstraints, new BasicConstraints(0))
-        .critical(Extension.keyUsage, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign))
-        .selfSigned(now, valid);
+        .withCriticalExtension(Extension.basicConstraints, new BasicConstraints(0))
+        .withCriticalExtension(
+            Extension.keyUsage, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign))
+        .selfSigned(now, validity);
   }
 
   /**
@@ -52,24 +53,24 @@ public record CertificateAuthority(TlsCertificate self) {
    * @param hosts names and IP addresses of the role
    */
   public TlsCertificate issue(
-      String commonName, Collection<String> hosts, Instant now, Duration valid) {
-    KeyPair keys = CertificateBuilder.newKeyPair();
+      String commonName, Collection<String> hosts, Instant now, Duration validity) {
+    KeyPair keyPair = CertificateBuilder.newKeyPair();
     return new TlsCertificate(
-        List.of(sign(commonName, hosts, keys.getPublic(), now, valid)), keys.getPrivate());
+        List.of(sign(commonName, hosts, keyPair.getPublic(), now, validity)), keyPair.getPrivate());
   }
 
   /** Creates a key pair, and signs a certificate for it that no TLS server can use. */
-  public TlsCertificate issueForClient(String commonName, Instant now, Duration valid) {
-    KeyPair keys = CertificateBuilder.newKeyPair();
-    X509Certificate signed =
-        leaf(commonName, KeyPurposeId.id_kp_clientAuth)
-            .signedBy(self, keys.getPublic(), now, valid);
-    return new TlsCertificate(List.of(signed), keys.getPrivate());
+  public TlsCertificate issueForClient(String commonName, Instant now, Duration validity) {
+    KeyPair keyPair = CertificateBuilder.newKeyPair();
+    X509Certificate certificate =
+        leafBuilder(commonName, KeyPurposeId.id_kp_clientAuth)
+            .signedBy(self, keyPair.getPublic(), now, validity);
+    return new TlsCertificate(List.of(certificate), keyPair.getPrivate());
   }
 
   /** Creates a key, and a certificate that no authority has signed. */
-  public static TlsCertificate selfSigned(String commonName, Instant now, Duration valid) {
-    return new CertificateBuilder(commonName).selfSigned(now, valid);
+  public static TlsCertificate selfSigned(String commonName, Instant now, Duration validity) {
+    return new CertificateBuilder(commonName).selfSigned(now, validity);
   }
 
   /**
@@ -79,16 +80,16 @@ public record CertificateAuthority(TlsCertificate self) {
    * @return empty if renewal is not due, or if the authority expires no later than the old
    *     certificate
    */
-  Optional<X509Certificate> renewed(X509Certificate old, Instant now, Duration lifetime)
+  Optional<X509Certificate> renewIfDue(X509Certificate certificate, Instant now, Duration lifetime)
       throws IOException {
-    Instant end = CertificateExpiry.of(old);
-    boolean isDue = end.isBefore(now.plus(lifetime.multipliedBy(2).dividedBy(3)));
-    return isDue && end.isBefore(self.expiresAt())
+    Instant expiresAt = CertificateExpiry.of(certificate);
+    boolean isDue = expiresAt.isBefore(now.plus(lifetime.multipliedBy(2).dividedBy(3)));
+    return isDue && expiresAt.isBefore(self.expiresAt())
         ? Optional.of(
             sign(
-                TlsCertificate.commonNameOf(old),
-                TlsCertificate.hostsOf(old),
-                old.getPublicKey(),
+                TlsCertificate.commonNameOf(certificate),
+                TlsCertificate.hostsOf(certificate),
+                certificate.getPublicKey(),
                 now,
                 lifetime))
         : Optional.empty();
@@ -99,22 +100,26 @@ public record CertificateAuthority(TlsCertificate self) {
    * never leaves its machine.
    */
   public X509Certificate sign(
-      String commonName, Collection<String> hosts, PublicKey holder, Instant now, Duration valid) {
-    CertificateBuilder template =
-        leaf(commonName, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth);
+      String commonName,
+      Collection<String> hosts,
+      PublicKey publicKey,
+      Instant now,
+      Duration validity) {
+    CertificateBuilder builder =
+        leafBuilder(commonName, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth);
     GeneralName[] names =
-        hosts.stream().map(CertificateAuthority::name).toArray(GeneralName[]::new);
+        hosts.stream().map(CertificateAuthority::toGeneralName).toArray(GeneralName[]::new);
     if (names.length > 0) {
-      template.with(Extension.subjectAlternativeName, new GeneralNames(names));
+      builder.withExtension(Extension.subjectAlternativeName, new GeneralNames(names));
     }
-    return template.signedBy(self, holder, now, valid);
+    return builder.signedBy(self, publicKey, now, validity);
   }
 
-  private static CertificateBuilder leaf(String commonName, KeyPurposeId... purposes) {
+  private static CertificateBuilder leafBuilder(String commonName, KeyPurposeId... purposes) {
     return new CertificateBuilder(commonName)
-        .critical(Extension.basicConstraints, new BasicConstraints(false))
-        .critical(Extension.keyUsage, new KeyUsage(KeyUsage.digitalSignature))
-        .with(Extension.extendedKeyUsage, new ExtendedKeyUsage(purposes));
+        .withCriticalExtension(Extension.basicConstraints, new BasicConstraints(false))
+        .withCriticalExtension(Extension.keyUsage, new KeyUsage(KeyUsage.digitalSignature))
+        .withExtension(Extension.extendedKeyUsage, new ExtendedKeyUsage(purposes));
   }
 
   /** Reads a key in X.509 encoding and base64. Empty unless it is a P-256 key. */
@@ -132,8 +137,8 @@ public record CertificateAuthority(TlsCertificate self) {
     }
   }
 
-  private static GeneralName name(String host) {
+  private static GeneralName toGeneralName(String host) {
     return new GeneralName(
-        ADDRESS.matcher(host).matches() ? GeneralName.iPAddress : GeneralName.dNSName, host);
+        IP_ADDRESS.matcher(host).matches() ? GeneralName.iPAddress : GeneralName.dNSName, host);
   }
 }

@@ -33,41 +33,41 @@ final class CertificateBuilder {
    * The {@code notBefore} of every certificate. If it came from a clock that is ahead, other
    * machines would refuse the certificate as not yet valid.
    */
-  private static final Instant START = Instant.EPOCH;
+  private static final Instant NOT_BEFORE = Instant.EPOCH;
 
   private static final int SERIAL_BITS = 120;
 
   private final X500Name subject;
-  private final Map<ASN1ObjectIdentifier, ASN1Encodable> critical = new LinkedHashMap<>();
+  private final Map<ASN1ObjectIdentifier, ASN1Encodable> criticalExtensions = new LinkedHashMap<>();
   private final Map<ASN1ObjectIdentifier, ASN1Encodable> extensions = new LinkedHashMap<>();
 
   CertificateBuilder(String commonName) {
     this.subject = new X500Name("CN=" + commonName);
   }
 
-  CertificateBuilder critical(ASN1ObjectIdentifier extension, ASN1Encodable value) {
-    critical.put(extension, value);
+  CertificateBuilder withCriticalExtension(ASN1ObjectIdentifier extension, ASN1Encodable value) {
+    criticalExtensions.put(extension, value);
     return this;
   }
 
-  CertificateBuilder with(ASN1ObjectIdentifier extension, ASN1Encodable value) {
+  CertificateBuilder withExtension(ASN1ObjectIdentifier extension, ASN1Encodable value) {
     extensions.put(extension, value);
     return this;
   }
 
-  TlsCertificate selfSigned(Instant now, Duration valid) {
-    KeyPair keys = newKeyPair();
+  TlsCertificate selfSigned(Instant now, Duration validity) {
+    KeyPair keyPair = newKeyPair();
     return new TlsCertificate(
-        List.of(sign(keys.getPublic(), subject, keys.getPrivate(), now.plus(valid))),
-        keys.getPrivate());
+        List.of(sign(keyPair.getPublic(), subject, keyPair.getPrivate(), now.plus(validity))),
+        keyPair.getPrivate());
   }
 
   /** Signs the certificate with an authority's key. It expires no later than the authority. */
   X509Certificate signedBy(
-      TlsCertificate authority, PublicKey holder, Instant now, Duration valid) {
-    Instant end = authority.expiresAt();
+      TlsCertificate authority, PublicKey publicKey, Instant now, Duration validity) {
+    Instant authorityExpiry = authority.expiresAt();
     try {
-      with(
+      withExtension(
           Extension.authorityKeyIdentifier,
           new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(authority.certificate()));
     } catch (GeneralSecurityException e) {
@@ -75,21 +75,26 @@ final class CertificateBuilder {
     }
     X500Name issuer =
         X500Name.getInstance(authority.certificate().getSubjectX500Principal().getEncoded());
-    Instant wanted = now.plus(valid);
-    return sign(holder, issuer, authority.key(), wanted.isBefore(end) ? wanted : end);
+    Instant requestedExpiry = now.plus(validity);
+    return sign(
+        publicKey,
+        issuer,
+        authority.key(),
+        requestedExpiry.isBefore(authorityExpiry) ? requestedExpiry : authorityExpiry);
   }
 
-  private X509Certificate sign(PublicKey holder, X500Name issuer, PrivateKey key, Instant end) {
+  private X509Certificate sign(
+      PublicKey publicKey, X500Name issuer, PrivateKey key, Instant notAfter) {
     JcaX509v3CertificateBuilder builder =
         new JcaX509v3CertificateBuilder(
             issuer,
             new BigInteger(SERIAL_BITS, new SecureRandom()),
-            Date.from(START),
-            Date.from(end),
+            Date.from(NOT_BEFORE),
+            Date.from(notAfter),
             subject,
-            holder);
+            publicKey);
     try {
-      for (var extension : critical.entrySet()) {
+      for (var extension : criticalExtensions.entrySet()) {
         builder.addExtension(extension.getKey(), true, extension.getValue());
       }
       for (var extension : extensions.entrySet()) {

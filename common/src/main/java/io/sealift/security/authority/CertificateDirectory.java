@@ -36,22 +36,22 @@ public final class CertificateDirectory {
    * The expiry date of a CA certificate: RFC 5280's value for "never". A date computed from a wrong
    * clock could be in the past once the clock is corrected.
    */
-  private static final Instant AUTHORITY_END = Instant.parse("9999-12-31T23:59:59Z");
+  private static final Instant AUTHORITY_EXPIRY = Instant.parse("9999-12-31T23:59:59Z");
 
   private final Path root;
   private final Instant now;
-  private final Duration valid;
-  private final List<String> done = new ArrayList<>();
+  private final Duration validity;
+  private final List<String> changes = new ArrayList<>();
 
-  public CertificateDirectory(Path root, Instant now, Duration valid) {
+  public CertificateDirectory(Path root, Instant now, Duration validity) {
     this.root = root;
     this.now = now;
-    this.valid = valid;
+    this.validity = validity;
   }
 
   /** Returns a human-readable line for each change that this object has made. */
-  public List<String> done() {
-    return List.copyOf(done);
+  public List<String> changes() {
+    return List.copyOf(changes);
   }
 
   public RoleCertificateFiles role(String name) {
@@ -59,12 +59,12 @@ public final class CertificateDirectory {
   }
 
   public boolean hasAuthority() {
-    return Files.exists(authorityCertificates());
+    return Files.exists(authoritiesFile());
   }
 
   /** Returns the trusted CA certificates: the current one first, followed by the older ones. */
   public List<X509Certificate> authorities() throws IOException {
-    return Pem.certificates(authorityCertificates());
+    return Pem.certificates(authoritiesFile());
   }
 
   /** Creates an authority. The old ones stay trusted until they are removed. */
@@ -75,39 +75,39 @@ public final class CertificateDirectory {
       Directories.create(directory, PosixFilePermissions.asFileAttribute(Directories.OWNER_ONLY));
     }
     List<X509Certificate> trusted = new ArrayList<>();
-    TlsCertificate created =
+    TlsCertificate newAuthority =
         CertificateAuthority.create(
             ClusterSocketFactory.AUTHORITY_PREFIX + now.getEpochSecond(),
             now,
-            Duration.between(now, AUTHORITY_END));
-    trusted.add(created.certificate());
+            Duration.between(now, AUTHORITY_EXPIRY));
+    trusted.add(newAuthority.certificate());
     if (hasAuthority()) {
       trusted.addAll(authorities());
     }
-    AtomicFile.writePrivate(directory.resolve("ca.key"), Pem.of(created.key()));
-    AtomicFile.writePublic(authorityCertificates(), Pem.of(trusted));
-    done.add(trusted.size() == 1 ? "created " + AUTHORITY : "replaced " + AUTHORITY);
+    AtomicFile.writePrivate(directory.resolve("ca.key"), Pem.of(newAuthority.key()));
+    AtomicFile.writePublic(authoritiesFile(), Pem.of(trusted));
+    changes.add(trusted.size() == 1 ? "created " + AUTHORITY : "replaced " + AUTHORITY);
   }
 
   /** Removes all certificate authorities except the current one from the trusted list. */
   public void removeOldAuthorities() throws IOException {
     List<X509Certificate> authorities = authorities();
     if (authorities.size() > 1) {
-      AtomicFile.writePublic(authorityCertificates(), Pem.of(authorities.subList(0, 1)));
-      done.add("removed the old " + AUTHORITY);
+      AtomicFile.writePublic(authoritiesFile(), Pem.of(authorities.subList(0, 1)));
+      changes.add("removed the old " + AUTHORITY);
     }
   }
 
   public void issue(String name, Set<String> hosts) throws IOException {
     RoleCertificateFiles role = role(name);
-    done.add((role.isPresent() ? "replaced " : "created ") + name);
+    changes.add((role.isPresent() ? "replaced " : "created ") + name);
     issue(role, name, hosts);
   }
 
   /** Creates a new key and certificate, and writes them into the role's directory. */
   public void issue(RoleCertificateFiles role, String commonName, Set<String> hosts)
       throws IOException {
-    role.write(authority().issue(commonName, hosts, now, valid));
+    role.write(authority().issue(commonName, hosts, now, validity));
   }
 
   /**
@@ -117,7 +117,8 @@ public final class CertificateDirectory {
    * @param name the name of the role's subdirectory
    * @param commonName the certificate's CN
    */
-  public void ensure(String name, String commonName, Set<String> hosts) throws IOException {
+  public void ensureCertificate(String name, String commonName, Set<String> hosts)
+      throws IOException {
     RoleCertificateFiles role = role(name);
     if (!role.isPresent() || !hasIssued(role.read()) || !role.hosts().containsAll(hosts)) {
       issue(role, commonName, hosts);
@@ -126,14 +127,14 @@ public final class CertificateDirectory {
 
   public void writeAuthorities(Iterable<String> names) throws IOException {
     List<X509Certificate> authorities = authorities();
-    Set<String> changed = new TreeSet<>();
+    Set<String> changedRoles = new TreeSet<>();
     for (String name : names) {
-      if (role(name).trust(authorities)) {
-        changed.add(name);
+      if (role(name).writeAuthorities(authorities)) {
+        changedRoles.add(name);
       }
     }
-    if (!changed.isEmpty()) {
-      done.add("wrote ca.pem for " + String.join(", ", changed));
+    if (!changedRoles.isEmpty()) {
+      changes.add("wrote ca.pem for " + String.join(", ", changedRoles));
     }
   }
 
@@ -157,14 +158,17 @@ public final class CertificateDirectory {
    * Returns a renewed certificate for the same key. Empty unless the current authority has issued
    * the old certificate, and it is due for renewal.
    */
-  public Optional<X509Certificate> renewed(X509Certificate old) throws IOException {
-    return hasIssued(old) ? authority().renewed(old, now, valid) : Optional.empty();
+  public Optional<X509Certificate> renewIfDue(X509Certificate certificate) throws IOException {
+    return hasIssued(certificate)
+        ? authority().renewIfDue(certificate, now, validity)
+        : Optional.empty();
   }
 
   /** The names of all roles that have a certificate here, sorted. */
-  private List<String> roles() throws IOException {
-    try (Stream<Path> all = Files.list(root)) {
-      return all.map(path -> String.valueOf(path.getFileName()))
+  private List<String> roleNames() throws IOException {
+    try (Stream<Path> paths = Files.list(root)) {
+      return paths
+          .map(path -> String.valueOf(path.getFileName()))
           .filter(name -> role(name).isPresent())
           .sorted()
           .toList();
@@ -173,7 +177,7 @@ public final class CertificateDirectory {
 
   /** Renews every role certificate in this directory that is due for renewal. */
   public void renewAll() throws IOException {
-    roles().forEach(name -> renew(role(name)));
+    roleNames().forEach(name -> renew(role(name)));
   }
 
   /**
@@ -182,17 +186,17 @@ public final class CertificateDirectory {
    */
   public void renew(RoleCertificateFiles role) {
     try {
-      Optional<X509Certificate> renewed = renewed(role.read());
+      Optional<X509Certificate> renewed = renewIfDue(role.read());
       if (renewed.isPresent() && role.renew(renewed.get())) {
-        done.add("renewed " + role.directory().getFileName());
-        CertificateExpiryLog.renewed(role.directory(), role.expiresAt());
+        changes.add("renewed " + role.directory().getFileName());
+        CertificateExpiryLog.logRenewed(role.directory(), role.expiresAt());
       }
     } catch (IOException e) {
-      CertificateExpiryLog.notRenewed(e);
+      CertificateExpiryLog.logRenewalFailure(e);
     }
   }
 
-  private Path authorityCertificates() {
+  private Path authoritiesFile() {
     return root.resolve(AUTHORITY).resolve("ca.pem");
   }
 }

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * @param secret 144 random bits
  */
 public record JoinToken(String authority, String secret) {
-  private static final Pattern FORM =
+  private static final Pattern TOKEN_PATTERN =
       Pattern.compile("sl1\\.([A-Za-z0-9_-]{43})\\.([A-Za-z0-9_-]{24})");
   private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
   private static final int SECRET_BYTES = 18;
@@ -28,24 +28,24 @@ public record JoinToken(String authority, String secret) {
   public static JoinToken create(X509Certificate authority) {
     byte[] secret = new byte[SECRET_BYTES];
     RANDOM.nextBytes(secret);
-    return new JoinToken(pin(authority), BASE64.encodeToString(secret));
+    return new JoinToken(fingerprint(authority), BASE64.encodeToString(secret));
   }
 
   /** Parses a token. Empty if the text has another form. */
   public static Optional<JoinToken> parse(String text) {
-    Matcher parts = FORM.matcher(text.strip());
-    return parts.matches()
-        ? Optional.of(new JoinToken(parts.group(1), parts.group(2)))
+    Matcher matcher = TOKEN_PATTERN.matcher(text.strip());
+    return matcher.matches()
+        ? Optional.of(new JoinToken(matcher.group(1), matcher.group(2)))
         : Optional.empty();
   }
 
-  private static String pin(X509Certificate certificate) {
+  private static String fingerprint(X509Certificate certificate) {
     return BASE64.encodeToString(
         HexFormat.of().parseHex(LeafCertificateChecker.sha256(certificate)));
   }
 
   public boolean pins(X509Certificate certificate) {
-    return pin(certificate).equals(authority);
+    return fingerprint(certificate).equals(authority);
   }
 
   public String text() {

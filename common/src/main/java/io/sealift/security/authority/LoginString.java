@@ -25,7 +25,7 @@ import java.util.zip.CRC32;
 public record LoginString(String endpoint, AccessKey accessKey, List<X509Certificate> authorities) {
   private static final String PREFIX = "sealift-login1.";
   private static final Pattern ANY_VERSION = Pattern.compile("sealift-login\\d+\\.[\\w-]{16}");
-  private static final String DAMAGED =
+  private static final String DAMAGED_MESSAGE =
       "is incomplete or has a wrong character; copy the whole line again";
 
   /**
@@ -43,29 +43,30 @@ public record LoginString(String endpoint, AccessKey accessKey, List<X509Certifi
    *     The message never quotes the text; callers prefix it with the text's source
    */
   public static LoginString parse(String text) throws IOException {
-    String word = text.replaceAll("\\s", "");
-    if (!word.startsWith(PREFIX)) {
+    String compactText = text.replaceAll("\\s", "");
+    if (!compactText.startsWith(PREFIX)) {
       throw new IOException(
-          NewerFormatDetector.of(word, PREFIX).isPresent()
+          NewerFormatDetector.detect(compactText, PREFIX).isPresent()
               ? "is from a newer release; update this program"
               : "%s; it must be the line from 'sealift account key-create', which begins with %s"
-                  .formatted(word.isEmpty() ? "is empty" : "is not a login", PREFIX));
+                  .formatted(compactText.isEmpty() ? "is empty" : "is not a login", PREFIX));
     }
     try {
-      byte[] all = Base64.getUrlDecoder().decode(word.substring(PREFIX.length()));
-      byte[] content = Arrays.copyOfRange(all, Math.min(Integer.BYTES, all.length), all.length);
-      int end = new String(content, StandardCharsets.ISO_8859_1).indexOf('\n');
+      byte[] bytes = Base64.getUrlDecoder().decode(compactText.substring(PREFIX.length()));
+      byte[] content =
+          Arrays.copyOfRange(bytes, Math.min(Integer.BYTES, bytes.length), bytes.length);
+      int lineEnd = new String(content, StandardCharsets.ISO_8859_1).indexOf('\n');
       String[] fields =
-          new String(content, 0, Math.max(0, end), StandardCharsets.UTF_8).split(" ", 3);
-      if (!encode(content).equals(word) || fields.length < 3) {
-        throw new IOException(DAMAGED);
+          new String(content, 0, Math.max(0, lineEnd), StandardCharsets.UTF_8).split(" ", 3);
+      if (!encode(content).equals(compactText) || fields.length < 3) {
+        throw new IOException(DAMAGED_MESSAGE);
       }
       return new LoginString(
           fields[2],
           new AccessKey(fields[1], fields[0]),
-          Pem.fromDer("its certificate", Arrays.copyOfRange(content, end + 1, content.length)));
+          Pem.fromDer("its certificate", Arrays.copyOfRange(content, lineEnd + 1, content.length)));
     } catch (IllegalArgumentException e) {
-      throw new IOException(DAMAGED, e);
+      throw new IOException(DAMAGED_MESSAGE, e);
     }
   }
 
@@ -78,10 +79,10 @@ public record LoginString(String endpoint, AccessKey accessKey, List<X509Certifi
   }
 
   private static String encode(byte[] content) {
-    CRC32 check = new CRC32();
-    check.update(content);
-    byte[] all = new byte[Integer.BYTES + content.length];
-    ByteBuffer.wrap(all).putInt((int) check.getValue()).put(content);
-    return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(all);
+    CRC32 crc = new CRC32();
+    crc.update(content);
+    byte[] bytes = new byte[Integer.BYTES + content.length];
+    ByteBuffer.wrap(bytes).putInt((int) crc.getValue()).put(content);
+    return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 }

@@ -26,7 +26,7 @@ import java.util.Set;
 public record RoleCertificateFiles(Path directory) {
   static final String CERTIFICATE = "tls.pem";
   static final String KEY = "tls.key";
-  public static final String BOTH = "kafka.pem";
+  public static final String KEY_AND_CERTIFICATE = "kafka.pem";
   public static final String AUTHORITIES = "ca.pem";
 
   /** The properties of a Kafka client that uses the certificate in this directory. */
@@ -34,14 +34,14 @@ public record RoleCertificateFiles(Path directory) {
     return Map.of(
         "security.protocol", "SSL",
         "ssl.keystore.type", "PEM",
-        "ssl.keystore.location", directory.resolve(BOTH).toString(),
+        "ssl.keystore.location", directory.resolve(KEY_AND_CERTIFICATE).toString(),
         "ssl.truststore.type", "PEM",
         "ssl.truststore.location", directory.resolve(AUTHORITIES).toString());
   }
 
   /** Whether all files of a certificate exist. */
   public boolean isPresent() {
-    return List.of(CERTIFICATE, KEY, BOTH).stream()
+    return List.of(CERTIFICATE, KEY, KEY_AND_CERTIFICATE).stream()
         .allMatch(name -> Files.isRegularFile(directory.resolve(name)));
   }
 
@@ -50,7 +50,7 @@ public record RoleCertificateFiles(Path directory) {
    * interrupted {@link #write}, this returns the old certificate.
    */
   public X509Certificate read() throws IOException {
-    return Pem.certificates(directory.resolve(BOTH)).get(0);
+    return Pem.certificates(directory.resolve(KEY_AND_CERTIFICATE)).get(0);
   }
 
   public Instant expiresAt() throws IOException {
@@ -79,7 +79,7 @@ public record RoleCertificateFiles(Path directory) {
    */
   @SuppressWarnings("try") // The lock only has to be held.
   public boolean renew(X509Certificate renewed) throws IOException {
-    if (!isRenewedBy(renewed)) {
+    if (!isValidRenewal(renewed)) {
       return false;
     }
     // Several roles may run in one JVM, which cannot lock a file twice, so threads also need a
@@ -92,17 +92,19 @@ public record RoleCertificateFiles(Path directory) {
                   StandardOpenOption.WRITE,
                   LinkOption.NOFOLLOW_LINKS);
           FileLock lock = channel.lock()) {
-        write(new TlsCertificate(List.of(renewed), Pem.privateKey(directory.resolve(BOTH))));
+        write(
+            new TlsCertificate(
+                List.of(renewed), Pem.privateKey(directory.resolve(KEY_AND_CERTIFICATE))));
       }
     }
     return true;
   }
 
-  private boolean isRenewedBy(X509Certificate renewed) throws IOException {
-    X509Certificate old = read();
-    return renewed.getPublicKey().equals(old.getPublicKey())
-        && renewed.getSubjectX500Principal().equals(old.getSubjectX500Principal())
-        && CertificateExpiry.of(renewed).isAfter(CertificateExpiry.of(old))
+  private boolean isValidRenewal(X509Certificate renewed) throws IOException {
+    X509Certificate current = read();
+    return renewed.getPublicKey().equals(current.getPublicKey())
+        && renewed.getSubjectX500Principal().equals(current.getSubjectX500Principal())
+        && CertificateExpiry.of(renewed).isAfter(CertificateExpiry.of(current))
         && TlsCertificate.isSignedBy(renewed, authorities());
   }
 
@@ -116,20 +118,20 @@ public record RoleCertificateFiles(Path directory) {
     String key = Pem.of(issued.key());
     AtomicFile.writePrivate(directory.resolve(KEY), key);
     AtomicFile.writePublic(directory.resolve(CERTIFICATE), certificate);
-    AtomicFile.writePrivate(directory.resolve(BOTH), key + certificate);
+    AtomicFile.writePrivate(directory.resolve(KEY_AND_CERTIFICATE), key + certificate);
   }
 
   /**
    * Writes the CA certificates that this role trusts to its {@code ca.pem}. Returns false if the
    * file already had exactly this content.
    */
-  public boolean trust(List<X509Certificate> authorities) throws IOException {
+  public boolean writeAuthorities(List<X509Certificate> authorities) throws IOException {
     Path file = directory.resolve(AUTHORITIES);
-    String wanted = Pem.of(authorities);
-    if (Files.isRegularFile(file) && Files.readString(file).equals(wanted)) {
+    String pem = Pem.of(authorities);
+    if (Files.isRegularFile(file) && Files.readString(file).equals(pem)) {
       return false;
     }
-    AtomicFile.writePublic(file, wanted);
+    AtomicFile.writePublic(file, pem);
     return true;
   }
 }

@@ -17,9 +17,9 @@ public final class AesGcm {
 
   private AesGcm() {}
 
-  public static byte[] seal(byte[] key, byte[] nonce, byte[] associatedData, byte[] plain) {
+  public static byte[] seal(byte[] key, byte[] nonce, byte[] associatedData, byte[] plaintext) {
     try {
-      return cipher(Cipher.ENCRYPT_MODE, key, nonce, associatedData).doFinal(plain);
+      return newCipher(Cipher.ENCRYPT_MODE, key, nonce, associatedData).doFinal(plaintext);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot seal: the cipher refuses its input", e);
     }
@@ -32,7 +32,7 @@ public final class AesGcm {
   public static Optional<byte[]> open(
       byte[] key, byte[] nonce, byte[] associatedData, byte[] sealed, int offset) {
     try {
-      Cipher cipher = cipher(Cipher.DECRYPT_MODE, key, nonce, associatedData);
+      Cipher cipher = newCipher(Cipher.DECRYPT_MODE, key, nonce, associatedData);
       return Optional.of(cipher.doFinal(sealed, offset, sealed.length - offset));
     } catch (AEADBadTagException e) {
       return Optional.empty();
@@ -41,7 +41,7 @@ public final class AesGcm {
     }
   }
 
-  private static Cipher cipher(int mode, byte[] key, byte[] nonce, byte[] associatedData)
+  private static Cipher newCipher(int mode, byte[] key, byte[] nonce, byte[] associatedData)
       throws GeneralSecurityException {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(

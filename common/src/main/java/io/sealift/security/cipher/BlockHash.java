@@ -24,7 +24,7 @@ public final class BlockHash {
    * The JDK hashes the first blocks in pieces of this size, because many small calls make the JIT
    * switch to its SHA intrinsics sooner. Afterwards, whole blocks are faster.
    */
-  static final int PIECE_BYTES = 512;
+  static final int CHUNK_BYTES = 512;
 
   /** Twice the number of calls after which the launcher's options let the JIT compile a method. */
   private static final AtomicLong WARM_UP_CALLS_LEFT = new AtomicLong(500_000);
@@ -32,22 +32,22 @@ public final class BlockHash {
   private BlockHash() {}
 
   /** Returns the hash of the first {@code length} bytes. */
-  public static byte[] of(byte[] plain, int length) {
+  public static byte[] of(byte[] data, int length) {
     if (!IS_NATIVE) {
-      return byJdk(plain, length);
+      return hashWithJdk(data, length);
     }
     SavableDigest sha256 = SHA256Digest.newInstance();
-    sha256.update(plain, 0, length);
+    sha256.update(data, 0, length);
     byte[] hash = new byte[LENGTH];
     sha256.doFinal(hash, 0);
     return hash;
   }
 
-  static byte[] byJdk(byte[] plain, int length) {
+  static byte[] hashWithJdk(byte[] data, int length) {
     MessageDigest sha256 = Hashes.newSha256();
-    int piece = WARM_UP_CALLS_LEFT.addAndGet(-length / PIECE_BYTES) > 0 ? PIECE_BYTES : length;
-    for (int at = 0; at < length; at += piece) {
-      sha256.update(plain, at, Math.min(piece, length - at));
+    int chunkSize = WARM_UP_CALLS_LEFT.addAndGet(-length / CHUNK_BYTES) > 0 ? CHUNK_BYTES : length;
+    for (int offset = 0; offset < length; offset += chunkSize) {
+      sha256.update(data, offset, Math.min(chunkSize, length - offset));
     }
     return sha256.digest();
   }

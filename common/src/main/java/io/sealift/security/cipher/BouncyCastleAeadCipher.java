@@ -13,8 +13,8 @@ import org.bouncycastle.crypto.params.KeyParameter;
  * Java engine.
  *
  * <p>The streaming interface allows the tag to be separate from the message. It holds back only the
- * last few bytes, which arrive in {@link #rest}. Opened bytes reach the caller's array before the
- * tag is checked, and are wiped if the tag is wrong.
+ * last few bytes, which arrive in {@link #tailBuffer}. Opened bytes reach the caller's array before
+ * the tag is checked, and are wiped if the tag is wrong.
  */
 final class BouncyCastleAeadCipher implements AeadCipher {
   private static final int TAG_BITS = TAG_LENGTH * Byte.SIZE;
@@ -23,11 +23,11 @@ final class BouncyCastleAeadCipher implements AeadCipher {
    * The size of the buffer for the bytes that the cipher emits only at the end of a message. It is
    * ample: the native engines process up to 16 AES blocks at once.
    */
-  private static final int REST_LENGTH = 1024;
+  private static final int TAIL_BUFFER_LENGTH = 1024;
 
   private final GCMModeCipher cipher = GCMBlockCipher.newInstance(AESEngine.newInstance());
   private final KeyParameter key;
-  private final byte[] rest = new byte[REST_LENGTH];
+  private final byte[] tailBuffer = new byte[TAIL_BUFFER_LENGTH];
   private final byte[] tag = new byte[TAG_LENGTH];
   private byte[] nonce = new byte[0];
   private byte[] associatedData = new byte[0];
@@ -48,15 +48,15 @@ final class BouncyCastleAeadCipher implements AeadCipher {
   public void seal(byte[] in, int offset, int length, byte[] out, int outOffset) {
     cipher.init(true, parameters());
     int written = cipher.processBytes(in, offset, length, out, outOffset);
-    int tail;
+    int tailLength;
     try {
-      tail = cipher.doFinal(rest, 0) - TAG_LENGTH;
+      tailLength = cipher.doFinal(tailBuffer, 0) - TAG_LENGTH;
     } catch (InvalidCipherTextException e) {
       throw new IllegalStateException("cannot seal: the cipher checked a tag", e);
     }
-    requireWhole(written + tail, length);
-    System.arraycopy(rest, 0, out, outOffset + written, tail);
-    System.arraycopy(rest, tail, tag, 0, TAG_LENGTH);
+    requireFullyWritten(written + tailLength, length);
+    System.arraycopy(tailBuffer, 0, out, outOffset + written, tailLength);
+    System.arraycopy(tailBuffer, tailLength, tag, 0, TAG_LENGTH);
   }
 
   @Override
@@ -70,16 +70,16 @@ final class BouncyCastleAeadCipher implements AeadCipher {
     cipher.init(false, parameters());
     try {
       int written = cipher.processBytes(in, offset, length, out, outOffset);
-      int tail = cipher.processBytes(tag, 0, TAG_LENGTH, rest, 0);
-      tail += cipher.doFinal(rest, tail);
-      requireWhole(written + tail, length);
-      System.arraycopy(rest, 0, out, outOffset + written, tail);
+      int tailLength = cipher.processBytes(tag, 0, TAG_LENGTH, tailBuffer, 0);
+      tailLength += cipher.doFinal(tailBuffer, tailLength);
+      requireFullyWritten(written + tailLength, length);
+      System.arraycopy(tailBuffer, 0, out, outOffset + written, tailLength);
       return true;
     } catch (InvalidCipherTextException e) {
       Arrays.fill(out, outOffset, outOffset + length, (byte) 0);
       return false;
     } finally {
-      Arrays.fill(rest, (byte) 0);
+      Arrays.fill(tailBuffer, (byte) 0);
     }
   }
 
@@ -92,7 +92,7 @@ final class BouncyCastleAeadCipher implements AeadCipher {
     return new AEADParameters(key, TAG_BITS, nonce, associatedData);
   }
 
-  private static void requireWhole(int written, int length) {
+  private static void requireFullyWritten(int written, int length) {
     if (written != length) {
       throw new IllegalStateException("cipher wrote %d bytes of %d".formatted(written, length));
     }

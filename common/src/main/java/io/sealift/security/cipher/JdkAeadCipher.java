@@ -44,9 +44,9 @@ final class JdkAeadCipher implements AeadCipher {
 
   @Override
   public void seal(byte[] in, int offset, int length, byte[] out, int outOffset) {
-    byte[] sealed = scratchOf(length + TAG_LENGTH);
+    byte[] sealed = scratchBuffer(length + TAG_LENGTH);
     try {
-      start(Cipher.ENCRYPT_MODE, length);
+      initCipher(Cipher.ENCRYPT_MODE, length);
       cipher.doFinal(in, offset, length, sealed, 0);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot seal: the cipher refuses its input", e);
@@ -63,11 +63,11 @@ final class JdkAeadCipher implements AeadCipher {
   @Override
   public boolean open(byte[] in, int offset, int length, byte[] tag, byte[] out, int outOffset) {
     AeadCipher.requireTag(tag);
-    byte[] sealed = scratchOf(length + TAG_LENGTH);
+    byte[] sealed = scratchBuffer(length + TAG_LENGTH);
     System.arraycopy(in, offset, sealed, 0, length);
     System.arraycopy(tag, 0, sealed, length, TAG_LENGTH);
     try {
-      start(Cipher.DECRYPT_MODE, length);
+      initCipher(Cipher.DECRYPT_MODE, length);
       cipher.doFinal(sealed, 0, length + TAG_LENGTH, out, outOffset);
       return true;
     } catch (AEADBadTagException e) {
@@ -83,13 +83,13 @@ final class JdkAeadCipher implements AeadCipher {
     Arrays.fill(key, (byte) 0);
   }
 
-  private void start(int mode, int length) throws GeneralSecurityException {
-    WARM_UP.before(length);
+  private void initCipher(int mode, int length) throws GeneralSecurityException {
+    WARM_UP.warmUpFor(length);
     cipher.init(mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(TAG_BITS, nonce));
     cipher.updateAAD(associatedData);
   }
 
-  private byte[] scratchOf(int length) {
+  private byte[] scratchBuffer(int length) {
     if (scratch.length < length) {
       scratch = new byte[length];
     }

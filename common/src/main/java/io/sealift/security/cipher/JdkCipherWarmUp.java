@@ -34,7 +34,7 @@ final class JdkCipherWarmUp {
    */
   private static final int LATER_BYTES_PER_MESSAGE = 32 << 10;
 
-  private static final int AES_BYTES = 16;
+  private static final int AES_BLOCK_BYTES = 16;
 
   /**
    * The lengths used for the last part of warm-up messages. They exercise every branch of the
@@ -48,9 +48,9 @@ final class JdkCipherWarmUp {
   private final SecretKeySpec key = new SecretKeySpec(new byte[AeadCipher.KEY_LENGTH], "AES");
 
   private final ByteBuffer nonce = ByteBuffer.allocate(AeadCipher.NONCE_LENGTH);
-  private final byte[] in = new byte[4 * AES_BYTES];
-  private final byte[] out = new byte[4 * AES_BYTES];
-  private long messages;
+  private final byte[] in = new byte[4 * AES_BLOCK_BYTES];
+  private final byte[] out = new byte[4 * AES_BLOCK_BYTES];
+  private long messageCount;
   private long seenBytes;
 
   JdkCipherWarmUp(Cipher cipher) {
@@ -61,14 +61,15 @@ final class JdkCipherWarmUp {
    * Encrypts dummy messages in proportion to {@code length}. Call it before encrypting or
    * decrypting a real message of that many bytes.
    */
-  void before(int length) throws GeneralSecurityException {
+  void warmUpFor(int length) throws GeneralSecurityException {
     if (length < EARLY_BYTES_PER_MESSAGE) {
       return;
     }
     synchronized (this) {
-      int each = seenBytes < EARLY_BYTES ? EARLY_BYTES_PER_MESSAGE : LATER_BYTES_PER_MESSAGE;
+      int bytesPerMessage =
+          seenBytes < EARLY_BYTES ? EARLY_BYTES_PER_MESSAGE : LATER_BYTES_PER_MESSAGE;
       seenBytes += length;
-      for (int i = 0; i < length / each; i++) {
+      for (int i = 0; i < length / bytesPerMessage; i++) {
         sealShortMessage();
       }
     }
@@ -80,15 +81,15 @@ final class JdkCipherWarmUp {
    * them separately, and long messages would stay slow.
    */
   private void sealShortMessage() throws GeneralSecurityException {
-    messages++;
+    messageCount++;
     cipher.init(
         Cipher.ENCRYPT_MODE,
         key,
         new GCMParameterSpec(
-            AeadCipher.TAG_LENGTH * Byte.SIZE, nonce.putLong(0, messages).array()));
-    cipher.updateAAD(in, 0, AES_BYTES + 1);
-    cipher.update(in, 0, AES_BYTES, out, 0);
-    cipher.update(in, 0, AES_BYTES, out, 0);
-    cipher.doFinal(in, 0, LAST_LENGTHS[(int) (messages % LAST_LENGTHS.length)], out, 0);
+            AeadCipher.TAG_LENGTH * Byte.SIZE, nonce.putLong(0, messageCount).array()));
+    cipher.updateAAD(in, 0, AES_BLOCK_BYTES + 1);
+    cipher.update(in, 0, AES_BLOCK_BYTES, out, 0);
+    cipher.update(in, 0, AES_BLOCK_BYTES, out, 0);
+    cipher.doFinal(in, 0, LAST_LENGTHS[(int) (messageCount % LAST_LENGTHS.length)], out, 0);
   }
 }

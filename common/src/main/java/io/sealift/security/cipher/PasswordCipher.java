@@ -36,19 +36,19 @@ public final class PasswordCipher {
   private static final int ITERATIONS = 51_200;
   private static final int MAX_ITERATIONS = 1_000_000;
   private static final int SALT_LENGTH = 16;
-  private static final int HEAD_LENGTH = 2 * Integer.BYTES + SALT_LENGTH;
-  private static final int OVERHEAD = HEAD_LENGTH + AesGcm.NONCE_LENGTH + AesGcm.TAG_LENGTH;
+  private static final int HEADER_LENGTH = 2 * Integer.BYTES + SALT_LENGTH;
+  private static final int OVERHEAD = HEADER_LENGTH + AesGcm.NONCE_LENGTH + AesGcm.TAG_LENGTH;
   private static final int KEY_BITS = 256;
 
   private final String password;
-  private final byte[] head;
+  private final byte[] header;
   private final byte[] key;
 
-  private PasswordCipher(String password, byte[] head, int iterations) {
+  private PasswordCipher(String password, byte[] header, int iterations) {
     this.password = password;
-    this.head = head;
+    this.header = header;
     PKCS5S2ParametersGenerator generator = new PKCS5S2ParametersGenerator(new SHA512Digest());
-    byte[] salt = Arrays.copyOfRange(head, HEAD_LENGTH - SALT_LENGTH, HEAD_LENGTH);
+    byte[] salt = Arrays.copyOfRange(header, HEADER_LENGTH - SALT_LENGTH, HEADER_LENGTH);
     generator.init(password.getBytes(StandardCharsets.UTF_8), salt, iterations);
     this.key = ((KeyParameter) generator.generateDerivedParameters(KEY_BITS)).getKey();
   }
@@ -70,9 +70,9 @@ public final class PasswordCipher {
   static PasswordCipher withNewSalt(String password, int iterations, SecureRandom random) {
     byte[] salt = new byte[SALT_LENGTH];
     random.nextBytes(salt);
-    byte[] head =
-        ByteBuffer.allocate(HEAD_LENGTH).putInt(VERSION).putInt(iterations).put(salt).array();
-    return new PasswordCipher(password, head, iterations);
+    byte[] header =
+        ByteBuffer.allocate(HEADER_LENGTH).putInt(VERSION).putInt(iterations).put(salt).array();
+    return new PasswordCipher(password, header, iterations);
   }
 
   /**
@@ -87,7 +87,8 @@ public final class PasswordCipher {
     int version = fields.getInt();
     int iterations = fields.getInt();
     return version == VERSION && iterations > 0 && iterations <= MAX_ITERATIONS
-        ? Optional.of(new PasswordCipher(password, Arrays.copyOf(sealed, HEAD_LENGTH), iterations))
+        ? Optional.of(
+            new PasswordCipher(password, Arrays.copyOf(sealed, HEADER_LENGTH), iterations))
         : Optional.empty();
   }
 
@@ -101,20 +102,28 @@ public final class PasswordCipher {
     if (version <= VERSION || version > Byte.MAX_VALUE) {
       return false;
     }
-    byte[] mended = ByteBuffer.wrap(sealed.clone()).putInt(VERSION).array();
+    byte[] withCurrentVersion = ByteBuffer.wrap(sealed.clone()).putInt(VERSION).array();
     return passwords.stream()
-        .allMatch(password -> of(password, mended).flatMap(seal -> seal.open(mended)).isEmpty());
+        .allMatch(
+            password ->
+                of(password, withCurrentVersion)
+                    .flatMap(cipher -> cipher.open(withCurrentVersion))
+                    .isEmpty());
   }
 
   public boolean usesPassword(String other) {
     return password.equals(other);
   }
 
-  public byte[] seal(byte[] plain, SecureRandom random) {
+  public byte[] seal(byte[] plaintext, SecureRandom random) {
     byte[] nonce = new byte[AesGcm.NONCE_LENGTH];
     random.nextBytes(nonce);
-    byte[] sealed = AesGcm.seal(key, nonce, head, plain);
-    return ByteBuffer.allocate(OVERHEAD + plain.length).put(head).put(nonce).put(sealed).array();
+    byte[] sealed = AesGcm.seal(key, nonce, header, plaintext);
+    return ByteBuffer.allocate(OVERHEAD + plaintext.length)
+        .put(header)
+        .put(nonce)
+        .put(sealed)
+        .array();
   }
 
   /**
@@ -122,10 +131,15 @@ public final class PasswordCipher {
    * altered.
    */
   public Optional<byte[]> open(byte[] sealed) {
-    if (sealed.length < OVERHEAD || !Arrays.equals(head, Arrays.copyOf(sealed, HEAD_LENGTH))) {
+    if (sealed.length < OVERHEAD || !Arrays.equals(header, Arrays.copyOf(sealed, HEADER_LENGTH))) {
       return Optional.empty();
     }
-    int start = HEAD_LENGTH + AesGcm.NONCE_LENGTH;
-    return AesGcm.open(key, Arrays.copyOfRange(sealed, HEAD_LENGTH, start), head, sealed, start);
+    int ciphertextOffset = HEADER_LENGTH + AesGcm.NONCE_LENGTH;
+    return AesGcm.open(
+        key,
+        Arrays.copyOfRange(sealed, HEADER_LENGTH, ciphertextOffset),
+        header,
+        sealed,
+        ciphertextOffset);
   }
 }

@@ -28,7 +28,7 @@ public final class PublicKeyCipher {
    */
   public static final int KEY_LENGTH = 32;
 
-  private static final int DATA_LENGTH = 64 << 10;
+  private static final int FRAME_DATA_LENGTH = 64 << 10;
   private static final int TAG_LENGTH = 16;
   private static final byte[] NO_BYTES = {};
 
@@ -79,18 +79,18 @@ public final class PublicKeyCipher {
           hpke.setupBaseR(source.readNBytes(KEY_LENGTH), hpke.deriveKeyPair(secret), context),
           source);
     } catch (IllegalStateException | IllegalArgumentException e) {
-      throw damaged();
+      throw damagedException();
     }
   }
 
-  private static IOException damaged() {
+  private static IOException damagedException() {
     return new IOException("the encrypted data is incomplete or damaged");
   }
 
   private static final class Encrypting extends OutputStream {
     private final HPKEContext sender;
     private final DataOutputStream target;
-    private final ByteBuffer data = ByteBuffer.allocate(DATA_LENGTH);
+    private final ByteBuffer buffer = ByteBuffer.allocate(FRAME_DATA_LENGTH);
     private boolean ended;
 
     Encrypting(HPKEContext sender, DataOutputStream target) {
@@ -99,28 +99,28 @@ public final class PublicKeyCipher {
     }
 
     @Override
-    public void write(int one) throws IOException {
-      write(new byte[] {(byte) one}, 0, 1);
+    public void write(int value) throws IOException {
+      write(new byte[] {(byte) value}, 0, 1);
     }
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-      int done = 0;
-      while (done < length) {
-        int part = Math.min(length - done, data.remaining());
-        data.put(bytes, offset + done, part);
-        done += part;
-        if (!data.hasRemaining()) {
-          frame();
+      int written = 0;
+      while (written < length) {
+        int count = Math.min(length - written, buffer.remaining());
+        buffer.put(bytes, offset + written, count);
+        written += count;
+        if (!buffer.hasRemaining()) {
+          nextFrame();
         }
       }
     }
 
-    private void frame() throws IOException {
-      byte[] plain = new byte[data.position()];
-      data.flip().get(plain).clear();
+    private void nextFrame() throws IOException {
+      byte[] plaintext = new byte[buffer.position()];
+      buffer.flip().get(plaintext).clear();
       try {
-        byte[] sealed = sender.seal(NO_BYTES, plain);
+        byte[] sealed = sender.seal(NO_BYTES, plaintext);
         target.writeInt(sealed.length);
         target.write(sealed);
       } catch (InvalidCipherTextException e) {
@@ -132,7 +132,7 @@ public final class PublicKeyCipher {
     public void close() throws IOException {
       if (!ended) {
         ended = true;
-        frame();
+        nextFrame();
       }
     }
   }
@@ -140,7 +140,7 @@ public final class PublicKeyCipher {
   private static final class Decrypting extends InputStream {
     private final HPKEContext receiver;
     private final InputStream source;
-    private ByteBuffer data = ByteBuffer.allocate(0);
+    private ByteBuffer buffer = ByteBuffer.allocate(0);
     private boolean ended;
 
     Decrypting(HPKEContext receiver, InputStream source) {
@@ -150,32 +150,32 @@ public final class PublicKeyCipher {
 
     @Override
     public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+      byte[] singleByte = new byte[1];
+      return read(singleByte, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(singleByte[0]);
     }
 
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
-      if (!data.hasRemaining() && !ended) {
-        frame();
+      if (!buffer.hasRemaining() && !ended) {
+        nextFrame();
       }
-      int part = Math.min(length, data.remaining());
-      data.get(bytes, offset, part);
-      return part == 0 && length > 0 ? -1 : part;
+      int count = Math.min(length, buffer.remaining());
+      buffer.get(bytes, offset, count);
+      return count == 0 && length > 0 ? -1 : count;
     }
 
-    private void frame() throws IOException {
+    private void nextFrame() throws IOException {
       try {
         int length = new DataInputStream(source).readInt();
-        if (length < TAG_LENGTH || length > DATA_LENGTH + TAG_LENGTH) {
-          throw damaged();
+        if (length < TAG_LENGTH || length > FRAME_DATA_LENGTH + TAG_LENGTH) {
+          throw damagedException();
         }
         byte[] sealed = new byte[length];
         new DataInputStream(source).readFully(sealed);
-        data = ByteBuffer.wrap(receiver.open(NO_BYTES, sealed));
-        ended = data.remaining() < DATA_LENGTH;
+        buffer = ByteBuffer.wrap(receiver.open(NO_BYTES, sealed));
+        ended = buffer.remaining() < FRAME_DATA_LENGTH;
       } catch (InvalidCipherTextException | EOFException e) {
-        throw damaged();
+        throw damagedException();
       }
     }
 

@@ -22,15 +22,15 @@ public final class TransferCipher implements AutoCloseable {
   private static final int FROM_AGENT = 1;
 
   private final AeadCipher cipher;
-  private final int sending;
-  private final int receiving;
-  private long sent;
-  private long received;
+  private final int sendDirection;
+  private final int receiveDirection;
+  private long sentCount;
+  private long receivedCount;
 
-  private TransferCipher(byte[] key, int sending, int receiving) {
+  private TransferCipher(byte[] key, int sendDirection, int receiveDirection) {
     this.cipher = AeadEngine.best().create(key);
-    this.sending = sending;
-    this.receiving = receiving;
+    this.sendDirection = sendDirection;
+    this.receiveDirection = receiveDirection;
   }
 
   /**
@@ -50,14 +50,14 @@ public final class TransferCipher implements AutoCloseable {
   }
 
   /**
-   * Encrypts the first {@code length} bytes of {@code plain} as the next message. Writes the
+   * Encrypts the first {@code length} bytes of {@code plaintext} as the next message. Writes the
    * ciphertext and then the tag into {@code sealed} at {@code offset}.
    *
-   * @param associated data that is authenticated but not encrypted
+   * @param associatedData data that is authenticated but not encrypted
    */
-  public void seal(byte[] associated, byte[] plain, int length, byte[] sealed, int offset) {
-    cipher.begin(nonce(sending, sent++), associated);
-    cipher.seal(plain, 0, length, sealed, offset);
+  public void seal(byte[] associatedData, byte[] plaintext, int length, byte[] sealed, int offset) {
+    cipher.begin(nonce(sendDirection, sentCount++), associatedData);
+    cipher.seal(plaintext, 0, length, sealed, offset);
     cipher.copyTag(sealed, offset + length);
   }
 
@@ -67,14 +67,17 @@ public final class TransferCipher implements AutoCloseable {
    *
    * @param sealed starts with {@code length} bytes of ciphertext and the tag
    */
-  public boolean open(byte[] associated, byte[] sealed, int length, byte[] plain) {
-    cipher.begin(nonce(receiving, received++), associated);
+  public boolean open(byte[] associatedData, byte[] sealed, int length, byte[] plaintext) {
+    cipher.begin(nonce(receiveDirection, receivedCount++), associatedData);
     byte[] tag = Arrays.copyOfRange(sealed, length, length + TAG_LENGTH);
-    return cipher.open(sealed, 0, length, tag, plain, 0);
+    return cipher.open(sealed, 0, length, tag, plaintext, 0);
   }
 
-  private static byte[] nonce(int purpose, long number) {
-    return ByteBuffer.allocate(AeadCipher.NONCE_LENGTH).putInt(purpose).putLong(number).array();
+  private static byte[] nonce(int direction, long sequenceNumber) {
+    return ByteBuffer.allocate(AeadCipher.NONCE_LENGTH)
+        .putInt(direction)
+        .putLong(sequenceNumber)
+        .array();
   }
 
   /** Wipes the key. */

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * @param name for people: the key's comment, or its principal in a file of allowed signers
  */
 public record PublisherKey(String fingerprint, String key, Optional<String> name) {
-  private static final int MAX_NAME = 100;
+  private static final int MAX_NAME_LENGTH = 100;
 
   /**
    * Matches a line of a {@code .pub} or allowed-signers file. The groups are the optional signer
@@ -32,28 +32,28 @@ public record PublisherKey(String fingerprint, String key, Optional<String> name
    *     private key
    */
   public static PublisherKey parse(String line) {
-    Matcher parts = LINE.matcher(line.strip());
-    if (line.length() > PublisherSignature.MAX_CHARACTERS || !parts.matches()) {
+    Matcher matcher = LINE.matcher(line.strip());
+    if (line.length() > PublisherSignature.MAX_CHARACTERS || !matcher.matches()) {
       throw new IllegalArgumentException("is not a public SSH key, as in id_ed25519.pub");
     }
-    String principal = Objects.requireNonNullElse(parts.group(1), "").strip();
+    String principal = Objects.requireNonNullElse(matcher.group(1), "").strip();
     // Refuse options such as valid-before: ignoring them would trust the key more than intended.
     if (!principal.matches("[^\\s=]*") || principal.equals("cert-authority")) {
       throw new IllegalArgumentException("has options, which Sealift does not apply; remove them");
     }
-    byte[] key = PublisherSignature.decode(parts.group(3));
-    var unused = SshSignatureVerifiers.read(key);
-    if (parts.group(4).matches(".*(ssh|ecdsa)-\\S+\\s+AAAA.*")) {
+    byte[] key = PublisherSignature.decode(matcher.group(3));
+    var unused = SshSignatureVerifiers.forPublicKey(key);
+    if (matcher.group(4).matches(".*(ssh|ecdsa)-\\S+\\s+AAAA.*")) {
       throw new IllegalArgumentException("has two keys; put each into its own line");
     }
-    String name = principal.isEmpty() ? parts.group(4).strip() : principal;
-    if (name.length() > MAX_NAME || !TextSanitizer.isPrintable(name)) {
+    String name = principal.isEmpty() ? matcher.group(4).strip() : principal;
+    if (name.length() > MAX_NAME_LENGTH || !TextSanitizer.isPrintable(name)) {
       throw new IllegalArgumentException(
-          "needs a comment of at most %d printable characters".formatted(MAX_NAME));
+          "needs a comment of at most %d printable characters".formatted(MAX_NAME_LENGTH));
     }
     return new PublisherKey(
         SshSignatureVerifiers.fingerprint(key),
-        new SshWireFormat(key).nextText() + " " + parts.group(3),
+        new SshWireFormat(key).readString() + " " + matcher.group(3),
         name.isEmpty() ? Optional.empty() : Optional.of(name));
   }
 

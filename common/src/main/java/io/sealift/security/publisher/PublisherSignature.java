@@ -41,36 +41,39 @@ public record PublisherSignature(String signer, String text, String value) {
    * Checks a signature. Anybody can make one, so the caller must still decide whether it trusts the
    * signer.
    *
-   * @param given the signature as {@code ssh-keygen} writes it, or only its base64 body
+   * @param signatureText the signature as {@code ssh-keygen} writes it, or only its base64 body
    * @return empty if it is not a signature of this statement
    * @throws IllegalArgumentException if the signature is malformed, or its key is unusable. Callers
    *     prefix the message with a name for the signature
    */
-  public static Optional<PublisherSignature> verify(PublisherStatement statement, String given) {
-    SshWireFormat.require(given.length() <= MAX_CHARACTERS);
-    byte[] whole = decode(given.replace(BEGIN, "").replace(END, "").replaceAll("\\s", ""));
-    SshWireFormat fields = new SshWireFormat(whole);
-    SshWireFormat.require(Arrays.equals(fields.take(MAGIC.length), MAGIC));
-    SshWireFormat.require(Arrays.equals(fields.take(VERSION.length), VERSION));
-    byte[] key = fields.next();
-    SshSignatureVerifiers.Verifier verifier = SshSignatureVerifiers.read(key);
-    boolean isOfImage = fields.nextText().equals(NAMESPACE);
+  public static Optional<PublisherSignature> verify(
+      PublisherStatement statement, String signatureText) {
+    SshWireFormat.require(signatureText.length() <= MAX_CHARACTERS);
+    byte[] blob = decode(signatureText.replace(BEGIN, "").replace(END, "").replaceAll("\\s", ""));
+    SshWireFormat fields = new SshWireFormat(blob);
+    SshWireFormat.require(Arrays.equals(fields.readBytes(MAGIC.length), MAGIC));
+    SshWireFormat.require(Arrays.equals(fields.readBytes(VERSION.length), VERSION));
+    byte[] key = fields.readField();
+    SshSignatureVerifiers.Verifier verifier = SshSignatureVerifiers.forPublicKey(key);
+    boolean hasImageNamespace = fields.readString().equals(NAMESPACE);
     // Require an empty reserved field, because the signature does not cover its content.
-    SshWireFormat.require(fields.next().length == 0);
-    String hash = fields.nextText();
-    SshWireFormat.require(hash.matches("sha(256|512)"));
-    SshWireFormat signature = new SshWireFormat(fields.next());
+    SshWireFormat.require(fields.readField().length == 0);
+    String hashAlgorithm = fields.readString();
+    SshWireFormat.require(hashAlgorithm.matches("sha(256|512)"));
+    SshWireFormat signature = new SshWireFormat(fields.readField());
     fields.requireEnd();
-    String algorithm = signature.nextText();
-    byte[] bytes = signature.next();
+    String algorithm = signature.readString();
+    byte[] rawSignature = signature.readField();
     signature.requireEnd();
     try {
-      return isOfImage && verifier.verifies(algorithm, bytes, signed(hash, message(statement)))
+      return hasImageNamespace
+              && verifier.verifies(
+                  algorithm, rawSignature, signedData(hashAlgorithm, message(statement)))
           ? Optional.of(
               new PublisherSignature(
                   SshSignatureVerifiers.fingerprint(key),
                   statement.text(),
-                  Base64.getEncoder().encodeToString(whole)))
+                  Base64.getEncoder().encodeToString(blob)))
           : Optional.empty();
     } catch (GeneralSecurityException e) {
       return Optional.empty();
@@ -78,40 +81,42 @@ public record PublisherSignature(String signer, String text, String value) {
   }
 
   /** Returns the bytes that a private key must sign for {@link #assemble}. */
-  static byte[] toSign(PublisherStatement statement) throws GeneralSecurityException {
-    return signed("sha512", message(statement));
+  static byte[] dataToSign(PublisherStatement statement) throws GeneralSecurityException {
+    return signedData("sha512", message(statement));
   }
 
   /** Puts a raw signature into OpenSSH's format. Empty if it does not verify. */
   static Optional<PublisherSignature> assemble(
-      PublisherStatement statement, byte[] publicKey, String algorithm, byte[] raw) {
-    byte[] signature = SshWireFormat.join(ascii(algorithm), raw);
+      PublisherStatement statement, byte[] publicKey, String algorithm, byte[] rawSignature) {
+    byte[] signature = SshWireFormat.join(ascii(algorithm), rawSignature);
     byte[] fields =
         SshWireFormat.join(publicKey, ascii(NAMESPACE), new byte[0], ascii("sha512"), signature);
-    ByteBuffer whole = ByteBuffer.allocate(MAGIC.length + VERSION.length + fields.length);
-    whole.put(MAGIC).put(VERSION).put(fields);
-    return ifValid(statement, Base64.getEncoder().encodeToString(whole.array()));
+    ByteBuffer blob = ByteBuffer.allocate(MAGIC.length + VERSION.length + fields.length);
+    blob.put(MAGIC).put(VERSION).put(fields);
+    return tryVerify(statement, Base64.getEncoder().encodeToString(blob.array()));
   }
 
-  private static byte[] signed(String hash, byte[] message) throws GeneralSecurityException {
-    byte[] digest = MessageDigest.getInstance(hash.replace("sha", "SHA-")).digest(message);
-    byte[] fields = SshWireFormat.join(ascii(NAMESPACE), new byte[0], ascii(hash), digest);
+  private static byte[] signedData(String hashAlgorithm, byte[] message)
+      throws GeneralSecurityException {
+    byte[] digest = MessageDigest.getInstance(hashAlgorithm.replace("sha", "SHA-")).digest(message);
+    byte[] fields = SshWireFormat.join(ascii(NAMESPACE), new byte[0], ascii(hashAlgorithm), digest);
     return ByteBuffer.allocate(MAGIC.length + fields.length).put(MAGIC).put(fields).array();
   }
 
   /**
    * Verifies a signature of the statement. Returns empty if the signature is wrong or malformed.
    */
-  public static Optional<PublisherSignature> ifValid(PublisherStatement statement, String given) {
+  public static Optional<PublisherSignature> tryVerify(
+      PublisherStatement statement, String signatureText) {
     try {
-      return verify(statement, given);
+      return verify(statement, signatureText);
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
   }
 
   /** Whether the signed text equals this statement. Does not verify the signature. */
-  public boolean isOf(PublisherStatement statement) {
+  public boolean matches(PublisherStatement statement) {
     return text.equals(statement.text());
   }
 

@@ -28,23 +28,23 @@ public record PublisherStatement(AccountId owner, String name, int version, Buil
    * version=7 digest=…}. Different statements never produce the same line.
    */
   public String text() {
-    Build normal = build.normalized();
+    Build normalized = build.normalized();
     return "sealift/1/image name=%s/%s version=%s digest=%s boot-mode=%s architecture=%s platform=%s"
         .formatted(
             owner,
-            word(name),
+            urlEncode(name),
             version,
-            normal.digest(),
-            word(normal.bootMode().orElseThrow()),
-            word(normal.architecture().orElseThrow()),
-            word(normal.platform().orElseThrow()));
+            normalized.digest(),
+            urlEncode(normalized.bootMode().orElseThrow()),
+            urlEncode(normalized.architecture().orElseThrow()),
+            urlEncode(normalized.platform().orElseThrow()));
   }
 
   /**
    * URL-encodes a value, so that a hostile head office cannot inject further fields or a second
    * statement.
    */
-  private static String word(String value) {
+  private static String urlEncode(String value) {
     return URLEncoder.encode(value, StandardCharsets.UTF_8);
   }
 }

@@ -34,32 +34,32 @@ public final class SshPrivateKey {
 
   private SshPrivateKey(byte[] publicKey, SshWireFormat fields) throws GeneralSecurityException {
     this.publicKey = publicKey;
-    String type = fields.nextText();
+    String type = fields.readString();
     if (type.equals("ssh-ed25519")) {
-      fields.skip(1); // The public point.
-      byte[] seed = Arrays.copyOf(fields.next(), SEED_BYTES);
+      fields.skipFields(1); // The public point.
+      byte[] seed = Arrays.copyOf(fields.readField(), SEED_BYTES);
       sshAlgorithm = type;
       javaAlgorithm = "Ed25519";
       key =
           KeyFactory.getInstance("Ed25519")
               .generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, seed));
     } else if (type.equals("ssh-rsa")) {
-      BigInteger modulus = fields.nextNumber();
-      fields.skip(1); // The public exponent.
+      BigInteger modulus = fields.readBigInteger();
+      fields.skipFields(1); // The public exponent.
       sshAlgorithm = "rsa-sha2-512";
       javaAlgorithm = "SHA512withRSA";
       key =
           KeyFactory.getInstance("RSA")
-              .generatePrivate(new RSAPrivateKeySpec(modulus, fields.nextNumber()));
+              .generatePrivate(new RSAPrivateKeySpec(modulus, fields.readBigInteger()));
     } else {
-      int bits = Integer.parseInt(fields.nextText().replace("nistp", ""));
-      fields.skip(1); // The public point.
+      int bits = Integer.parseInt(fields.readString().replace("nistp", ""));
+      fields.skipFields(1); // The public point.
       sshAlgorithm = type;
       javaAlgorithm = SshSignatureVerifiers.ecdsaAlgorithm(bits);
       key =
           KeyFactory.getInstance("EC")
               .generatePrivate(
-                  new ECPrivateKeySpec(fields.nextNumber(), SshSignatureVerifiers.curve(bits)));
+                  new ECPrivateKeySpec(fields.readBigInteger(), SshSignatureVerifiers.curve(bits)));
     }
   }
 
@@ -72,16 +72,16 @@ public final class SshPrivateKey {
     try {
       SshWireFormat.require(armor.matches());
       SshWireFormat file = new SshWireFormat(Base64.getMimeDecoder().decode(armor.group(1)));
-      SshWireFormat.require(Arrays.equals(file.take(MAGIC.length), MAGIC));
-      SshWireFormat.require(file.nextText().equals("none")); // The cipher.
-      file.skip(2); // The key derivation and its options.
-      SshWireFormat.require(file.nextInt() == 1); // The number of keys.
-      byte[] publicKey = file.next();
-      var unused = SshSignatureVerifiers.read(publicKey);
-      SshWireFormat secret = new SshWireFormat(file.next());
-      int check = secret.nextInt();
-      SshWireFormat.require(secret.nextInt() == check);
-      return Optional.of(new SshPrivateKey(publicKey, secret));
+      SshWireFormat.require(Arrays.equals(file.readBytes(MAGIC.length), MAGIC));
+      SshWireFormat.require(file.readString().equals("none")); // The cipher.
+      file.skipFields(2); // The key derivation and its options.
+      SshWireFormat.require(file.readInt() == 1); // The number of keys.
+      byte[] publicKey = file.readField();
+      var unused = SshSignatureVerifiers.forPublicKey(publicKey);
+      SshWireFormat privateSection = new SshWireFormat(file.readField());
+      int checkInt = privateSection.readInt();
+      SshWireFormat.require(privateSection.readInt() == checkInt);
+      return Optional.of(new SshPrivateKey(publicKey, privateSection));
     } catch (IllegalArgumentException | GeneralSecurityException e) {
       return Optional.empty();
     }
@@ -97,16 +97,16 @@ public final class SshPrivateKey {
     try {
       java.security.Signature signer = java.security.Signature.getInstance(javaAlgorithm);
       signer.initSign(key);
-      signer.update(PublisherSignature.toSign(statement));
-      byte[] bytes = signer.sign();
+      signer.update(PublisherSignature.dataToSign(statement));
+      byte[] signature = signer.sign();
       if (sshAlgorithm.startsWith("ecdsa")) {
-        int half = bytes.length / 2;
-        bytes =
+        int half = signature.length / 2;
+        signature =
             SshWireFormat.join(
-                new BigInteger(1, bytes, 0, half).toByteArray(),
-                new BigInteger(1, bytes, half, half).toByteArray());
+                new BigInteger(1, signature, 0, half).toByteArray(),
+                new BigInteger(1, signature, half, half).toByteArray());
       }
-      return PublisherSignature.assemble(statement, publicKey, sshAlgorithm, bytes);
+      return PublisherSignature.assemble(statement, publicKey, sshAlgorithm, signature);
     } catch (GeneralSecurityException e) {
       return Optional.empty();
     }

@@ -27,14 +27,14 @@ final class SshSignatureVerifiers {
   private static final String RSA = "ssh-rsa";
   private static final Pattern ECDSA = Pattern.compile("ecdsa-sha2-nistp(256|384|521)");
   private static final int ED25519_BYTES = 32;
-  private static final int LEAST_RSA_BITS = 2048;
-  private static final int MOST_RSA_BITS = 8192;
+  private static final int MIN_RSA_BITS = 2048;
+  private static final int MAX_RSA_BITS = 8192;
 
   /**
    * The fixed prefix that precedes the raw key bytes in the X.509 encoding of an Ed25519 key (RFC
    * 8410).
    */
-  private static final byte[] X509_START = HexFormat.of().parseHex("302a300506032b6570032100");
+  private static final byte[] X509_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
 
   /** Verifies signatures with one public SSH key. */
   interface Verifier {
@@ -54,18 +54,18 @@ final class SshSignatureVerifiers {
    *
    * @throws IllegalArgumentException if it is malformed, weak, or not an Ed25519, ECDSA or RSA key
    */
-  static Verifier read(byte[] key) {
+  static Verifier forPublicKey(byte[] key) {
     SshWireFormat fields = new SshWireFormat(key);
-    String type = fields.nextText();
+    String type = fields.readString();
     Matcher curve = ECDSA.matcher(type);
     Verifier verifier;
     if (type.equals(ED25519)) {
-      verifier = ed25519(fields.next());
+      verifier = ed25519(fields.readField());
     } else if (type.equals(RSA)) {
-      verifier = rsa(fields.nextNumber(), fields.nextNumber());
+      verifier = rsa(fields.readBigInteger(), fields.readBigInteger());
     } else if (curve.matches()) {
-      SshWireFormat.require(fields.nextText().equals("nistp" + curve.group(1)));
-      verifier = ecdsa(type, Integer.parseInt(curve.group(1)), fields.next());
+      SshWireFormat.require(fields.readString().equals("nistp" + curve.group(1)));
+      verifier = ecdsa(type, Integer.parseInt(curve.group(1)), fields.readField());
     } else {
       throw new IllegalArgumentException(
           "needs a key of the type Ed25519, ECDSA or RSA, and neither a certificate nor a security"
@@ -78,7 +78,7 @@ final class SshSignatureVerifiers {
   private static Verifier ed25519(byte[] point) {
     SshWireFormat.require(point.length == ED25519_BYTES);
     byte[] encoded =
-        ByteBuffer.allocate(X509_START.length + point.length).put(X509_START).put(point).array();
+        ByteBuffer.allocate(X509_PREFIX.length + point.length).put(X509_PREFIX).put(point).array();
     return (algorithm, signature, message) ->
         algorithm.equals(ED25519)
             && Ed25519.verifies(
@@ -86,9 +86,9 @@ final class SshSignatureVerifiers {
   }
 
   private static Verifier rsa(BigInteger exponent, BigInteger modulus) {
-    if (modulus.bitLength() < LEAST_RSA_BITS || modulus.bitLength() > MOST_RSA_BITS) {
+    if (modulus.bitLength() < MIN_RSA_BITS || modulus.bitLength() > MAX_RSA_BITS) {
       throw new IllegalArgumentException(
-          "needs an RSA key of %d to %d bits".formatted(LEAST_RSA_BITS, MOST_RSA_BITS));
+          "needs an RSA key of %d to %d bits".formatted(MIN_RSA_BITS, MAX_RSA_BITS));
     }
     SshWireFormat.require(exponent.bitLength() <= Integer.SIZE);
     // Accept only SHA-2, because the algorithm "ssh-rsa" uses SHA-1, which can be forged.
@@ -106,22 +106,22 @@ final class SshSignatureVerifiers {
     int length = (bits + Byte.SIZE - 1) / Byte.SIZE;
     // An uncompressed EC point is the byte 4, followed by the x and y coordinates.
     SshWireFormat.require(point.length == 1 + 2 * length && point[0] == 4);
-    ECPoint place =
+    ECPoint ecPoint =
         new ECPoint(
             new BigInteger(1, point, 1, length), new BigInteger(1, point, 1 + length, length));
     return (algorithm, signature, message) -> {
-      ECPublicKeySpec key = new ECPublicKeySpec(place, curve(bits));
+      ECPublicKeySpec key = new ECPublicKeySpec(ecPoint, curve(bits));
       SshWireFormat numbers = new SshWireFormat(signature);
-      ByteBuffer pair =
+      ByteBuffer rawSignature =
           ByteBuffer.allocate(2 * length)
-              .put(padded(numbers.nextNumber(), length))
-              .put(padded(numbers.nextNumber(), length));
+              .put(toPaddedBytes(numbers.readBigInteger(), length))
+              .put(toPaddedBytes(numbers.readBigInteger(), length));
       numbers.requireEnd();
       return algorithm.equals(type)
           && verifies(
               ecdsaAlgorithm(bits),
               KeyFactory.getInstance("EC").generatePublic(key),
-              pair.array(),
+              rawSignature.array(),
               message);
     };
   }
@@ -136,7 +136,7 @@ final class SshSignatureVerifiers {
     return "SHA%dwithECDSAinP1363Format".formatted(Math.min(bits, 512));
   }
 
-  private static byte[] padded(BigInteger number, int length) {
+  private static byte[] toPaddedBytes(BigInteger number, int length) {
     // Reject zero, because Java 17.0.2 and older accept zeros as the ECDSA signature of any
     // message.
     SshWireFormat.require(number.signum() > 0 && number.bitLength() <= length * Byte.SIZE);
@@ -145,10 +145,10 @@ final class SshSignatureVerifiers {
 
   private static boolean verifies(String algorithm, PublicKey key, byte[] signature, byte[] message)
       throws GeneralSecurityException {
-    java.security.Signature check = java.security.Signature.getInstance(algorithm);
-    check.initVerify(key);
-    check.update(message);
-    return check.verify(signature);
+    java.security.Signature verifier = java.security.Signature.getInstance(algorithm);
+    verifier.initVerify(key);
+    verifier.update(message);
+    return verifier.verify(signature);
   }
 
   /** Returns the fingerprint as {@code ssh-keygen -l} prints it. */

@@ -17,41 +17,41 @@ final class SshWireFormat {
 
   /** Concatenates the fields, each with its length as a prefix. */
   static byte[] join(byte[]... fields) {
-    ByteBuffer all =
+    ByteBuffer buffer =
         ByteBuffer.allocate(
             Stream.of(fields).mapToInt(field -> Integer.BYTES + field.length).sum());
-    Stream.of(fields).forEach(field -> all.putInt(field.length).put(field));
-    return all.array();
+    Stream.of(fields).forEach(field -> buffer.putInt(field.length).put(field));
+    return buffer.array();
   }
 
   /** Reads a fixed number of bytes, without a length prefix. */
-  byte[] take(int length) {
+  byte[] readBytes(int length) {
     require(length >= 0 && length <= bytes.remaining());
-    byte[] taken = new byte[length];
-    bytes.get(taken);
-    return taken;
+    byte[] result = new byte[length];
+    bytes.get(result);
+    return result;
   }
 
-  byte[] next() {
-    return take(nextInt());
+  byte[] readField() {
+    return readBytes(readInt());
   }
 
-  int nextInt() {
-    return ByteBuffer.wrap(take(Integer.BYTES)).getInt();
+  int readInt() {
+    return ByteBuffer.wrap(readBytes(Integer.BYTES)).getInt();
   }
 
-  void skip(int fields) {
-    for (int i = 0; i < fields; i++) {
-      var unused = next();
+  void skipFields(int fieldCount) {
+    for (int i = 0; i < fieldCount; i++) {
+      var unused = readField();
     }
   }
 
-  String nextText() {
-    return new String(next(), StandardCharsets.US_ASCII);
+  String readString() {
+    return new String(readField(), StandardCharsets.US_ASCII);
   }
 
-  BigInteger nextNumber() {
-    return new BigInteger(1, next());
+  BigInteger readBigInteger() {
+    return new BigInteger(1, readField());
   }
 
   void requireEnd() {

@@ -30,9 +30,9 @@ public record AccessKey(String id, String secret) {
    * the key of a joined machine, which chooses its secret itself.
    */
   public Optional<AccountId> account() {
-    Matcher parts = SECRET_WITH_ACCOUNT.matcher(secret);
+    Matcher matcher = SECRET_WITH_ACCOUNT.matcher(secret);
     try {
-      return parts.matches() ? Optional.of(new AccountId(parts.group(1))) : Optional.empty();
+      return matcher.matches() ? Optional.of(new AccountId(matcher.group(1))) : Optional.empty();
     } catch (IllegalArgumentException e) {
       return Optional.empty(); // The secret is damaged, so the cluster refuses it.
     }

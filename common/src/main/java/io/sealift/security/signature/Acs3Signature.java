@@ -51,8 +51,8 @@ public final class Acs3Signature {
   }
 
   /** Whether the given signature is correct for the request. Compares in constant time. */
-  public static boolean matches(String secret, String canonicalRequest, String given) {
-    return Hashes.equal(sign(secret, canonicalRequest), given);
+  public static boolean matches(String secret, String canonicalRequest, String signature) {
+    return Hashes.equal(sign(secret, canonicalRequest), signature);
   }
 
   /**
@@ -61,24 +61,26 @@ public final class Acs3Signature {
    */
   public static Map<String, String> headersFor(
       SignedRequest request, byte[] body, AccessKey key, String date, String nonce) {
-    TreeMap<String, String> added = new TreeMap<>();
-    added.put("x-acs-date", date);
-    added.put("x-acs-signature-nonce", nonce);
-    added.put("x-acs-content-sha256", Hashes.sha256Hex(body));
-    TreeMap<String, String> all = new TreeMap<>(request.headers());
-    all.putAll(added);
-    SignedRequest complete =
-        new SignedRequest(request.method(), request.path(), request.query(), all);
-    List<String> signed =
-        all.keySet().stream()
-            .filter(n -> n.equals("host") || n.equals("content-type") || n.startsWith("x-acs-"))
+    TreeMap<String, String> addedHeaders = new TreeMap<>();
+    addedHeaders.put("x-acs-date", date);
+    addedHeaders.put("x-acs-signature-nonce", nonce);
+    addedHeaders.put("x-acs-content-sha256", Hashes.sha256Hex(body));
+    TreeMap<String, String> allHeaders = new TreeMap<>(request.headers());
+    allHeaders.putAll(addedHeaders);
+    SignedRequest completeRequest =
+        new SignedRequest(request.method(), request.path(), request.query(), allHeaders);
+    List<String> signedHeaders =
+        allHeaders.keySet().stream()
+            .filter(
+                name ->
+                    name.equals("host") || name.equals("content-type") || name.startsWith("x-acs-"))
             .toList();
-    String signature = sign(key.secret(), canonicalRequest(complete, signed));
-    added.put(
+    String signature = sign(key.secret(), canonicalRequest(completeRequest, signedHeaders));
+    addedHeaders.put(
         "authorization",
         "%s Credential=%s,SignedHeaders=%s,Signature=%s"
-            .formatted(ALGORITHM, key.id(), String.join(";", signed), signature));
-    return added;
+            .formatted(ALGORITHM, key.id(), String.join(";", signedHeaders), signature));
+    return addedHeaders;
   }
 
   static String canonicalQuery(List<Map.Entry<String, String>> query) {
@@ -113,9 +115,10 @@ public final class Acs3Signature {
     }
     TreeMap<String, String> fields = new TreeMap<>();
     for (String field : header.substring(ALGORITHM.length() + 1).split(",", -1)) {
-      int equals = field.indexOf('=');
-      if (equals < 1
-          || fields.put(field.substring(0, equals).strip(), field.substring(equals + 1).strip())
+      int equalsIndex = field.indexOf('=');
+      if (equalsIndex < 1
+          || fields.put(
+                  field.substring(0, equalsIndex).strip(), field.substring(equalsIndex + 1).strip())
               != null) {
         throw new IllegalArgumentException("authorization header is malformed");
       }

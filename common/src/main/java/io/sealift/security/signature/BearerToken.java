@@ -23,11 +23,13 @@ public record BearerToken(String accessKeyId, Instant expires, String signature)
     return FORMAT
         .parse(text)
         .map(
-            form -> new BearerToken(form.group(1), TokenFormat.time(form.group(2)), form.group(3)));
+            matcher ->
+                new BearerToken(
+                    matcher.group(1), TokenFormat.parseTime(matcher.group(2)), matcher.group(3)));
   }
 
   public String text() {
-    return FORMAT.text(accessKeyId, expires, signature);
+    return FORMAT.format(accessKeyId, expires, signature);
   }
 
   /** Whether the token was signed with this secret. Compares in constant time. */

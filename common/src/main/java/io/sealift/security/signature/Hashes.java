@@ -19,7 +19,7 @@ public final class Hashes {
   }
 
   /** The first 32 hexadecimal digits of the SHA-256. */
-  public static String shortName(byte[] bytes) {
+  public static String shortSha256Hex(byte[] bytes) {
     return sha256Hex(bytes).substring(0, 32);
   }
 
@@ -57,8 +57,8 @@ public final class Hashes {
   }
 
   /** Compares in constant time. */
-  static boolean equal(String expected, String given) {
+  static boolean equal(String expected, String actual) {
     return MessageDigest.isEqual(
-        expected.getBytes(StandardCharsets.UTF_8), given.getBytes(StandardCharsets.UTF_8));
+        expected.getBytes(StandardCharsets.UTF_8), actual.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -25,7 +25,7 @@ public final class KafkaRecordSignature {
   }
 
   /** Whether two signatures are equal. Compares in constant time. */
-  public static boolean equal(String expected, String given) {
-    return Hashes.equal(expected, given);
+  public static boolean equal(String expected, String actual) {
+    return Hashes.equal(expected, actual);
   }
 }

@@ -42,12 +42,13 @@ public final class RpcSignature {
   }
 
   /**
-   * Whether {@code given} is a valid signature of any of the strings. Compares in constant time.
+   * Whether {@code signature} is a valid signature of any of the strings. Compares in constant
+   * time.
    */
-  public static boolean matches(String secret, Set<String> stringsToSign, String given) {
+  public static boolean matches(String secret, Set<String> stringsToSign, String signature) {
     boolean matches = false;
     for (String text : stringsToSign) {
-      matches |= Hashes.equal(sign(secret, text), given);
+      matches |= Hashes.equal(sign(secret, text), signature);
     }
     return matches;
   }

@@ -14,11 +14,11 @@ import java.util.regex.Pattern;
  *
  * @param sessionId stays the same when the token is renewed; signing out ends the session with this
  *     id
- * @param begun when the user signed in
+ * @param signedInAt when the user signed in
  * @param signature lower-case hexadecimal
  */
 public record SessionToken(
-    String accessKeyId, String sessionId, Instant begun, Instant expires, String signature) {
+    String accessKeyId, String sessionId, Instant signedInAt, Instant expires, String signature) {
   // Only characters that are allowed in a cookie's value.
   private static final Pattern KEY_ID = Pattern.compile("[A-Za-z0-9._~+/=@-]{1,128}");
   private static final TokenFormat FORMAT =
@@ -30,17 +30,18 @@ public record SessionToken(
           TokenFormat.TIME,
           TokenFormat.TIME);
 
-  public static SessionToken of(AccessKey key, String sessionId, Instant begun, Instant expires) {
+  public static SessionToken of(
+      AccessKey key, String sessionId, Instant signedInAt, Instant expires) {
     return new SessionToken(
         key.id(),
         sessionId,
-        begun,
+        signedInAt,
         expires,
-        FORMAT.sign(key.secret(), key.id(), sessionId, begun, expires));
+        FORMAT.sign(key.secret(), key.id(), sessionId, signedInAt, expires));
   }
 
   /** Whether the access key id has a format that a session token can hold. */
-  public static boolean canName(String accessKeyId) {
+  public static boolean supportsKeyId(String accessKeyId) {
     return KEY_ID.matcher(accessKeyId).matches();
   }
 
@@ -48,21 +49,21 @@ public record SessionToken(
     return FORMAT
         .parse(text)
         .map(
-            form ->
+            matcher ->
                 new SessionToken(
-                    form.group(1),
-                    form.group(2),
-                    TokenFormat.time(form.group(3)),
-                    TokenFormat.time(form.group(4)),
-                    form.group(5)));
+                    matcher.group(1),
+                    matcher.group(2),
+                    TokenFormat.parseTime(matcher.group(3)),
+                    TokenFormat.parseTime(matcher.group(4)),
+                    matcher.group(5)));
   }
 
-  public SessionToken until(Instant later, String secret) {
-    return of(new AccessKey(accessKeyId, secret), sessionId, begun, later);
+  public SessionToken withExpiry(Instant newExpiry, String secret) {
+    return of(new AccessKey(accessKeyId, secret), sessionId, signedInAt, newExpiry);
   }
 
   public String text() {
-    return FORMAT.text(accessKeyId, sessionId, begun, expires, signature);
+    return FORMAT.format(accessKeyId, sessionId, signedInAt, expires, signature);
   }
 
   /**
@@ -72,21 +73,26 @@ public record SessionToken(
    */
   public String pageSecret(String secret) {
     return Hashes.hmacSha256Hex(
-        secret, "SEALIFT-PAGE-V1", accessKeyId, sessionId, String.valueOf(begun.getEpochSecond()));
+        secret,
+        "SEALIFT-PAGE-V1",
+        accessKeyId,
+        sessionId,
+        String.valueOf(signedInAt.getEpochSecond()));
   }
 
   /**
-   * Whether {@code given} equals this session's {@link #pageSecret}. Compares in constant time.
+   * Whether {@code candidate} equals this session's {@link #pageSecret}. Compares in constant time.
    *
    * @param secret the secret of the session's access key
    */
-  public boolean hasPageSecret(String secret, String given) {
-    return Hashes.equal(pageSecret(secret), given);
+  public boolean hasPageSecret(String secret, String candidate) {
+    return Hashes.equal(pageSecret(secret), candidate);
   }
 
   /** Whether the token was signed with this secret. Compares in constant time. */
   public boolean isSignedWith(String secret) {
-    return Hashes.equal(FORMAT.sign(secret, accessKeyId, sessionId, begun, expires), signature);
+    return Hashes.equal(
+        FORMAT.sign(secret, accessKeyId, sessionId, signedInAt, expires), signature);
   }
 
   @Override

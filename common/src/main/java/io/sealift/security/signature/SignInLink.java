@@ -28,13 +28,16 @@ public record SignInLink(String accessKeyId, String linkId, Instant expires, Str
     return FORMAT
         .parse(text)
         .map(
-            form ->
+            matcher ->
                 new SignInLink(
-                    form.group(1), form.group(2), TokenFormat.time(form.group(3)), form.group(4)));
+                    matcher.group(1),
+                    matcher.group(2),
+                    TokenFormat.parseTime(matcher.group(3)),
+                    matcher.group(4)));
   }
 
   public String text() {
-    return FORMAT.text(accessKeyId, linkId, expires, signature);
+    return FORMAT.format(accessKeyId, linkId, expires, signature);
   }
 
   /** Whether the link was signed with this secret. Compares in constant time. */

@@ -18,7 +18,7 @@ final class TokenFormat {
 
   private final String prefix;
   private final String purpose;
-  private final Pattern form;
+  private final Pattern pattern;
 
   /**
    * Defines a token format.
@@ -30,7 +30,7 @@ final class TokenFormat {
   TokenFormat(String prefix, String purpose, String... fields) {
     this.prefix = prefix;
     this.purpose = purpose;
-    this.form =
+    this.pattern =
         Pattern.compile(prefix + "\\.(" + String.join(")\\.(", fields) + ")\\.([0-9a-f]{64})");
   }
 
@@ -39,15 +39,15 @@ final class TokenFormat {
    * signature.
    */
   Optional<Matcher> parse(String text) {
-    Matcher parts = form.matcher(text);
-    return parts.matches() ? Optional.of(parts) : Optional.empty();
+    Matcher matcher = pattern.matcher(text);
+    return matcher.matches() ? Optional.of(matcher) : Optional.empty();
   }
 
-  static Instant time(String field) {
+  static Instant parseTime(String field) {
     return Instant.ofEpochSecond(Long.parseLong(field));
   }
 
-  String text(Object... fieldsAndSignature) {
+  String format(Object... fieldsAndSignature) {
     return join(".", prefix, fieldsAndSignature);
   }
 
@@ -58,7 +58,8 @@ final class TokenFormat {
   private static String join(String separator, String first, Object... fields) {
     StringBuilder text = new StringBuilder(first);
     for (Object field : fields) {
-      text.append(separator).append(field instanceof Instant at ? at.getEpochSecond() : field);
+      text.append(separator)
+          .append(field instanceof Instant instant ? instant.getEpochSecond() : field);
     }
     return text.toString();
   }

@@ -14,8 +14,8 @@ import java.util.Optional;
  */
 public final class CoordinatorTimeEstimator {
   private final InstantSource wallClock;
-  private final InstantSource steady;
-  private volatile Optional<Duration> ahead = Optional.empty();
+  private final InstantSource monotonicClock;
+  private volatile Optional<Duration> monotonicOffset = Optional.empty();
   private Instant heardAt;
   private volatile boolean isLive;
 
@@ -23,17 +23,17 @@ public final class CoordinatorTimeEstimator {
    * The size of a recent jump of the coordinator's clock that the engine has not accepted yet, as
    * of the last announcement. Positive for a forward jump, and normally zero.
    */
-  private Duration unconfirmed = Duration.ZERO;
+  private Duration unconfirmedJump = Duration.ZERO;
 
   /**
    * Creates an estimator that has not heard from a coordinator yet.
    *
    * @param wallClock this machine's clock
-   * @param steady a clock that does not jump
+   * @param monotonicClock a clock that does not jump
    */
-  public CoordinatorTimeEstimator(InstantSource wallClock, InstantSource steady) {
+  public CoordinatorTimeEstimator(InstantSource wallClock, InstantSource monotonicClock) {
     this.wallClock = wallClock;
-    this.steady = steady;
+    this.monotonicClock = monotonicClock;
     this.heardAt = wallClock.instant();
   }
 
@@ -48,14 +48,14 @@ public final class CoordinatorTimeEstimator {
   /**
    * Updates the estimate from a coordinator's announcement that has just arrived.
    *
-   * @param at the coordinator's clock reading
+   * @param announcedAt the coordinator's clock reading
    * @param confirmed a time that has certainly been reached, even if the coordinator's clock has
    *     jumped ahead
    */
-  public synchronized void recordAnnouncement(Instant at, Instant confirmed) {
-    unconfirmed = Duration.between(confirmed, at);
-    heardAt = at;
-    ahead = Optional.of(Duration.between(steady.instant(), at));
+  public synchronized void recordAnnouncement(Instant announcedAt, Instant confirmed) {
+    unconfirmedJump = Duration.between(confirmed, announcedAt);
+    heardAt = announcedAt;
+    monotonicOffset = Optional.of(Duration.between(monotonicClock.instant(), announcedAt));
     isLive = true;
   }
 
@@ -63,15 +63,16 @@ public final class CoordinatorTimeEstimator {
    * Resumes from a time estimate that was saved or announced before this agent started. Never moves
    * the current estimate back, and does nothing once a live announcement has arrived.
    */
-  public synchronized void resume(Estimate past) {
+  public synchronized void resume(Estimate savedEstimate) {
     if (isLive) {
       return;
     }
-    if (ahead.isEmpty() || past.heardAt().isAfter(heardAt)) {
-      heardAt = past.heardAt();
+    if (monotonicOffset.isEmpty() || savedEstimate.heardAt().isAfter(heardAt)) {
+      heardAt = savedEstimate.heardAt();
     }
-    if (ahead.isEmpty() || past.now().isAfter(now())) {
-      ahead = Optional.of(Duration.between(steady.instant(), past.now()));
+    if (monotonicOffset.isEmpty() || savedEstimate.now().isAfter(now())) {
+      monotonicOffset =
+          Optional.of(Duration.between(monotonicClock.instant(), savedEstimate.now()));
     }
   }
 
@@ -80,7 +81,7 @@ public final class CoordinatorTimeEstimator {
   }
 
   /** Returns the time since the last announcement. Empty if there was none since the start. */
-  public synchronized Optional<Duration> silence() {
+  public synchronized Optional<Duration> timeSinceAnnouncement() {
     return isLive ? Optional.of(Duration.between(heardAt, now())) : Optional.empty();
   }
 
@@ -88,7 +89,9 @@ public final class CoordinatorTimeEstimator {
    * Returns the coordinators' estimated time, or this machine's time if there is no estimate yet.
    */
   public Instant now() {
-    return ahead.map(more -> steady.instant().plus(more)).orElseGet(wallClock::instant);
+    return monotonicOffset
+        .map(offset -> monotonicClock.instant().plus(offset))
+        .orElseGet(wallClock::instant);
   }
 
   /**
@@ -104,8 +107,8 @@ public final class CoordinatorTimeEstimator {
    * This is the coordinators' time. If their clock has recently jumped back, the jump is added
    * again, because it may be an error.
    */
-  public synchronized Instant latest() {
-    return unconfirmed.isNegative() ? now().minus(unconfirmed) : now();
+  public synchronized Instant upperBound() {
+    return unconfirmedJump.isNegative() ? now().minus(unconfirmedJump) : now();
   }
 
   /**
@@ -115,7 +118,7 @@ public final class CoordinatorTimeEstimator {
    */
   public synchronized Instant lowerBound() {
     return isLive
-        ? Collections.min(List.of(wallClock.instant(), now(), now().minus(unconfirmed)))
+        ? Collections.min(List.of(wallClock.instant(), now(), now().minus(unconfirmedJump)))
         : Instant.EPOCH;
   }
 }

@@ -27,7 +27,7 @@ public final class Ed25519 {
   private static final String ALGORITHM = "Ed25519";
 
   private static final String OID = "1.3.101.112";
-  private static final int NAME_LENGTH = 32;
+  private static final int KEY_ID_LENGTH = 32;
   private static final int SIGNATURE_LENGTH = 64;
 
   private Ed25519() {}
@@ -46,11 +46,11 @@ public final class Ed25519 {
     org.bouncycastle.math.ec.rfc8032.Ed25519.generatePublicKey(secret, 0, point, 0);
     AlgorithmIdentifier algorithm = new AlgorithmIdentifier(new ASN1ObjectIdentifier(OID));
     try {
-      KeyFactory keys = KeyFactory.getInstance(ALGORITHM);
+      KeyFactory keyFactory = KeyFactory.getInstance(ALGORITHM);
       return new KeyPair(
-          keys.generatePublic(
+          keyFactory.generatePublic(
               new X509EncodedKeySpec(new SubjectPublicKeyInfo(algorithm, point).getEncoded())),
-          keys.generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, secret)));
+          keyFactory.generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, secret)));
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("this JDK has no Ed25519", e);
     }
@@ -78,8 +78,8 @@ public final class Ed25519 {
   }
 
   /** Returns the key's id: the first hexadecimal digits of its SHA-256. */
-  public static String nameOf(PublicKey key) {
-    return Hashes.sha256Hex(key.getEncoded()).substring(0, NAME_LENGTH);
+  public static String keyIdOf(PublicKey key) {
+    return Hashes.sha256Hex(key.getEncoded()).substring(0, KEY_ID_LENGTH);
   }
 
   public static byte[] sign(PrivateKey key, byte[] message) {
@@ -95,10 +95,10 @@ public final class Ed25519 {
   }
 
   /** Whether the signature is correct for this key and message. False for a malformed signature. */
-  public static boolean verifies(PublicKey key, byte[] message, byte[] signed) {
+  public static boolean verifies(PublicKey key, byte[] message, byte[] signature) {
     byte[] point = SubjectPublicKeyInfo.getInstance(key.getEncoded()).getPublicKeyData().getBytes();
-    return signed.length == SIGNATURE_LENGTH
+    return signature.length == SIGNATURE_LENGTH
         && org.bouncycastle.math.ec.rfc8032.Ed25519.verify(
-            signed, 0, point, 0, message, 0, message.length);
+            signature, 0, point, 0, message, 0, message.length);
   }
 }

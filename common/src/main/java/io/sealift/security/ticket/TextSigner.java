@@ -11,14 +11,14 @@ import java.util.List;
  * up. Safe for use by many threads.
  */
 public final class TextSigner {
-  private final List<KeyPair> keys;
+  private final List<KeyPair> keyPairs;
 
   /**
    * Derives a key pair from each secret. The first key signs. The others are older keys, and only
    * verify existing signatures.
    */
   public TextSigner(List<byte[]> secrets) {
-    this.keys =
+    this.keyPairs =
         secrets.stream()
             .map(secret -> Ed25519.keyPairOf(Hashes.hmacSha256(secret, "sealift/1/signing-key")))
             .toList();
@@ -33,10 +33,10 @@ public final class TextSigner {
   public String sign(String purpose, String text) {
     return Base64.getEncoder()
         .encodeToString(
-            Ed25519.sign(keys.get(0).getPrivate(), TextVerifier.message(purpose, text)));
+            Ed25519.sign(keyPairs.get(0).getPrivate(), TextVerifier.message(purpose, text)));
   }
 
   public TextVerifier verifier() {
-    return new TextVerifier(keys.stream().map(KeyPair::getPublic).toList());
+    return new TextVerifier(keyPairs.stream().map(KeyPair::getPublic).toList());
   }
 }

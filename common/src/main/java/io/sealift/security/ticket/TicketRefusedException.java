@@ -15,7 +15,7 @@ public final class TicketRefusedException extends Exception {
   /**
    * Creates the exception for a correctly signed ticket that only a newer Sealift release can use.
    */
-  TicketRefusedException(NewerReleaseException newer) {
-    super("ticket " + newer.getMessage(), newer);
+  TicketRefusedException(NewerReleaseException cause) {
+    super("ticket " + cause.getMessage(), cause);
   }
 }

@@ -22,7 +22,7 @@ public final class TicketSigner {
    * The size of the cache of signed tickets: enough for the targets that 30 regions copy at once.
    * Each entry takes about 1 KiB.
    */
-  private static final int MAX_KEPT = 32_768;
+  private static final int MAX_CACHED_TICKETS = 32_768;
 
   private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
   private final JsonMessageCodec<TransferTicket> codec = JsonMessageCodec.of(TransferTicket.class);
@@ -33,8 +33,8 @@ public final class TicketSigner {
 
   // Caches signed tickets, because signing is the slowest part of creating a task, and the tasks of
   // one snapshot contain the same tickets.
-  private final Cache<TransferTicket, String> signed =
-      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_KEPT).build();
+  private final Cache<TransferTicket, String> signedTickets =
+      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_CACHED_TICKETS).build();
 
   /**
    * Creates a signer with a new key pair, which replaces this coordinator's previous one.
@@ -44,7 +44,7 @@ public final class TicketSigner {
   public TicketSigner(String coordinatorId, InstantSource clock) {
     this.coordinatorId = coordinatorId;
     this.keyPair = Ed25519.newKeyPair();
-    this.keyId = Ed25519.nameOf(keyPair.getPublic());
+    this.keyId = Ed25519.keyIdOf(keyPair.getPublic());
     this.clock = clock;
     // Warm up: the first signature takes half a second, which must not delay a standby's takeover.
     byte[] unused = Ed25519.sign(keyPair.getPrivate(), new byte[0]);
@@ -72,10 +72,10 @@ public final class TicketSigner {
 
   /** Returns the signed ticket as URL-safe text. The result is always the same for a ticket. */
   public String sign(TransferTicket ticket) {
-    return signed.get(ticket, this::signAnew);
+    return signedTickets.get(ticket, this::signUncached);
   }
 
-  private String signAnew(TransferTicket ticket) {
+  private String signUncached(TransferTicket ticket) {
     String signedText = keyId + "." + BASE64.encodeToString(codec.encode(ticket));
     byte[] signature =
         Ed25519.sign(keyPair.getPrivate(), signedText.getBytes(StandardCharsets.US_ASCII));

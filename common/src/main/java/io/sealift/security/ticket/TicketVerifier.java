@@ -29,21 +29,21 @@ public final class TicketVerifier {
    * The longest validity that is accepted. No coordinator signs a ticket that is valid for longer,
    * but an attacker might.
    */
-  public static final Duration MOST_VALIDITY = Duration.ofHours(1);
+  public static final Duration MAX_VALIDITY = Duration.ofHours(1);
 
   /**
    * The largest accepted difference between a coordinator's clock and this machine's. It prevents
    * overflows in time arithmetic, yet tolerates a clock that was reset to 1970.
    */
-  private static final Duration MOST_AHEAD = Duration.ofDays(365 * 200);
+  private static final Duration MAX_CLOCK_OFFSET = Duration.ofDays(365 * 200);
 
   /** A signer's key, and how far its clock is ahead of this machine's clock. */
-  private record TrustedKey(String keyId, PublicKey key, Duration ahead) {}
+  private record TrustedKey(String keyId, PublicKey key, Duration clockOffset) {}
 
-  private final Map<String, TrustedKey> byCoordinator = new ConcurrentHashMap<>();
-  private final Set<AccessRight> withdrawn = ConcurrentHashMap.newKeySet();
+  private final Map<String, TrustedKey> keysByCoordinator = new ConcurrentHashMap<>();
+  private final Set<AccessRight> withdrawnRights = ConcurrentHashMap.newKeySet();
   private final InstantSource clock;
-  private volatile Runnable observer = () -> {};
+  private volatile Runnable useListener = () -> {};
 
   /**
    * Creates a verifier that refuses all tickets until {@link #trust} is called.
@@ -61,33 +61,34 @@ public final class TicketVerifier {
    * @throws IllegalArgumentException if the key is not valid, or the announced time is more than
    *     200 years from this machine's clock
    */
-  public void trust(DirectiveMessage.TicketKey announced, Duration age) {
-    Duration ahead = Duration.between(clock.instant(), announced.at()).plus(age);
-    if (ahead.abs().compareTo(MOST_AHEAD) > 0) {
+  public void trust(DirectiveMessage.TicketKey announcement, Duration age) {
+    Duration clockOffset = Duration.between(clock.instant(), announcement.at()).plus(age);
+    if (clockOffset.abs().compareTo(MAX_CLOCK_OFFSET) > 0) {
       throw new IllegalArgumentException("at: is more than 200 years from this machine's clock");
     }
-    PublicKey key = Ed25519.decode(announced.publicKey());
-    byCoordinator.put(announced.coordinatorId(), new TrustedKey(Ed25519.nameOf(key), key, ahead));
+    PublicKey key = Ed25519.decode(announcement.publicKey());
+    keysByCoordinator.put(
+        announcement.coordinatorId(), new TrustedKey(Ed25519.keyIdOf(key), key, clockOffset));
   }
 
   /**
    * Stops trusting the tickets of a coordinator, because it has stopped or its key was withdrawn.
    */
-  public void forget(String coordinatorId) {
-    byCoordinator.remove(coordinatorId);
+  public void removeCoordinator(String coordinatorId) {
+    keysByCoordinator.remove(coordinatorId);
   }
 
   /** Sets a callback that runs whenever a transfer starts or continues with a valid ticket. */
-  public void onUse(Runnable other) {
-    observer = other;
+  public void onUse(Runnable listener) {
+    useListener = listener;
   }
 
   public void withdraw(AccessRight right) {
-    withdrawn.add(right);
+    withdrawnRights.add(right);
   }
 
   public void restore(AccessRight right) {
-    withdrawn.remove(right);
+    withdrawnRights.remove(right);
   }
 
   /**
@@ -95,20 +96,22 @@ public final class TicketVerifier {
    * not check the signature.
    */
   public boolean knowsSignerOf(String ticket) {
-    return signer(ticket).isPresent();
+    return findSigner(ticket).isPresent();
   }
 
-  private Optional<TrustedKey> signer(String ticket) {
+  private Optional<TrustedKey> findSigner(String ticket) {
     String keyId = ticket.split("\\.", 2)[0];
-    return byCoordinator.values().stream().filter(key -> key.keyId().equals(keyId)).findFirst();
+    return keysByCoordinator.values().stream().filter(key -> key.keyId().equals(keyId)).findFirst();
   }
 
   /**
    * Returns the current time of the ticket's signer. If the signer is unknown, returns this
    * machine's time.
    */
-  public Instant timeOf(String ticket) {
-    return clock.instant().plus(signer(ticket).map(TrustedKey::ahead).orElse(Duration.ZERO));
+  public Instant signerTimeOf(String ticket) {
+    return clock
+        .instant()
+        .plus(findSigner(ticket).map(TrustedKey::clockOffset).orElse(Duration.ZERO));
   }
 
   /**
@@ -126,9 +129,9 @@ public final class TicketVerifier {
     if (parts.length != 3) {
       throw new TicketRefusedException("ticket is malformed");
     }
-    TrustedKey trusted = requireSigner(text);
-    byte[] signed = (parts[0] + "." + parts[1]).getBytes(StandardCharsets.US_ASCII);
-    if (!Ed25519.verifies(trusted.key(), signed, decode(parts[2]))) {
+    TrustedKey trustedKey = requireSigner(text);
+    byte[] signedBytes = (parts[0] + "." + parts[1]).getBytes(StandardCharsets.US_ASCII);
+    if (!Ed25519.verifies(trustedKey.key(), signedBytes, decode(parts[2]))) {
       throw new TicketRefusedException("ticket's signature does not match");
     }
     TransferTicket ticket;
@@ -139,11 +142,11 @@ public final class TicketVerifier {
     } catch (IOException e) {
       throw new TicketRefusedException("ticket is malformed");
     }
-    Instant now = clock.instant().plus(trusted.ahead());
+    Instant now = clock.instant().plus(trustedKey.clockOffset());
     if (now.isAfter(ticket.expires())) {
       throw new TicketRefusedException("ticket has expired");
     }
-    if (ticket.expires().isAfter(now.plus(MOST_VALIDITY))) {
+    if (ticket.expires().isAfter(now.plus(MAX_VALIDITY))) {
       throw new TicketRefusedException("ticket is valid for longer than allowed");
     }
     requireNotWithdrawn(text, ticket);
@@ -160,15 +163,15 @@ public final class TicketVerifier {
       throws TicketRefusedException {
     requireSigner(text);
     for (AccessRight right : ticket.rights()) {
-      if (withdrawn.contains(right)) {
+      if (withdrawnRights.contains(right)) {
         throw new TicketRefusedException("ticket needs %s, which was withdrawn".formatted(right));
       }
     }
-    observer.run();
+    useListener.run();
   }
 
   private TrustedKey requireSigner(String ticket) throws TicketRefusedException {
-    return signer(ticket)
+    return findSigner(ticket)
         .orElseThrow(() -> new TicketRefusedException("ticket is signed by an unknown key"));
   }
 

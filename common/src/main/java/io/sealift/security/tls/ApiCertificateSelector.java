@@ -27,40 +27,42 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ApiCertificateSelector extends X509ExtendedKeyManager {
   private final Supplier<TlsCertificate> configured;
-  private final Supplier<TlsCertificate> ofCluster;
+  private final Supplier<TlsCertificate> clusterIssued;
 
   /**
    * The chosen certificates by alias. They are remembered because Java requests the key and the
    * chain separately, and the certificate may be renewed between the two calls.
    */
-  private final Map<String, TlsCertificate> chosen = new ConcurrentHashMap<>();
+  private final Map<String, TlsCertificate> certificatesByAlias = new ConcurrentHashMap<>();
 
   public ApiCertificateSelector(
-      Supplier<TlsCertificate> configured, Supplier<TlsCertificate> ofCluster) {
+      Supplier<TlsCertificate> configured, Supplier<TlsCertificate> clusterIssued) {
     this.configured = configured;
-    this.ofCluster = ofCluster;
+    this.clusterIssued = clusterIssued;
   }
 
   /**
    * Returns a key manager that shows only the cluster's certificate, for a port where all clients
    * trust the cluster's authority.
    */
-  public ApiCertificateSelector withoutPublic() {
-    return new ApiCertificateSelector(this::own, this::own);
+  public ApiCertificateSelector clusterOnly() {
+    return new ApiCertificateSelector(this::clusterCertificate, this::clusterCertificate);
   }
 
   /**
    * Returns the certificate for clients that trust the cluster's authority: the operator's
    * configured certificate if that authority has issued it, or else the coordinator's own.
    */
-  private TlsCertificate own() {
-    TlsCertificate given = configured.get();
-    TlsCertificate own = ofCluster.get();
-    return authorityOf(given).equals(authorityOf(own)) ? given : own;
+  private TlsCertificate clusterCertificate() {
+    TlsCertificate configuredCertificate = configured.get();
+    TlsCertificate clusterCertificate = clusterIssued.get();
+    return authorityOf(configuredCertificate).equals(authorityOf(clusterCertificate))
+        ? configuredCertificate
+        : clusterCertificate;
   }
 
-  private static Optional<String> authorityOf(TlsCertificate shown) {
-    return ClusterSocketFactory.authorityName(shown.certificate());
+  private static Optional<String> authorityOf(TlsCertificate certificate) {
+    return ClusterSocketFactory.authorityName(certificate.certificate());
   }
 
   /**
@@ -72,7 +74,7 @@ public final class ApiCertificateSelector extends X509ExtendedKeyManager {
     // the certificate.
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setApplicationProtocols(
-        Stream.concat(authorityOf(own()).stream(), Stream.of("http/1.1", "http/1.0"))
+        Stream.concat(authorityOf(clusterCertificate()).stream(), Stream.of("http/1.1", "http/1.0"))
             .toArray(String[]::new));
     engine.setSSLParameters(parameters);
   }
@@ -80,25 +82,28 @@ public final class ApiCertificateSelector extends X509ExtendedKeyManager {
   @Override
   public @Nullable String chooseEngineServerAlias(
       String keyType, Principal[] issuers, SSLEngine engine) {
-    TlsCertificate given = configured.get();
+    TlsCertificate configuredCertificate = configured.get();
     boolean asksForCluster =
         String.valueOf(engine.getHandshakeApplicationProtocol())
             .startsWith(ClusterSocketFactory.AUTHORITY_PREFIX);
-    TlsCertificate shown = asksForCluster || !mayFit(given, engine) ? own() : given;
-    if (!shown.key().getAlgorithm().equals(keyType)) {
+    TlsCertificate selected =
+        asksForCluster || !mayMatchRequestedHost(configuredCertificate, engine)
+            ? clusterCertificate()
+            : configuredCertificate;
+    if (!selected.key().getAlgorithm().equals(keyType)) {
       return null;
     }
-    String alias = shown.sha256();
-    chosen.put(alias, shown);
+    String alias = selected.sha256();
+    certificatesByAlias.put(alias, selected);
     return alias;
   }
 
-  private static boolean mayFit(TlsCertificate given, SSLEngine engine) {
+  private static boolean mayMatchRequestedHost(TlsCertificate certificate, SSLEngine engine) {
     var names = ((ExtendedSSLSession) engine.getHandshakeSession()).getRequestedServerNames();
     try {
-      Set<String> hosts = TlsCertificate.hostsOf(given.certificate());
-      if (!names.isEmpty() && names.get(0) instanceof SNIHostName asked) {
-        String name = asked.getAsciiName();
+      Set<String> hosts = TlsCertificate.hostsOf(certificate.certificate());
+      if (!names.isEmpty() && names.get(0) instanceof SNIHostName sniName) {
+        String name = sniName.getAsciiName();
         String wildcard = name.replaceFirst("^[^.]+", "*");
         return hosts.isEmpty()
             || hosts.stream()
@@ -113,12 +118,14 @@ public final class ApiCertificateSelector extends X509ExtendedKeyManager {
 
   @Override
   public X509Certificate[] getCertificateChain(String alias) {
-    return Objects.requireNonNull(chosen.get(alias)).chain().toArray(X509Certificate[]::new);
+    return Objects.requireNonNull(certificatesByAlias.get(alias))
+        .chain()
+        .toArray(X509Certificate[]::new);
   }
 
   @Override
   public PrivateKey getPrivateKey(String alias) {
-    return Objects.requireNonNull(chosen.get(alias)).key();
+    return Objects.requireNonNull(certificatesByAlias.get(alias)).key();
   }
 
   @Override

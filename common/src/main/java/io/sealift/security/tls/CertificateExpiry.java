@@ -10,7 +10,7 @@ import java.time.Instant;
 /** Checks certificates for expiry, and formats their expiry dates for messages. */
 public final class CertificateExpiry {
   /** Users are warned this long before a certificate expires. */
-  public static final Duration WARNING = Duration.ofDays(30);
+  public static final Duration WARNING_PERIOD = Duration.ofDays(30);
 
   public static final String REMEDY =
       "replace it, or repeat 'sealift server init' at the server, or 'sealift join' with a new"
@@ -23,20 +23,20 @@ public final class CertificateExpiry {
   }
 
   /** Returns "expired on DATE" or "expires on DATE". */
-  public static String describe(Instant end, Instant now) {
-    return (end.isAfter(now) ? "expires on " : "expired on ") + ReadableTime.utc(end);
+  public static String describe(Instant expiresAt, Instant now) {
+    return (expiresAt.isAfter(now) ? "expires on " : "expired on ") + ReadableTime.utc(expiresAt);
   }
 
   /**
    * Checks that a certificate has not expired.
    *
    * @param file the certificate's file, only for the error message
-   * @param end the certificate's expiry time
+   * @param expiresAt the certificate's expiry time
    * @throws IOException if it has expired; the message says how to get a new one
    */
-  public static void requireValid(Path file, Instant end, Instant now) throws IOException {
-    if (!end.isAfter(now)) {
-      throw new IOException("%s: %s; %s".formatted(file, describe(end, now), REMEDY));
+  public static void requireValid(Path file, Instant expiresAt, Instant now) throws IOException {
+    if (!expiresAt.isAfter(now)) {
+      throw new IOException("%s: %s; %s".formatted(file, describe(expiresAt, now), REMEDY));
     }
   }
 }

@@ -13,29 +13,29 @@ import org.slf4j.LoggerFactory;
 public final class CertificateExpiryLog {
   private static final Logger LOGGER = LoggerFactory.getLogger(CertificateExpiryLog.class);
 
-  private final Map<String, Instant> quietUntil = new HashMap<>();
+  private final Map<String, Instant> suppressedUntil = new HashMap<>();
 
   /**
    * Logs a warning about an expiring certificate, at most once a day, plus once when the
    * certificate has just expired.
    */
-  public void warn(String name, Instant end, Instant now) {
-    quietUntil.values().removeIf(until -> until.isBefore(now));
-    String reason = name + " " + CertificateExpiry.describe(end, now);
-    if (quietUntil.putIfAbsent(reason, now.plus(Duration.ofDays(1))) == null) {
+  public void warn(String name, Instant expiresAt, Instant now) {
+    suppressedUntil.values().removeIf(until -> until.isBefore(now));
+    String reason = name + " " + CertificateExpiry.describe(expiresAt, now);
+    if (suppressedUntil.putIfAbsent(reason, now.plus(Duration.ofDays(1))) == null) {
       LOGGER.atWarn().addKeyValue("reason", reason).log("certificate must be replaced");
     }
   }
 
-  public static void renewed(Path file, Instant end) {
+  public static void logRenewed(Path file, Instant expiresAt) {
     LOGGER
         .atInfo()
         .addKeyValue("file", file)
-        .addKeyValue("expiresAt", end)
+        .addKeyValue("expiresAt", expiresAt)
         .log("certificate renewed");
   }
 
-  public static void notRenewed(IOException problem) {
-    LOGGER.atWarn().addKeyValue("reason", problem.toString()).log("certificate not renewed");
+  public static void logRenewalFailure(IOException error) {
+    LOGGER.atWarn().addKeyValue("reason", error.toString()).log("certificate not renewed");
   }
 }

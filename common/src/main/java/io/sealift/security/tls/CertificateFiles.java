@@ -27,28 +27,28 @@ public record CertificateFiles(Path certificate, Path key) {
   public TlsCertificate load(Instant now) throws IOException {
     List<X509Certificate> chain = Pem.certificates(certificate);
     TlsCertificate loaded = new TlsCertificate(chain, Pem.privateKey(key));
-    if (!belongTogether(chain.get(0).getPublicKey(), loaded.key())) {
+    if (!isKeyPair(chain.get(0).getPublicKey(), loaded.key())) {
       throw new IOException("%s: is not the key to %s".formatted(key, certificate));
     }
     CertificateExpiry.requireValid(certificate, loaded.expiresAt(), now);
     return loaded;
   }
 
-  private static boolean belongTogether(PublicKey open, PrivateKey secret) {
+  private static boolean isKeyPair(PublicKey publicKey, PrivateKey privateKey) {
     String algorithm =
-        switch (secret.getAlgorithm()) {
+        switch (privateKey.getAlgorithm()) {
           case "EC" -> "SHA256withECDSA";
           case "RSA" -> "SHA256withRSA";
           default -> "Ed25519";
         };
     try {
       Signature signature = Signature.getInstance(algorithm);
-      signature.initSign(secret);
+      signature.initSign(privateKey);
       signature.update((byte) 0); // Java 17 cannot verify Ed25519 without a message.
-      byte[] signed = signature.sign();
-      signature.initVerify(open);
+      byte[] signatureBytes = signature.sign();
+      signature.initVerify(publicKey);
       signature.update((byte) 0);
-      return signature.verify(signed);
+      return signature.verify(signatureBytes);
     } catch (GeneralSecurityException e) {
       return false; // The two keys are of different kinds.
     }

@@ -18,12 +18,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class CertificateMonitor implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(CertificateMonitor.class);
-  private static final Duration INTERVAL = Duration.ofSeconds(10);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
   private final CertificateFiles files;
   private final InstantSource clock;
   private final Consumer<TlsCertificate> onReplaced;
-  private final Worker repeating = SystemRuntime.INSTANCE.worker("certificate-monitor");
+  private final Worker worker = SystemRuntime.INSTANCE.worker("certificate-monitor");
   private volatile TlsCertificate current;
   private volatile String problem = "";
 
@@ -49,20 +49,19 @@ public final class CertificateMonitor implements AutoCloseable {
       TlsCertificate current,
       InstantSource clock,
       Consumer<TlsCertificate> onReplaced) {
-    CertificateMonitor watch = new CertificateMonitor(files, current, clock, onReplaced);
-    watch.repeating.repeat(INTERVAL, INTERVAL, watch::look);
-    return watch;
+    CertificateMonitor monitor = new CertificateMonitor(files, current, clock, onReplaced);
+    monitor.worker.repeat(CHECK_INTERVAL, CHECK_INTERVAL, monitor::reload);
+    return monitor;
   }
 
   /**
-   * Starts to monitor the files, and uses {@code substitute} until they contain a usable
-   * certificate.
+   * Starts to monitor the files, and uses {@code fallback} until they contain a usable certificate.
    */
-  public static CertificateMonitor startWith(
-      TlsCertificate substitute, CertificateFiles files, InstantSource clock) {
-    CertificateMonitor watch = start(files, substitute, clock, replaced -> {});
-    watch.look();
-    return watch;
+  public static CertificateMonitor startWithFallback(
+      TlsCertificate fallback, CertificateFiles files, InstantSource clock) {
+    CertificateMonitor monitor = start(files, fallback, clock, replaced -> {});
+    monitor.reload();
+    return monitor;
   }
 
   public TlsCertificate current() {
@@ -84,26 +83,26 @@ public final class CertificateMonitor implements AutoCloseable {
 
   // Catches RuntimeException, so that a failing onReplaced callback does not stop the monitor.
   @SuppressWarnings("checkstyle:IllegalCatch")
-  void look() {
+  void reload() {
     try {
-      TlsCertificate found = files.load(clock.instant());
+      TlsCertificate loaded = files.load(clock.instant());
       problem = "";
-      if (!found.chain().equals(current.chain())) {
-        onReplaced.accept(found);
-        current = found;
+      if (!loaded.chain().equals(current.chain())) {
+        onReplaced.accept(loaded);
+        current = loaded;
         LOGGER
             .atInfo()
             .addKeyValue("file", files.certificate())
-            .addKeyValue("expiresAt", found.expiresAt())
+            .addKeyValue("expiresAt", loaded.expiresAt())
             .log("certificate replaced");
       }
     } catch (IOException | RuntimeException e) {
-      complain(String.valueOf(e.getMessage()));
+      recordProblem(String.valueOf(e.getMessage()));
     }
   }
 
   // Log each problem once, not every ten seconds.
-  private void complain(String reason) {
+  private void recordProblem(String reason) {
     if (!reason.equals(problem)) {
       problem = reason;
       LOGGER.atWarn().addKeyValue("reason", reason).log("certificate cannot be replaced");
@@ -112,6 +111,6 @@ public final class CertificateMonitor implements AutoCloseable {
 
   @Override
   public void close() {
-    repeating.close();
+    worker.close();
   }
 }

@@ -14,7 +14,7 @@ public record CertificateSettings(ConfigKey<Path> certificate, ConfigKey<Path> k
   public Optional<CertificateFiles> read(ConfigValues values) {
     return values
         .find(certificate)
-        .flatMap(file -> values.find(key).map(secret -> new CertificateFiles(file, secret)));
+        .flatMap(file -> values.find(key).map(keyFile -> new CertificateFiles(file, keyFile)));
   }
 
   /**
@@ -26,9 +26,9 @@ public record CertificateSettings(ConfigKey<Path> certificate, ConfigKey<Path> k
   public List<String> problems(ConfigValues values) {
     boolean hasCertificate = values.find(certificate).isPresent();
     if (hasCertificate != values.find(key).isPresent()) {
-      ConfigKey<Path> given = hasCertificate ? certificate : key;
+      ConfigKey<Path> present = hasCertificate ? certificate : key;
       ConfigKey<Path> missing = hasCertificate ? key : certificate;
-      return List.of("%s: is required together with %s".formatted(missing.name(), given.name()));
+      return List.of("%s: is required together with %s".formatted(missing.name(), present.name()));
     }
     try {
       Optional<CertificateFiles> files = read(values);

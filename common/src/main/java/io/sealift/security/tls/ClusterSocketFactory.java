@@ -26,7 +26,7 @@ public final class ClusterSocketFactory extends SSLSocketFactory {
   public static final String AUTHORITY_PREFIX = "sealift-ca-";
 
   private final List<X509Certificate> authorities;
-  private final SSLSocketFactory sockets;
+  private final SSLSocketFactory delegate;
   private final List<String> protocols = new ArrayList<>(List.of("http/1.1"));
 
   public ClusterSocketFactory(List<X509Certificate> authorities) throws IOException {
@@ -35,7 +35,7 @@ public final class ClusterSocketFactory extends SSLSocketFactory {
 
   private ClusterSocketFactory(List<X509Certificate> authorities, SSLContext context) {
     this.authorities = List.copyOf(authorities);
-    sockets = context.getSocketFactory();
+    delegate = context.getSocketFactory();
     for (X509Certificate authority : authorities) {
       authorityName(authority).ifPresent(protocols::add);
     }
@@ -43,15 +43,16 @@ public final class ClusterSocketFactory extends SSLSocketFactory {
 
   /** Returns a factory that also trusts this machine's store, so that a proxy may end TLS. */
   public static ClusterSocketFactory orSystem(List<X509Certificate> authorities) {
-    SystemTrustStore system = SystemTrustStore.ofProcess();
+    SystemTrustStore systemStore = SystemTrustStore.ofProcess();
     // For a cluster's certificate, report why the cluster's authority refuses it, such as its
     // dates.
-    var trust =
+    var trustStore =
         new ReloadingTrustStore(
             chain -> authorities,
-            chain -> isIssuedBy(authorities, chain) ? List.of() : system.issuersOf(chain),
-            chain -> isIssuedBy(authorities, chain) ? List.of() : system.allFor(chain));
-    return new ClusterSocketFactory(authorities, TrustedAuthorities.context(trust));
+            chain -> isIssuedBy(authorities, chain) ? List.of() : systemStore.issuersOf(chain),
+            chain ->
+                isIssuedBy(authorities, chain) ? List.of() : systemStore.allAuthoritiesFor(chain));
+    return new ClusterSocketFactory(authorities, TrustedAuthorities.context(trustStore));
   }
 
   private static boolean isIssuedBy(
@@ -81,54 +82,54 @@ public final class ClusterSocketFactory extends SSLSocketFactory {
     return authorities;
   }
 
-  private Socket asking(Socket socket) {
-    SSLSocket secure = (SSLSocket) socket;
-    SSLParameters parameters = secure.getSSLParameters();
+  private Socket withAlpnProtocols(Socket socket) {
+    SSLSocket sslSocket = (SSLSocket) socket;
+    SSLParameters parameters = sslSocket.getSSLParameters();
     parameters.setApplicationProtocols(protocols.toArray(new String[0]));
-    secure.setSSLParameters(parameters);
-    return secure;
+    sslSocket.setSSLParameters(parameters);
+    return sslSocket;
   }
 
   @Override
   public Socket createSocket() throws IOException {
-    return asking(sockets.createSocket());
+    return withAlpnProtocols(delegate.createSocket());
   }
 
   @Override
-  public Socket createSocket(Socket plain, String host, int port, boolean closes)
+  public Socket createSocket(Socket socket, String host, int port, boolean autoClose)
       throws IOException {
-    return asking(sockets.createSocket(plain, host, port, closes));
+    return withAlpnProtocols(delegate.createSocket(socket, host, port, autoClose));
   }
 
   @Override
   public Socket createSocket(String host, int port) throws IOException {
-    return asking(sockets.createSocket(host, port));
+    return withAlpnProtocols(delegate.createSocket(host, port));
   }
 
   @Override
   public Socket createSocket(InetAddress host, int port) throws IOException {
-    return asking(sockets.createSocket(host, port));
+    return withAlpnProtocols(delegate.createSocket(host, port));
   }
 
   @Override
-  public Socket createSocket(String host, int port, InetAddress own, int ownPort)
+  public Socket createSocket(String host, int port, InetAddress localAddress, int localPort)
       throws IOException {
-    return asking(sockets.createSocket(host, port, own, ownPort));
+    return withAlpnProtocols(delegate.createSocket(host, port, localAddress, localPort));
   }
 
   @Override
-  public Socket createSocket(InetAddress host, int port, InetAddress own, int ownPort)
+  public Socket createSocket(InetAddress host, int port, InetAddress localAddress, int localPort)
       throws IOException {
-    return asking(sockets.createSocket(host, port, own, ownPort));
+    return withAlpnProtocols(delegate.createSocket(host, port, localAddress, localPort));
   }
 
   @Override
   public String[] getDefaultCipherSuites() {
-    return sockets.getDefaultCipherSuites();
+    return delegate.getDefaultCipherSuites();
   }
 
   @Override
   public String[] getSupportedCipherSuites() {
-    return sockets.getSupportedCipherSuites();
+    return delegate.getSupportedCipherSuites();
   }
 }

@@ -29,21 +29,21 @@ public final class LeafCertificateChecker extends X509ExtendedTrustManager {
   /**
    * Returns a TLS context for clients that accepts only the server with this certificate.
    *
-   * @param own presents the client's certificate, if it has one
+   * @param keyManagers presents the client's certificate, if it has one
    */
-  public static SSLContext pinned(String sha256, KeyManager... own) {
+  public static SSLContext pinned(String sha256, KeyManager... keyManagers) {
     return context(
         certificate -> {
           if (!sha256(certificate).equalsIgnoreCase(sha256)) {
             throw new CertificateException("certificate is not the one that the agent registered");
           }
         },
-        own);
+        keyManagers);
   }
 
   /** Returns a TLS context for clients that accepts the servers that pass this check. */
-  public static SSLContext context(Check check, KeyManager... own) {
-    return TrustedAuthorities.context("TLSv1.3", own, new LeafCertificateChecker(check));
+  public static SSLContext context(Check check, KeyManager... keyManagers) {
+    return TrustedAuthorities.context("TLSv1.3", keyManagers, new LeafCertificateChecker(check));
   }
 
   /** SHA-256 of a certificate, in 64 hexadecimal digits. */

@@ -37,15 +37,15 @@ public final class Pem {
           "-----BEGIN (RSA |EC |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END \\1PRIVATE KEY-----");
   private static final Pattern CERTIFICATE =
       Pattern.compile("-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\\s]+-----END CERTIFICATE-----\\s*");
-  private static final Base64.Encoder LINES =
+  private static final Base64.Encoder BASE64_ENCODER =
       Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
   private static final long MAX_BYTES = 256 << 10;
   private static final List<String> ALGORITHMS = List.of("EC", "RSA", "Ed25519");
 
   // DER-encoded object identifiers of the key algorithms and the curves P-256, P-384 and P-521.
-  private static final String RSA_ID = "06092a864886f70d0101010500";
-  private static final String EC_ID = "06072a8648ce3d0201";
-  private static final List<String> CURVE_IDS =
+  private static final String RSA_OID = "06092a864886f70d0101010500";
+  private static final String EC_OID = "06072a8648ce3d0201";
+  private static final List<String> CURVE_OIDS =
       List.of("06082a8648ce3d030107", "06052b81040022", "06052b81040023");
 
   private Pem() {}
@@ -53,7 +53,8 @@ public final class Pem {
   /** Returns the certificates as text, one after the other. */
   public static String of(Collection<X509Certificate> certificates) {
     StringBuilder text = new StringBuilder();
-    certificates.forEach(each -> text.append(block("CERTIFICATE", toDer(List.of(each)))));
+    certificates.forEach(
+        certificate -> text.append(formatBlock("CERTIFICATE", toDer(List.of(certificate)))));
     return text.toString();
   }
 
@@ -75,12 +76,12 @@ public final class Pem {
    * it.
    */
   public static String of(PrivateKey key) {
-    return block("PRIVATE KEY", key.getEncoded());
+    return formatBlock("PRIVATE KEY", key.getEncoded());
   }
 
-  private static String block(String kind, byte[] content) {
+  private static String formatBlock(String kind, byte[] content) {
     return "-----BEGIN %s-----\n%s\n-----END %s-----\n"
-        .formatted(kind, LINES.encodeToString(content), kind);
+        .formatted(kind, BASE64_ENCODER.encodeToString(content), kind);
   }
 
   /**
@@ -100,7 +101,7 @@ public final class Pem {
    * @throws IOException if the text has no certificate, or a malformed one
    */
   public static List<X509Certificate> certificates(String source, String text) throws IOException {
-    List<X509Certificate> certificates = fromDer(source, blocks(text));
+    List<X509Certificate> certificates = fromDer(source, extractCertificateBlocks(text));
     if (certificates.isEmpty()) {
       throw new IOException("%s: has no certificate".formatted(source));
     }
@@ -117,8 +118,9 @@ public final class Pem {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
       List<X509Certificate> certificates = new ArrayList<>();
-      for (Certificate found : factory.generateCertificates(new ByteArrayInputStream(bytes))) {
-        certificates.add((X509Certificate) found);
+      for (Certificate certificate :
+          factory.generateCertificates(new ByteArrayInputStream(bytes))) {
+        certificates.add((X509Certificate) certificate);
       }
 
       return List.copyOf(certificates);
@@ -127,7 +129,7 @@ public final class Pem {
     }
   }
 
-  private static byte[] blocks(String text) {
+  private static byte[] extractCertificateBlocks(String text) {
     Matcher matcher = CERTIFICATE.matcher(text);
     StringBuilder blocks = new StringBuilder();
     while (matcher.find()) {
@@ -144,13 +146,13 @@ public final class Pem {
   public static PrivateKey privateKey(Path file) throws IOException {
     Matcher matcher = KEY.matcher(new String(read(file), StandardCharsets.US_ASCII));
     if (!matcher.find()) {
-      throw noKey(file);
+      throw noKeyException(file);
     }
     byte[] content;
     try {
-      content = pkcs8(matcher.group(1), Base64.getMimeDecoder().decode(matcher.group(2)));
+      content = toPkcs8(matcher.group(1), Base64.getMimeDecoder().decode(matcher.group(2)));
     } catch (IllegalArgumentException e) {
-      throw noKey(file);
+      throw noKeyException(file);
     }
     for (String algorithm : ALGORITHMS) {
       Optional<PrivateKey> key = privateKey(algorithm, content);
@@ -158,27 +160,28 @@ public final class Pem {
         return key.get();
       }
     }
-    throw noKey(file);
+    throw noKeyException(file);
   }
 
   /**
    * Converts a key to PKCS#8, the only format that Java reads. Programs such as acme.sh and lego
    * write OpenSSL's older formats.
    */
-  private static byte[] pkcs8(String kind, byte[] content) {
+  private static byte[] toPkcs8(String kind, byte[] content) {
     if (kind.isEmpty()) {
       return content;
     }
     String key = HexFormat.of().formatHex(content);
     String algorithm =
         kind.equals("RSA ")
-            ? RSA_ID
-            : EC_ID + CURVE_IDS.stream().filter(key::contains).findFirst().orElse("");
+            ? RSA_OID
+            : EC_OID + CURVE_OIDS.stream().filter(key::contains).findFirst().orElse("");
     // PKCS#8: a DER sequence of version 0, the algorithm and the key bytes.
-    return HexFormat.of().parseHex(der("30", "020100" + der("30", algorithm) + der("04", key)));
+    return HexFormat.of()
+        .parseHex(encodeDer("30", "020100" + encodeDer("30", algorithm) + encodeDer("04", key)));
   }
 
-  private static String der(String tag, String hex) {
+  private static String encodeDer(String tag, String hex) {
     int bytes = hex.length() / 2;
     String length = HexFormat.of().toHexDigits((short) bytes);
     return tag
@@ -186,7 +189,7 @@ public final class Pem {
         + hex;
   }
 
-  private static IOException noKey(Path file) {
+  private static IOException noKeyException(Path file) {
     return new IOException("%s: has no unencrypted private key".formatted(file));
   }
 
@@ -203,7 +206,7 @@ public final class Pem {
 
   private static byte[] read(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
-      throw new IOException(file + ": " + Directories.whyNoFile(file));
+      throw new IOException(file + ": " + Directories.missingFileReason(file));
     }
     if (!Files.isReadable(file)) {
       throw new IOException(

@@ -12,11 +12,11 @@ import java.util.Optional;
  */
 public final class ReloadingCertificate {
   private final Path file;
-  private volatile X509Certificate last;
+  private volatile X509Certificate lastLoaded;
 
-  private ReloadingCertificate(Path file, X509Certificate first) {
+  private ReloadingCertificate(Path file, X509Certificate certificate) {
     this.file = file;
-    this.last = first;
+    this.lastLoaded = certificate;
   }
 
   /**
@@ -25,9 +25,9 @@ public final class ReloadingCertificate {
    * @throws IOException if it has no certificate, or an expired one
    */
   public static ReloadingCertificate open(Path file, Instant now) throws IOException {
-    X509Certificate first = Pem.certificates(file).get(0);
-    CertificateExpiry.requireValid(file, CertificateExpiry.of(first), now);
-    return new ReloadingCertificate(file, first);
+    X509Certificate certificate = Pem.certificates(file).get(0);
+    CertificateExpiry.requireValid(file, CertificateExpiry.of(certificate), now);
+    return new ReloadingCertificate(file, certificate);
   }
 
   /**
@@ -50,11 +50,11 @@ public final class ReloadingCertificate {
    */
   public X509Certificate current() {
     try {
-      X509Certificate found = Pem.certificates(file).get(0);
-      last = found;
-      return found;
+      X509Certificate loaded = Pem.certificates(file).get(0);
+      lastLoaded = loaded;
+      return loaded;
     } catch (IOException e) {
-      return last;
+      return lastLoaded;
     }
   }
 

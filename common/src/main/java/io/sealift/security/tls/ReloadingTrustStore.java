@@ -22,7 +22,7 @@ public final class ReloadingTrustStore extends X509ExtendedTrustManager {
   }
 
   private interface Check {
-    void run(X509ExtendedTrustManager trust) throws CertificateException;
+    void run(X509ExtendedTrustManager trustManager) throws CertificateException;
   }
 
   private final List<Source> sources;
@@ -46,7 +46,7 @@ public final class ReloadingTrustStore extends X509ExtendedTrustManager {
   }
 
   private void check(X509Certificate[] chain, Check check) throws CertificateException {
-    CertificateException refusal =
+    CertificateException lastFailure =
         new CertificateException(
             "PKIX path building failed: no authorities",
             new CertPathBuilderException("no authorities"));
@@ -54,52 +54,52 @@ public final class ReloadingTrustStore extends X509ExtendedTrustManager {
       try {
         List<X509Certificate> authorities = source.read(List.of(chain));
         if (!authorities.isEmpty()) {
-          check.run((X509ExtendedTrustManager) TrustedAuthorities.managers(authorities)[0]);
+          check.run((X509ExtendedTrustManager) TrustedAuthorities.trustManagers(authorities)[0]);
           return;
         }
       } catch (CertificateException e) {
-        refusal = e;
+        lastFailure = e;
       } catch (IOException e) {
         throw new CertificateException(e.getMessage(), e);
       }
     }
-    throw refusal;
+    throw lastFailure;
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    check(chain, trust -> trust.checkServerTrusted(chain, authType));
+    check(chain, trustManager -> trustManager.checkServerTrusted(chain, authType));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    check(chain, trust -> trust.checkServerTrusted(chain, authType, socket));
+    check(chain, trustManager -> trustManager.checkServerTrusted(chain, authType, socket));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    check(chain, trust -> trust.checkServerTrusted(chain, authType, engine));
+    check(chain, trustManager -> trustManager.checkServerTrusted(chain, authType, engine));
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    check(chain, trust -> trust.checkClientTrusted(chain, authType));
+    check(chain, trustManager -> trustManager.checkClientTrusted(chain, authType));
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    check(chain, trust -> trust.checkClientTrusted(chain, authType, socket));
+    check(chain, trustManager -> trustManager.checkClientTrusted(chain, authType, socket));
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    check(chain, trust -> trust.checkClientTrusted(chain, authType, engine));
+    check(chain, trustManager -> trustManager.checkClientTrusted(chain, authType, engine));
   }
 
   @Override

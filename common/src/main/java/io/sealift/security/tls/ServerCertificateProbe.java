@@ -20,18 +20,20 @@ public final class ServerCertificateProbe {
   /**
    * Does a TLS handshake and returns the server's certificate.
    *
-   * @param own presented if the server asks for a certificate
+   * @param clientCertificate presented if the server asks for a certificate
    * @param timeout timeout for the connection and for each answer
    * @throws IOException if the server does not answer, or does not use TLS
    */
-  public static X509Certificate of(Endpoint server, Optional<TlsCertificate> own, Duration timeout)
+  public static X509Certificate of(
+      Endpoint server, Optional<TlsCertificate> clientCertificate, Duration timeout)
       throws IOException {
-    try (DialedConnection dialed =
-        Dialer.of(server).openTls(trustingAll(own).getSocketFactory(), timeout, timeout)) {
-      X509Certificate shown = dialed.certificate();
+    try (DialedConnection connection =
+        Dialer.of(server)
+            .openTls(trustingAll(clientCertificate).getSocketFactory(), timeout, timeout)) {
+      X509Certificate certificate = connection.certificate();
       // Closes TLS cleanly, so that the server logs no failure.
-      dialed.socket().close();
-      return shown;
+      connection.socket().close();
+      return certificate;
     }
   }
 
@@ -39,9 +41,12 @@ public final class ServerCertificateProbe {
    * Returns a context that accepts every certificate. Callers must not send secrets over such a
    * connection.
    */
-  public static SSLContext trustingAll(Optional<TlsCertificate> own) {
-    KeyManager[] keys =
-        own.map(shown -> shown.keyManagers().getKeyManagers()).orElse(new KeyManager[0]);
-    return TrustedAuthorities.context("TLS", keys, new LeafCertificateChecker(any -> {}));
+  public static SSLContext trustingAll(Optional<TlsCertificate> clientCertificate) {
+    KeyManager[] keyManagers =
+        clientCertificate
+            .map(certificate -> certificate.keyManagers().getKeyManagers())
+            .orElse(new KeyManager[0]);
+    return TrustedAuthorities.context(
+        "TLS", keyManagers, new LeafCertificateChecker(certificate -> {}));
   }
 }

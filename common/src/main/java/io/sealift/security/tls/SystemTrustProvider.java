@@ -44,33 +44,33 @@ public final class SystemTrustProvider extends Provider {
   }
 
   private static final class Factory extends TrustManagerFactorySpi {
-    private TrustManager[] trust = {};
+    private TrustManager[] trustManagers = {};
 
     @Override
-    protected void engineInit(@Nullable KeyStore named) throws KeyStoreException {
-      if (named == null) {
-        trust = new TrustManager[] {SystemTrustStore.ofProcess().checks()};
+    protected void engineInit(@Nullable KeyStore keyStore) throws KeyStoreException {
+      if (keyStore == null) {
+        trustManagers = new TrustManager[] {SystemTrustStore.ofProcess().trustManager()};
       } else {
-        TrustManagerFactory factory = ofJava();
-        factory.init(named);
-        trust = factory.getTrustManagers();
+        TrustManagerFactory factory = jdkFactory();
+        factory.init(keyStore);
+        trustManagers = factory.getTrustManagers();
       }
     }
 
     @Override
-    protected void engineInit(ManagerFactoryParameters named)
+    protected void engineInit(ManagerFactoryParameters parameters)
         throws InvalidAlgorithmParameterException {
-      TrustManagerFactory factory = ofJava();
-      factory.init(named);
-      trust = factory.getTrustManagers();
+      TrustManagerFactory factory = jdkFactory();
+      factory.init(parameters);
+      trustManagers = factory.getTrustManagers();
     }
 
     @Override
     protected TrustManager[] engineGetTrustManagers() {
-      return trust.clone();
+      return trustManagers.clone();
     }
 
-    private static TrustManagerFactory ofJava() {
+    private static TrustManagerFactory jdkFactory() {
       try {
         return TrustManagerFactory.getInstance(ALGORITHM, "SunJSSE");
       } catch (GeneralSecurityException e) {

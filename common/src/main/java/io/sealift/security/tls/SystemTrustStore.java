@@ -28,8 +28,8 @@ import javax.net.ssl.SSLContext;
  * @param root the root of the file system, for the distributions' paths
  */
 public record SystemTrustStore(Map<String, String> environment, Path root) {
-  private static final String FILE = "SSL_CERT_FILE";
-  private static final String DIRECTORY = "SSL_CERT_DIR";
+  private static final String FILE_VARIABLE = "SSL_CERT_FILE";
+  private static final String DIRECTORY_VARIABLE = "SSL_CERT_DIR";
 
   /**
    * The CA bundles of the Linux distributions. Only the first that exists is used, because another
@@ -56,18 +56,18 @@ public record SystemTrustStore(Map<String, String> environment, Path root) {
 
   /** Returns a TLS context for clients. The CA files are not read until a handshake needs them. */
   public SSLContext context() {
-    SSLContext context = TrustedAuthorities.context(checks());
+    SSLContext context = TrustedAuthorities.context(trustManager());
     // Expire TLS sessions after a minute instead of a day: a resumed session checks no certificate,
     // so a removed authority would stay trusted.
     context.getClientSessionContext().setSessionTimeout(60);
     return context;
   }
 
-  ReloadingTrustStore checks() {
-    return new ReloadingTrustStore(this::issuersOf, this::allFor);
+  ReloadingTrustStore trustManager() {
+    return new ReloadingTrustStore(this::issuersOf, this::allAuthoritiesFor);
   }
 
-  List<X509Certificate> allFor(List<X509Certificate> chain) throws IOException {
+  List<X509Certificate> allAuthoritiesFor(List<X509Certificate> chain) throws IOException {
     try {
       return authorities();
     } catch (IOException e) {
@@ -86,25 +86,27 @@ public record SystemTrustStore(Map<String, String> environment, Path root) {
    * @throws IOException if there are none, or an environment variable names a missing file
    */
   public List<X509Certificate> authorities() throws IOException {
-    List<X509Certificate> all = inBundle(any -> true);
-    String directories = variable(DIRECTORY).orElse(root.resolve("etc/ssl/certs").toString());
+    List<X509Certificate> authorities = readBundle(encoded -> true);
+    String directories =
+        environmentVariable(DIRECTORY_VARIABLE).orElse(root.resolve("etc/ssl/certs").toString());
     for (String name : directories.split(":", -1)) {
       Path directory = Path.of(name);
       if (!name.isEmpty() && Files.isDirectory(directory) && Files.isReadable(directory)) {
         for (Path file : Directories.list(directory)) {
-          if (String.valueOf(file.getFileName()).matches("[0-9a-f]{8}\\.[0-9]+") && isFile(file)) {
-            all.addAll(read(file, any -> true));
+          if (String.valueOf(file.getFileName()).matches("[0-9a-f]{8}\\.[0-9]+")
+              && isReadableFile(file)) {
+            authorities.addAll(read(file, encoded -> true));
           }
         }
       }
     }
-    if (all.isEmpty()) {
+    if (authorities.isEmpty()) {
       throw new IOException(
           "this machine trusts no authority; install the package ca-certificates, or name a PEM"
               + " file in "
-              + FILE);
+              + FILE_VARIABLE);
     }
-    return all.stream().distinct().toList();
+    return authorities.stream().distinct().toList();
   }
 
   /**
@@ -112,45 +114,56 @@ public record SystemTrustStore(Map<String, String> environment, Path root) {
    * This is tried first, because parsing the whole bundle would slow down short commands.
    */
   List<X509Certificate> issuersOf(List<X509Certificate> chain) throws IOException {
-    List<String> names =
-        chain.stream().map(each -> text(each.getIssuerX500Principal().getEncoded())).toList();
-    return inBundle(encoded -> names.stream().anyMatch(encoded::contains));
+    List<String> issuerNames =
+        chain.stream()
+            .map(certificate -> latin1(certificate.getIssuerX500Principal().getEncoded()))
+            .toList();
+    return readBundle(encoded -> issuerNames.stream().anyMatch(encoded::contains));
   }
 
-  private List<X509Certificate> inBundle(Predicate<String> wanted) throws IOException {
-    Optional<Path> named = variable(FILE).map(Path::of);
-    if (named.isPresent() && !isFile(named.get())) {
+  private List<X509Certificate> readBundle(Predicate<String> filter) throws IOException {
+    Optional<Path> configuredBundle = environmentVariable(FILE_VARIABLE).map(Path::of);
+    if (configuredBundle.isPresent() && !isReadableFile(configuredBundle.get())) {
       throw new IOException(
-          "%s: %s: %s".formatted(FILE, named.get(), Directories.whyNoFile(named.get())));
+          "%s: %s: %s"
+              .formatted(
+                  FILE_VARIABLE,
+                  configuredBundle.get(),
+                  Directories.missingFileReason(configuredBundle.get())));
     }
     Optional<Path> bundle =
-        named.or(
-            () -> BUNDLES.stream().map(root::resolve).filter(SystemTrustStore::isFile).findFirst());
-    return bundle.isPresent() ? read(bundle.get(), wanted) : new ArrayList<>();
+        configuredBundle.or(
+            () ->
+                BUNDLES.stream()
+                    .map(root::resolve)
+                    .filter(SystemTrustStore::isReadableFile)
+                    .findFirst());
+    return bundle.isPresent() ? read(bundle.get(), filter) : new ArrayList<>();
   }
 
-  private Optional<String> variable(String name) {
+  private Optional<String> environmentVariable(String name) {
     return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
   }
 
-  private static boolean isFile(Path file) {
+  private static boolean isReadableFile(Path file) {
     return Files.isRegularFile(file) && Files.isReadable(file);
   }
 
-  private static List<X509Certificate> read(Path file, Predicate<String> wanted)
+  private static List<X509Certificate> read(Path file, Predicate<String> filter)
       throws IOException {
     String pem;
     try (InputStream content = SymlinkSafeFile.newInputStream(file)) {
-      pem = text(content.readNBytes(MAX_FILE_BYTES));
+      pem = latin1(content.readNBytes(MAX_FILE_BYTES));
     }
-    List<X509Certificate> found = new ArrayList<>();
-    for (int at = pem.indexOf(BEGIN); at >= 0; at = pem.indexOf(BEGIN, at)) {
-      at += BEGIN.length();
+    List<X509Certificate> certificates = new ArrayList<>();
+    for (int offset = pem.indexOf(BEGIN); offset >= 0; offset = pem.indexOf(BEGIN, offset)) {
+      offset += BEGIN.length();
       try {
         byte[] encoded =
-            Base64.getMimeDecoder().decode(pem.substring(at, Math.max(at, pem.indexOf('-', at))));
-        if (wanted.test(text(encoded))) {
-          found.add(
+            Base64.getMimeDecoder()
+                .decode(pem.substring(offset, Math.max(offset, pem.indexOf('-', offset))));
+        if (filter.test(latin1(encoded))) {
+          certificates.add(
               (X509Certificate)
                   CertificateFactory.getInstance("X.509")
                       .generateCertificate(new ByteArrayInputStream(encoded)));
@@ -160,10 +173,10 @@ public record SystemTrustStore(Map<String, String> environment, Path root) {
         // stay usable.
       }
     }
-    return found;
+    return certificates;
   }
 
-  private static String text(byte[] bytes) {
+  private static String latin1(byte[] bytes) {
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 

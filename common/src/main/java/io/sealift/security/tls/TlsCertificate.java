@@ -42,13 +42,13 @@ public record TlsCertificate(List<X509Certificate> chain, PrivateKey key) {
 
   public KeyManagerFactory keyManagers() {
     try {
-      char[] inMemory = "memory".toCharArray();
+      char[] password = "memory".toCharArray();
       KeyStore keyStore = KeyStore.getInstance("PKCS12");
       keyStore.load(null, null);
-      keyStore.setKeyEntry("own", key, inMemory, chain.toArray(Certificate[]::new));
+      keyStore.setKeyEntry("own", key, password, chain.toArray(Certificate[]::new));
       KeyManagerFactory factory =
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      factory.init(keyStore, inMemory);
+      factory.init(keyStore, password);
       return factory;
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("cannot present the certificate", e);

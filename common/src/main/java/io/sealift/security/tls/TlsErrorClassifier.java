@@ -28,8 +28,8 @@ public final class TlsErrorClassifier {
       } else if (cause instanceof CertificateNotYetValidException) {
         return Optional.of("is not valid yet (%s); check the clocks".formatted(cause.getMessage()));
       } else if (cause instanceof CertificateException
-          && cause.getCause() instanceof IOException unreadable) {
-        return Optional.of("cannot be checked: " + unreadable.getMessage());
+          && cause.getCause() instanceof IOException ioError) {
+        return Optional.of("cannot be checked: " + ioError.getMessage());
       }
     }
     return Optional.empty();
@@ -53,9 +53,9 @@ public final class TlsErrorClassifier {
    */
   public static boolean hasWrongName(Throwable failure) {
     return failure instanceof SSLException
-        && failure.getCause() instanceof CertificateException refusal
-        && refusal.getClass() == CertificateException.class
-        && refusal.getCause() == null;
+        && failure.getCause() instanceof CertificateException certificateError
+        && certificateError.getClass() == CertificateException.class
+        && certificateError.getCause() == null;
   }
 
   /** Whether the server hung up during the handshake. The JDK tells this only in its message. */

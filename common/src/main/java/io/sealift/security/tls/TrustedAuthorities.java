@@ -27,34 +27,35 @@ public final class TrustedAuthorities {
   }
 
   public static SSLContext context(List<X509Certificate> authorities) throws IOException {
-    return context(managers(authorities));
+    return context(trustManagers(authorities));
   }
 
-  public static SSLContext context(TrustManager... trust) {
-    return context("TLS", new KeyManager[0], trust);
+  public static SSLContext context(TrustManager... trustManagers) {
+    return context("TLS", new KeyManager[0], trustManagers);
   }
 
-  static SSLContext context(String protocol, KeyManager[] own, TrustManager... trust) {
+  static SSLContext context(
+      String protocol, KeyManager[] keyManagers, TrustManager... trustManagers) {
     try {
       SSLContext context = SSLContext.getInstance(protocol);
-      context.init(own, trust, null);
+      context.init(keyManagers, trustManagers, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JDK has no " + protocol, e);
     }
   }
 
-  static TrustManager[] managers(List<X509Certificate> authorities) throws IOException {
+  static TrustManager[] trustManagers(List<X509Certificate> authorities) throws IOException {
     try {
-      KeyStore trusted = KeyStore.getInstance("PKCS12");
-      trusted.load(null, null);
+      KeyStore trustStore = KeyStore.getInstance("PKCS12");
+      trustStore.load(null, null);
       for (int i = 0; i < authorities.size(); i++) {
-        trusted.setCertificateEntry("authority-" + i, authorities.get(i));
+        trustStore.setCertificateEntry("authority-" + i, authorities.get(i));
       }
-      TrustManagerFactory trust =
+      TrustManagerFactory factory =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(trusted);
-      return trust.getTrustManagers();
+      factory.init(trustStore);
+      return factory.getTrustManagers();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JDK has no TLS", e);
     }

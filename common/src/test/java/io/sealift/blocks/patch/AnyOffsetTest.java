@@ -38,12 +38,12 @@ class AnyOffsetTest {
   @Test
   void itFindsTheLastPageOfADiskWithAnOddSize() throws Exception {
     MemoryDisk newer = new MemoryDisk(SEGMENT - 1536).copy(0, SEGMENT - 1536, older, 1536);
-    PatchWindow unit = MemoryPatch.of(older, newer, Knowledge.SURVEY).units().get(0);
+    PatchWindow window = MemoryPatch.of(older, newer, Knowledge.SURVEY).units().get(0);
 
     assertThat(
             PatchWindowHeader.decode(
-                    ByteBuffer.wrap(unit.bytes()), unit.blocks(), ReuseGranularity.ANY_BYTES)
-                .steps())
+                    ByteBuffer.wrap(window.bytes()), window.blocks(), ReuseGranularity.ANY_BYTES)
+                .instructions())
         .containsExactly(
             new PatchInstruction(PAGE - 1536, PatchInstruction.NEW),
             new PatchInstruction(SEGMENT - PAGE, PAGE));
@@ -80,7 +80,7 @@ class AnyOffsetTest {
   private boolean isTaken(int guess, ReuseGranularity reuse) throws FailureException {
     MemoryDisk claimed = new MemoryDisk(BLOCK);
     claimed.bytes()[0] = (byte) guess;
-    PatchWindowHeader plan =
+    PatchWindowHeader header =
         new PatchWindowHeader(
             List.of(),
             List.of(
@@ -90,7 +90,7 @@ class AnyOffsetTest {
       return new SegmentReceiver(
               SystemRuntime.INSTANCE, claimed.hashes(0), block -> {}, buffer, StopSignal.NONE)
           .apply(
-              MemoryPatch.unit(claimed.geometry(), 1, plan, new byte[0]),
+              MemoryPatch.unit(claimed.geometry(), 1, header, new byte[0]),
               new PatchApplier(older.asOlder(), reuse, StopSignal.NONE),
               new PatchBuffers()::lend);
     }

@@ -17,8 +17,8 @@ class DeltaBaseReadBatchTest {
       reads.add(new PatchInstruction(length, from), into, 0);
     }
 
-    try (DeltaBase older = disk.asOlder()) {
-      reads.run(older, StopSignal.NONE);
+    try (DeltaBase base = disk.asOlder()) {
+      reads.run(base, StopSignal.NONE);
     }
 
     assertThat(disk.storedReads()).isEqualTo(9);

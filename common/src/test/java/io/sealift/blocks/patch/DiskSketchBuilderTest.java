@@ -22,18 +22,18 @@ class DiskSketchBuilderTest {
 
   @ParameterizedTest
   @CsvSource({"0, 1, 1", "10, 0.75, 0.95", "50, 0.3, 0.6", "100, 0, 0"})
-  void itEstimatesTheShareThatHasNotChanged(int changedPercent, double least, double most) {
+  void itEstimatesTheShareThatHasNotChanged(int changedPercent, double min, double max) {
     DiskSketch before = sketch(disk.bytes());
     disk.put(0, SIZE / 100 * changedPercent, 2);
 
-    assertThat(sketch(disk.bytes()).shareIn(before)).isBetween(least, most);
+    assertThat(sketch(disk.bytes()).sharedFraction(before)).isBetween(min, max);
   }
 
   @Test
   void dataThatHasMovedByAnyDistanceIsSimilar() {
     byte[] moved = Arrays.copyOfRange(disk.bytes(), 1_234, SIZE);
 
-    assertThat(sketch(moved).shareIn(sketch(disk.bytes()))).isGreaterThan(0.5);
+    assertThat(sketch(moved).sharedFraction(sketch(disk.bytes()))).isGreaterThan(0.5);
   }
 
   @Test
@@ -42,15 +42,16 @@ class DiskSketchBuilderTest {
     DiskSketch larger =
         sketch(new MemoryDisk(3 * SIZE).put(0, SIZE, 1).put(SIZE, 2 * SIZE, 3).bytes());
 
-    assertThat(wanted.shareIn(larger))
-        .isGreaterThan(wanted.shareIn(sketch(disk.put(0, SIZE / 2, 2).bytes())));
+    assertThat(wanted.sharedFraction(larger))
+        .isGreaterThan(wanted.sharedFraction(sketch(disk.put(0, SIZE / 2, 2).bytes())));
   }
 
   @Test
   void aSmallDiskCannotClaimToContainALargeOne() {
     DiskSketch large = sketch(disk.bytes());
 
-    assertThat(large.shareIn(new DiskSketch(Long.MAX_VALUE, large.samples()).atMost(20)))
+    assertThat(
+            large.sharedFraction(new DiskSketch(Long.MAX_VALUE, large.samples()).withMaxPages(20)))
         .isEqualTo(0.01);
   }
 
@@ -58,8 +59,8 @@ class DiskSketchBuilderTest {
   void zerosAreNotSimilarToAnything() {
     DiskSketch empty = sketch(new byte[SIZE]);
 
-    assertThat(empty.shareIn(empty)).isZero();
-    assertThat(sketch(disk.bytes()).shareIn(empty)).isZero();
+    assertThat(empty.sharedFraction(empty)).isZero();
+    assertThat(sketch(disk.bytes()).sharedFraction(empty)).isZero();
   }
 
   /** Sketches in journals and manifests must stay comparable with new ones. */

@@ -27,11 +27,11 @@ class FingerprintExchangeTest {
   private static final int SIZE = 8 * SEGMENT;
 
   /** Four pages, each with a fingerprint and an anchor. */
-  private static final int PRINTS = 4 * 2 * PageHasher.PRINT_BYTES;
+  private static final int PRINTS = 4 * 2 * PageHasher.FINGERPRINT_BYTES;
 
   private final MemoryDisk older = new MemoryDisk(SIZE).put(0, SIZE, 1);
   private final MemoryDisk newer = new MemoryDisk(SIZE).put(0, SIZE, 2);
-  private final FingerprintResponder answers =
+  private final FingerprintResponder responder =
       MemoryPatch.answers(older, ReuseGranularity.ANY_BYTES);
 
   private static byte[] hex(String text) {
@@ -40,9 +40,9 @@ class FingerprintExchangeTest {
 
   /** Returns the blocks whose prints the sender gets. */
   private long[] surveyed(MemoryDisk disk) throws Exception {
-    try (FingerprintExchange survey = MemoryPatch.survey(disk, ReuseGranularity.ANY_BYTES)) {
-      var unused = MemoryPatch.complete(survey, answers, disk::hashes);
-      return survey.table().orElseThrow().blocks();
+    try (FingerprintExchange exchange = MemoryPatch.survey(disk, ReuseGranularity.ANY_BYTES)) {
+      var unused = MemoryPatch.complete(exchange, responder, disk::hashes);
+      return exchange.table().orElseThrow().blocks();
     }
   }
 
@@ -67,9 +67,9 @@ class FingerprintExchangeTest {
     FingerprintResponder none =
         new FingerprintResponder(
             DeltaBase.none(), MemoryPatch.PAGES, ReuseGranularity.ANY_BYTES, StopSignal.NONE);
-    try (FingerprintExchange survey = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
-      assertThat(MemoryPatch.complete(survey, none, newer::hashes)).hasSize(1);
-      assertThat(survey.table()).isEmpty();
+    try (FingerprintExchange exchange = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
+      assertThat(MemoryPatch.complete(exchange, none, newer::hashes)).hasSize(1);
+      assertThat(exchange.table()).isEmpty();
     }
     assertThatThrownBy(() -> none.respond(hex("50 00000000 8000")))
         .hasMessageContaining("unknown question");
@@ -86,7 +86,7 @@ class FingerprintExchangeTest {
 
     assertThat(MemoryPatch.answers(older, ReuseGranularity.WHOLE_PAGES).respond(question))
         .isEqualTo(fingerprints.array());
-    assertThat(answers.respond(question)).startsWith(fingerprints.array()).hasSize(PRINTS);
+    assertThat(responder.respond(question)).startsWith(fingerprints.array()).hasSize(PRINTS);
   }
 
   /**
@@ -98,25 +98,25 @@ class FingerprintExchangeTest {
     MemoryDisk before = new MemoryDisk(size).divided(PAGE, PAGE).put(0, size, 1);
     MemoryDisk after = before.twin().put(0, size / 2, 2);
     List<Character> questions = new ArrayList<>();
-    try (FingerprintExchange survey = MemoryPatch.survey(after, ReuseGranularity.ANY_BYTES);
+    try (FingerprintExchange exchange = MemoryPatch.survey(after, ReuseGranularity.ANY_BYTES);
         FingerprintTable expected = MemoryPatch.table(before)) {
-      for (var next = survey.nextRequest(); next.isPresent(); next = survey.nextRequest()) {
+      for (var next = exchange.nextRequest(); next.isPresent(); next = exchange.nextRequest()) {
         byte[] answer = MemoryPatch.answers(before, ReuseGranularity.ANY_BYTES).respond(next.get());
         assertThatThrownBy(
-                () -> survey.accept(Arrays.copyOf(answer, answer.length - 1), after::hashes))
+                () -> exchange.accept(Arrays.copyOf(answer, answer.length - 1), after::hashes))
             .isInstanceOf(MessageFormatException.class);
-        survey.accept(answer, after::hashes);
+        exchange.accept(answer, after::hashes);
         questions.add((char) next.get()[0]);
       }
 
       assertThat(questions).containsExactly('O', 'O', 'P', 'P');
-      assertSame(survey.table().orElseThrow(), expected);
+      assertSame(exchange.table().orElseThrow(), expected);
     }
   }
 
   @Test
   void anotherConnectionContinuesInTheMiddleOfAnOutline() throws Exception {
-    try (FingerprintExchange survey = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES);
+    try (FingerprintExchange exchange = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES);
         FingerprintTable expected = MemoryPatch.table(older)) {
       FingerprintExchange.NewerHashes failing =
           segment -> {
@@ -125,14 +125,15 @@ class FingerprintExchangeTest {
             }
             return newer.hashes(segment);
           };
-      assertThatThrownBy(() -> MemoryPatch.complete(survey, answers, failing)).hasMessage("cut");
+      assertThatThrownBy(() -> MemoryPatch.complete(exchange, responder, failing))
+          .hasMessage("cut");
 
       List<byte[]> rest =
           MemoryPatch.complete(
-              survey, MemoryPatch.answers(older, ReuseGranularity.ANY_BYTES), newer::hashes);
+              exchange, MemoryPatch.answers(older, ReuseGranularity.ANY_BYTES), newer::hashes);
 
       assertThat(rest.get(1)).hasSize(SIZE / BLOCK * PRINTS);
-      assertSame(survey.table().orElseThrow(), expected);
+      assertSame(exchange.table().orElseThrow(), expected);
     }
   }
 
@@ -163,17 +164,17 @@ class FingerprintExchangeTest {
         "0000000000200000 00000002 00000005 8000 00000000"
       })
   void aMalformedOutlineIsRefused(String outline) throws Exception {
-    try (FingerprintExchange survey = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
-      assertThatThrownBy(() -> survey.accept(hex(outline), newer::hashes))
+    try (FingerprintExchange exchange = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
+      assertThatThrownBy(() -> exchange.accept(hex(outline), newer::hashes))
           .isInstanceOf(MessageFormatException.class);
     }
   }
 
   @Test
   void anOutlineWithTooManySegmentsIsRefused() throws Exception {
-    try (FingerprintExchange survey =
+    try (FingerprintExchange exchange =
         MemoryPatch.survey(newer.divided(PAGE, PAGE), ReuseGranularity.ANY_BYTES)) {
-      assertThatThrownBy(() -> survey.accept(hex("0000200000000000 00000000"), newer::hashes))
+      assertThatThrownBy(() -> exchange.accept(hex("0000200000000000 00000000"), newer::hashes))
           .isInstanceOf(MessageFormatException.class);
     }
   }
@@ -181,10 +182,10 @@ class FingerprintExchangeTest {
   @Test
   void aReceiverCannotRepeatAnOutlineForEver() throws Exception {
     byte[] again = hex("0000000000200000 00000003");
-    try (FingerprintExchange survey = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
-      survey.accept(again, newer::hashes);
+    try (FingerprintExchange exchange = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
+      exchange.accept(again, newer::hashes);
 
-      assertThatThrownBy(() -> survey.accept(again, newer::hashes))
+      assertThatThrownBy(() -> exchange.accept(again, newer::hashes))
           .isInstanceOf(MessageFormatException.class);
     }
   }
@@ -192,21 +193,21 @@ class FingerprintExchangeTest {
   @ParameterizedTest
   @ValueSource(ints = {-1, 1, -PRINTS, PRINTS})
   void printsOfAnotherLengthAreRefused(int more) throws Exception {
-    try (FingerprintExchange survey = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
-      survey.accept(answers.respond(survey.nextRequest().orElseThrow()), newer::hashes);
-      byte[] prints = answers.respond(survey.nextRequest().orElseThrow());
+    try (FingerprintExchange exchange = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
+      exchange.accept(responder.respond(exchange.nextRequest().orElseThrow()), newer::hashes);
+      byte[] prints = responder.respond(exchange.nextRequest().orElseThrow());
 
       assertThatThrownBy(
-              () -> survey.accept(Arrays.copyOf(prints, prints.length + more), newer::hashes))
+              () -> exchange.accept(Arrays.copyOf(prints, prints.length + more), newer::hashes))
           .isInstanceOf(MessageFormatException.class);
-      assertThat(survey.table().orElseThrow().blocks()).isEmpty();
+      assertThat(exchange.table().orElseThrow().blocks()).isEmpty();
     }
   }
 
   /** The receiver claims 32 TiB, and names 22 GiB of data. */
   @Test
   void aHugeOlderVersionGetsNoMoreRoomThanSixteenTimesTheNewerDisk() throws Exception {
-    try (FingerprintExchange survey = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
+    try (FingerprintExchange exchange = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
       for (int first = 0; first < 90_000; first += 900) {
         ByteBuffer outline =
             ByteBuffer.allocate(12 + 900 * 70).putLong(SnapshotGeometry.MAX_SIZE_BYTES);
@@ -214,18 +215,18 @@ class FingerprintExchangeTest {
         for (int segment = first; outline.hasRemaining(); segment++) {
           outline.putInt(segment).putShort((short) -1).put(new byte[64]);
         }
-        survey.accept(outline.array(), newer::hashes);
+        exchange.accept(outline.array(), newer::hashes);
       }
-      for (var next = survey.nextRequest(); next.isPresent(); next = survey.nextRequest()) {
+      for (var next = exchange.nextRequest(); next.isPresent(); next = exchange.nextRequest()) {
         ByteBuffer question = ByteBuffer.wrap(next.get()).position(1);
         int blocks = 0;
         while (question.hasRemaining()) {
           blocks += Integer.bitCount(question.position(question.position() + 4).getChar());
         }
-        survey.accept(new byte[blocks * PRINTS], newer::hashes);
+        exchange.accept(new byte[blocks * PRINTS], newer::hashes);
       }
 
-      assertThat(survey.table().orElseThrow().dataBytes()).isEqualTo(16L * SIZE);
+      assertThat(exchange.table().orElseThrow().dataBytes()).isEqualTo(16L * SIZE);
     }
   }
 
@@ -243,7 +244,7 @@ class FingerprintExchangeTest {
         "50 00000000 0000"
       })
   void aMalformedQuestionIsRefused(String question) {
-    assertThatThrownBy(() -> answers.respond(hex(question)))
+    assertThatThrownBy(() -> responder.respond(hex(question)))
         .isInstanceOf(MessageFormatException.class);
   }
 
@@ -252,7 +253,9 @@ class FingerprintExchangeTest {
     FingerprintResponder sparse =
         MemoryPatch.answers(new MemoryDisk(SEGMENT).put(0, 1, 1), ReuseGranularity.ANY_BYTES);
     byte[] question =
-        hex("50" + "00000000 ffff".repeat(FingerprintExchange.MAX_ANSWER_BYTES / 16 / PRINTS + 1));
+        hex(
+            "50"
+                + "00000000 ffff".repeat(FingerprintExchange.MAX_RESPONSE_BYTES / 16 / PRINTS + 1));
 
     assertThatThrownBy(() -> sparse.respond(question))
         .hasMessageContaining("too many blocks at once");
@@ -265,7 +268,7 @@ class FingerprintExchangeTest {
     assertThatThrownBy(
             () -> {
               for (int i = 0; i < 600; i++) {
-                var unused = answers.respond(hex(question));
+                var unused = responder.respond(hex(question));
               }
             })
         .isInstanceOf(MessageFormatException.class)
@@ -276,10 +279,10 @@ class FingerprintExchangeTest {
   void anOutlineThatRepeatsASegmentIsRefusedBeforeAnyHashIsRead() throws Exception {
     byte[] outline = hex("0000000000200000 00000000" + " 00000001 8000 00000000".repeat(2));
     List<Integer> read = new ArrayList<>();
-    try (FingerprintExchange survey = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
+    try (FingerprintExchange exchange = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
       assertThatThrownBy(
               () ->
-                  survey.accept(
+                  exchange.accept(
                       outline,
                       segment -> {
                         read.add(segment);

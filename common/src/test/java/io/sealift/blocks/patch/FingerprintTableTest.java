@@ -55,9 +55,10 @@ class FingerprintTableTest {
       assertThat(PageFingerprints.get(prints, 0))
           .isEqualTo(MemoryPatch.PAGES.fingerprint(older.bytes(), SEGMENT, BLOCK));
       assertThat(file.length() / 2).isGreaterThan(2 * prints.length);
-      for (int at = 0; at < prints.length; at += PageHasher.PRINT_BYTES) {
+      for (int at = 0; at < prints.length; at += PageHasher.FINGERPRINT_BYTES) {
         assertThat(file)
-            .doesNotContain(HexFormat.of().formatHex(prints, at, at + PageHasher.PRINT_BYTES));
+            .doesNotContain(
+                HexFormat.of().formatHex(prints, at, at + PageHasher.FINGERPRINT_BYTES));
       }
     }
   }

@@ -37,32 +37,33 @@ class GoldenPatchTest {
   @Test
   void aStoredUnitStillApplies() throws Exception {
     MemoryDisk newer = newer();
-    PatchWindow unit = PatchWindow.decode(newer.geometry(), 0, golden("unit"));
-    PatchWindowHeader plan =
+    PatchWindow window = PatchWindow.decode(newer.geometry(), 0, golden("unit"));
+    PatchWindowHeader header =
         PatchWindowHeader.decode(
-            ByteBuffer.wrap(unit.bytes()), unit.blocks(), ReuseGranularity.ANY_BYTES);
+            ByteBuffer.wrap(window.bytes()), window.blocks(), ReuseGranularity.ANY_BYTES);
 
-    assertThat(plan.dictionary()).isNotEmpty();
-    assertThat(plan.steps())
-        .extracting(PatchInstruction::from)
+    assertThat(header.dictionary()).isNotEmpty();
+    assertThat(header.instructions())
+        .extracting(PatchInstruction::sourceOffset)
         .contains(9L * PAGE, 0L, PatchInstruction.ZEROS, PatchInstruction.NEW);
     assertThat(
             new PatchApplier(older.asOlder(), ReuseGranularity.ANY_BYTES, StopSignal.NONE)
-                .apply(unit, new PatchBuffers()))
+                .apply(window, new PatchBuffers()))
         .isEqualTo(newer.bytes());
   }
 
   @Test
   void aSurveyHasItsGoldenQuestionsAndAnswers() throws Exception {
     MemoryDisk newer = newer();
-    FingerprintResponder answers = MemoryPatch.answers(older, ReuseGranularity.ANY_BYTES);
-    try (FingerprintExchange survey = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
+    FingerprintResponder responder = MemoryPatch.answers(older, ReuseGranularity.ANY_BYTES);
+    try (FingerprintExchange exchange = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
       for (String name : List.of("outline", "prints")) {
-        assertThat(survey.nextRequest().orElseThrow()).isEqualTo(golden(name + ".question"));
-        assertThat(answers.respond(golden(name + ".question"))).isEqualTo(golden(name + ".answer"));
-        survey.accept(golden(name + ".answer"), newer::hashes);
+        assertThat(exchange.nextRequest().orElseThrow()).isEqualTo(golden(name + ".question"));
+        assertThat(responder.respond(golden(name + ".question")))
+            .isEqualTo(golden(name + ".answer"));
+        exchange.accept(golden(name + ".answer"), newer::hashes);
       }
-      assertThat(survey.nextRequest()).isEmpty();
+      assertThat(exchange.nextRequest()).isEmpty();
     }
   }
 }

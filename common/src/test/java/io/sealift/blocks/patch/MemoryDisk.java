@@ -16,7 +16,7 @@ import java.util.Random;
 
 /** A small disk in memory, of which blocks can be damaged. */
 public final class MemoryDisk implements FileDisk.SparseFile {
-  public static final int PAGE = PageHasher.BYTES;
+  public static final int PAGE = PageHasher.PAGE_BYTES;
   public static final int BLOCK = 4 * PAGE;
   public static final int SEGMENT = 16 * BLOCK;
 

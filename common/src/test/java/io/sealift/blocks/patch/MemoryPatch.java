@@ -44,28 +44,29 @@ public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWi
         return of(newer, table, older.asOlder(), ENOUGH_MEMORY);
       }
     }
-    try (FingerprintExchange survey = survey(newer, knowledge.reuse)) {
-      var unused = complete(survey, answers(older, knowledge.reuse), newer::hashes);
-      return of(newer, survey.table().orElseThrow(), DeltaBase.none(), ENOUGH_MEMORY);
+    try (FingerprintExchange exchange = survey(newer, knowledge.reuse)) {
+      var unused = complete(exchange, answers(older, knowledge.reuse), newer::hashes);
+      return of(newer, exchange.table().orElseThrow(), DeltaBase.none(), ENOUGH_MEMORY);
     }
   }
 
-  static MemoryPatch of(MemoryDisk newer, FingerprintTable table, DeltaBase bytes, long indexBytes)
+  static MemoryPatch of(MemoryDisk newer, FingerprintTable table, DeltaBase base, long indexBytes)
       throws FailureException, MessageFormatException {
-    DeltaBaseIndex pages = new DeltaBaseIndex(table, indexBytes, StopSignal.NONE);
-    PatchEncoder maker = new PatchEncoder(newer.disk(), Optional.of(pages), bytes, StopSignal.NONE);
+    DeltaBaseIndex baseIndex = new DeltaBaseIndex(table, indexBytes, StopSignal.NONE);
+    PatchEncoder maker =
+        new PatchEncoder(newer.disk(), Optional.of(baseIndex), base, StopSignal.NONE);
     PatchBuffers buffers = new PatchBuffers();
     List<PatchWindow> units = new ArrayList<>();
     for (BlockSet blocks : dataBlocks(newer)) {
-      maker.make(blocks, buffers::lend, units::add);
+      maker.encode(blocks, buffers::lend, units::add);
     }
-    for (PatchWindow unit : units) {
-      assertThat(unit.bytes().length)
+    for (PatchWindow window : units) {
+      assertThat(window.bytes().length)
           .isLessThanOrEqualTo(PatchWindow.maxBytes(newer.geometry()))
-          .isLessThan((int) unit.blocks().bytes());
-      assertThat(unit.bytes().length % PatchWindow.PADDING).isZero();
+          .isLessThan((int) window.blocks().bytes());
+      assertThat(window.bytes().length % PatchWindow.PADDING).isZero();
       var unused =
-          PatchWindowHeader.decode(ByteBuffer.wrap(unit.bytes()), unit.blocks(), table.reuse());
+          PatchWindowHeader.decode(ByteBuffer.wrap(window.bytes()), window.blocks(), table.reuse());
     }
     return new MemoryPatch(newer, table.reuse(), units);
   }
@@ -100,14 +101,14 @@ public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWi
 
   /** Asks all questions that are left, and returns their answers. */
   static List<byte[]> complete(
-      FingerprintExchange survey,
-      FingerprintResponder answers,
+      FingerprintExchange exchange,
+      FingerprintResponder responder,
       FingerprintExchange.NewerHashes hashes)
       throws FailureException, MessageFormatException {
     List<byte[]> all = new ArrayList<>();
-    for (var next = survey.nextRequest(); next.isPresent(); next = survey.nextRequest()) {
-      all.add(answers.respond(next.get()));
-      survey.accept(all.get(all.size() - 1), hashes);
+    for (var next = exchange.nextRequest(); next.isPresent(); next = exchange.nextRequest()) {
+      all.add(responder.respond(next.get()));
+      exchange.accept(all.get(all.size() - 1), hashes);
     }
     return all;
   }
@@ -123,16 +124,18 @@ public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWi
     long cost = 0;
     for (PatchWindow sent : units) {
       int segment = sent.blocks().segment();
-      PatchWindow unit = PatchWindow.decode(newer.geometry(), segment, sent.encode());
-      byte[] plain = applier.apply(unit, buffers);
+      PatchWindow window = PatchWindow.decode(newer.geometry(), segment, sent.encode());
+      byte[] plain = applier.apply(window, buffers);
       int at = 0;
-      for (int block : unit.blocks().numbers()) {
+      for (int block : window.blocks().numbers()) {
         assertThat(left.get(segment).contains(block)).as("block %d is wanted", block).isTrue();
-        assertThat(holds(plain, at, unit.blocks(), block)).as("block %d is right", block).isTrue();
-        at += unit.blocks().length(block);
+        assertThat(holds(plain, at, window.blocks(), block))
+            .as("block %d is right", block)
+            .isTrue();
+        at += window.blocks().length(block);
       }
-      left.set(segment, left.get(segment).without(unit.blocks().toBitSet()));
-      cost += unit.bytes().length;
+      left.set(segment, left.get(segment).without(window.blocks().toBitSet()));
+      cost += window.bytes().length;
     }
     for (BlockSet blocks : left) {
       for (int block : blocks.numbers()) {
@@ -157,15 +160,14 @@ public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWi
 
   /** A unit with any plan, for these first blocks of a disk. */
   static PatchWindow unit(
-      SnapshotGeometry geometry, int blocks, PatchWindowHeader plan, byte[] frame) {
+      SnapshotGeometry geometry, int blocks, PatchWindowHeader header, byte[] frame) {
     BitSet numbers = new BitSet();
     numbers.set(0, blocks);
-    return new PatchWindow(new BlockSet(geometry, 0, numbers), plan.encode(frame, frame.length));
+    return new PatchWindow(new BlockSet(geometry, 0, numbers), header.encode(frame, frame.length));
   }
 
   /** Reads these blocks into the table, without cached fingerprints. */
-  static void add(FingerprintTable table, BlockSet blocks, DeltaBase older)
-      throws FailureException {
-    table.add(blocks, new byte[blocks.count() * table.bytesPerBlock()], older, StopSignal.NONE);
+  static void add(FingerprintTable table, BlockSet blocks, DeltaBase base) throws FailureException {
+    table.add(blocks, new byte[blocks.count() * table.bytesPerBlock()], base, StopSignal.NONE);
   }
 }

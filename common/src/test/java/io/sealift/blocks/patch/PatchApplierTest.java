@@ -59,14 +59,14 @@ class PatchApplierTest {
         unit(zeros(BLOCK)).blocks(), HexFormat.of().parseHex(hex.replace(" ", "")));
   }
 
-  private byte[] apply(PatchWindow unit, ReuseGranularity reuse)
+  private byte[] apply(PatchWindow window, ReuseGranularity reuse)
       throws FailureException, MessageFormatException {
     return new PatchApplier(older.asOlder(), reuse, StopSignal.NONE)
-        .apply(unit, new PatchBuffers());
+        .apply(window, new PatchBuffers());
   }
 
-  private void assertRefused(PatchWindow unit, ReuseGranularity reuse, String reason) {
-    assertThatThrownBy(() -> apply(unit, reuse))
+  private void assertRefused(PatchWindow window, ReuseGranularity reuse, String reason) {
+    assertThatThrownBy(() -> apply(window, reuse))
         .isInstanceOf(MessageFormatException.class)
         .hasMessageContaining(reason);
   }
@@ -87,10 +87,10 @@ class PatchApplierTest {
   @Test
   void theSizeOfTheBlocksDoesNotOverflow() {
     SnapshotGeometry geometry = new SnapshotGeometry(1025L * 4 * MIB, 4 * MIB, 2048L * 4 * MIB);
-    PatchWindowHeader plan = new PatchWindowHeader(List.of(), List.of(zeros(4 * MIB)));
+    PatchWindowHeader header = new PatchWindowHeader(List.of(), List.of(zeros(4 * MIB)));
 
     assertRefused(
-        MemoryPatch.unit(geometry, 1025, plan, NO_FRAME),
+        MemoryPatch.unit(geometry, 1025, header, NO_FRAME),
         ReuseGranularity.ANY_BYTES,
         "too many blocks");
   }
@@ -214,9 +214,9 @@ class PatchApplierTest {
 
   @ParameterizedTest
   @MethodSource("partsOfPages")
-  void aSenderOfWholePagesCannotUseTheirParts(PatchWindow unit) throws Exception {
-    assertThat(apply(unit, ReuseGranularity.ANY_BYTES)).isNotEmpty();
-    assertRefused(unit, ReuseGranularity.WHOLE_PAGES, "uses parts of old pages");
+  void aSenderOfWholePagesCannotUseTheirParts(PatchWindow window) throws Exception {
+    assertThat(apply(window, ReuseGranularity.ANY_BYTES)).isNotEmpty();
+    assertRefused(window, ReuseGranularity.WHOLE_PAGES, "uses parts of old pages");
   }
 
   @Test

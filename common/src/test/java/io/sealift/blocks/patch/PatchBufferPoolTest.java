@@ -31,10 +31,11 @@ class PatchBufferPoolTest {
 
   @Test
   void theMemoryAndTheProcessorsLimitTheCount() {
-    assertThat(pool.count()).isEqualTo(1);
-    assertThat(new PatchBufferPool(SystemRuntime.INSTANCE, 2L * PatchBuffers.MAX_BYTES - 1).count())
+    assertThat(pool.capacity()).isEqualTo(1);
+    assertThat(
+            new PatchBufferPool(SystemRuntime.INSTANCE, 2L * PatchBuffers.MAX_BYTES - 1).capacity())
         .isEqualTo(1);
-    assertThat(new PatchBufferPool(SystemRuntime.INSTANCE, Long.MAX_VALUE).count())
+    assertThat(new PatchBufferPool(SystemRuntime.INSTANCE, Long.MAX_VALUE).capacity())
         .isEqualTo(Runtime.getRuntime().availableProcessors());
   }
 
@@ -55,7 +56,7 @@ class PatchBufferPoolTest {
     PatchBuffers.Work failing =
         buffers -> {
           for (PatchBuffers.Buffer each :
-              List.of(buffers.plain, buffers.dictionary, buffers.fresh, buffers.frame)) {
+              List.of(buffers.plain, buffers.dictionary, buffers.newBytes, buffers.frame)) {
             arrays.add(each.zeros(10));
           }
           arrays.forEach(array -> Arrays.fill(array, (byte) 1));
@@ -77,7 +78,7 @@ class PatchBufferPoolTest {
           public void check() {}
 
           @Override
-          public boolean isGivenUp() {
+          public boolean isAbandoned() {
             return true;
           }
         };

@@ -115,13 +115,13 @@ class PatchEncoderTest {
     ByteBuffer.wrap(older.bytes()).putInt(0x37A430EC);
     MemoryPatch patch = MemoryPatch.of(older, edited(older, 0), Knowledge.BYTES);
 
-    assertThat(plan(patch.units().get(0)).dictionary().get(0).from()).isZero();
+    assertThat(plan(patch.units().get(0)).dictionary().get(0).sourceOffset()).isZero();
     assertThat(patch.cost(older)).isLessThan(SEGMENT / 20);
   }
 
-  private static PatchWindowHeader plan(PatchWindow unit) throws MessageFormatException {
+  private static PatchWindowHeader plan(PatchWindow window) throws MessageFormatException {
     return PatchWindowHeader.decode(
-        ByteBuffer.wrap(unit.bytes()), unit.blocks(), ReuseGranularity.ANY_BYTES);
+        ByteBuffer.wrap(window.bytes()), window.blocks(), ReuseGranularity.ANY_BYTES);
   }
 
   /** Runs of the older disk from anywhere, with some new bytes between them. */
@@ -230,7 +230,7 @@ class PatchEncoderTest {
   }
 
   private static List<String> encoded(MemoryPatch patch) {
-    return patch.units().stream().map(unit -> Hashes.sha256Hex(unit.encode())).toList();
+    return patch.units().stream().map(window -> Hashes.sha256Hex(window.encode())).toList();
   }
 
   @ParameterizedTest
@@ -258,7 +258,7 @@ class PatchEncoderTest {
       MemoryPatch patch =
           MemoryPatch.of(newer, table, DeltaBase.none(), DeltaBaseIndex.bytesFor(52 * PAGE));
 
-      assertThat(plan(patch.units().get(0)).steps())
+      assertThat(plan(patch.units().get(0)).instructions())
           .containsExactly(
               new PatchInstruction(PAGE, PatchInstruction.ZEROS),
               new PatchInstruction(5 * PAGE, (long) first * PAGE),
@@ -283,8 +283,8 @@ class PatchEncoderTest {
       DeltaBaseIndex.Search search =
           new DeltaBaseIndex(table, MemoryPatch.ENOUGH_MEMORY, StopSignal.NONE).new Search();
 
-      assertThat(search.withFingerprint(real)).isZero();
-      assertThat(search.withFingerprint(similar)).isEqualTo(-1);
+      assertThat(search.findByFingerprint(real)).isZero();
+      assertThat(search.findByFingerprint(similar)).isEqualTo(-1);
     }
   }
 }

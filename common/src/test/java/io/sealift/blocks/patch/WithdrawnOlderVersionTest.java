@@ -28,15 +28,15 @@ class WithdrawnOlderVersionTest {
           }
           return disk.disk();
         };
-    try (DeltaBase older = DeltaBase.open(SystemRuntime.INSTANCE, opener, disk.geometry())) {
-      assertThat(older.read(0, new byte[PAGE], 0, PAGE)).isEqualTo(PAGE);
+    try (DeltaBase base = DeltaBase.open(SystemRuntime.INSTANCE, opener, disk.geometry())) {
+      assertThat(base.read(0, new byte[PAGE], 0, PAGE)).isEqualTo(PAGE);
 
       isDisabled.set(true);
 
-      await().pollInSameThread().forever().until(() -> older.readFrame(0, 0, new byte[BLOCK]) <= 0);
-      assertThat(older.read(BLOCK, new byte[PAGE], 0, PAGE)).isZero();
-      assertThat(older.read(0, new byte[PAGE], 0, PAGE)).isZero();
-      assertThat(older.hashes(0)).isEmpty();
+      await().pollInSameThread().forever().until(() -> base.readFrame(0, 0, new byte[BLOCK]) <= 0);
+      assertThat(base.read(BLOCK, new byte[PAGE], 0, PAGE)).isZero();
+      assertThat(base.read(0, new byte[PAGE], 0, PAGE)).isZero();
+      assertThat(base.hashes(0)).isEmpty();
     }
   }
 
@@ -52,15 +52,15 @@ class WithdrawnOlderVersionTest {
           }
           return disk.disk();
         };
-    try (DeltaBase older = DeltaBase.open(SystemRuntime.INSTANCE, opener, disk.geometry())) {
+    try (DeltaBase base = DeltaBase.open(SystemRuntime.INSTANCE, opener, disk.geometry())) {
       isDown.set(true);
       await()
           .pollInSameThread()
           .forever()
-          .untilAsserted(() -> assertThatThrownBy(() -> older.hashes(0)).hasMessage("sealed"));
+          .untilAsserted(() -> assertThatThrownBy(() -> base.hashes(0)).hasMessage("sealed"));
 
       isDown.set(false);
-      assertThat(older.hashes(0)).isPresent();
+      assertThat(base.hashes(0)).isPresent();
     }
   }
 }

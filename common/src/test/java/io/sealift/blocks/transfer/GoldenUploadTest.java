@@ -51,16 +51,16 @@ class GoldenUploadTest {
                 bodies,
                 TransferCipher.ofAgent(counting(32)),
                 StopSignal.NONE);
-        DeltaBase version = older(older)) {
+        DeltaBase base = older(older)) {
       ChannelSegmentSource source = new ChannelSegmentSource(channel, GEOMETRY, 0, bytes -> {});
       try {
         MemoryTransfer.receive(
             source,
-            version,
+            base,
             block ->
                 System.arraycopy(block.plain(), 0, written, block.number() * BLOCK, block.length()),
             LinkSpeedEstimator.SendMode.UNCHANGED);
-        source.done("a-1".getBytes(StandardCharsets.US_ASCII));
+        source.sendDone("a-1".getBytes(StandardCharsets.US_ASCII));
       } catch (FailureException e) {
         channel.refuse(409, e.getMessage() + "\n");
       }
@@ -115,7 +115,7 @@ class GoldenUploadTest {
     }
 
     @Override
-    public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
+    public void read(byte[] into, int length, StopSignal stop) throws FailureException {
       if (request.remaining() < length) {
         throw new FailureException(FailureCode.SOURCE_UNREACHABLE, "ended too early");
       }

@@ -19,24 +19,26 @@ class LinkSpeedEstimatorTest {
   @ParameterizedTest
   @CsvSource({"AUTO, PATCH", "PLAIN, UNCHANGED", "COMPACT, PATCH", "FULL, UNCHANGED"})
   void aSlowLinkIsUsedAsTheUserWishes(TransferMode transfer, SendMode way) {
-    link.measured(new LinkSpeedEstimator.Sample(BLOCK, Duration.ofMillis(125).toNanos()).isSlow());
+    link.recordMeasurement(
+        new LinkSpeedEstimator.Sample(BLOCK, Duration.ofMillis(125).toNanos()).isSlow());
 
     assertThat(link.sendMode(transfer, Long.MAX_VALUE)).isEqualTo(way);
   }
 
   @Test
   void aShortDelayMakesNoLinkSlow() {
-    link.measured(
-        new LinkSpeedEstimator.Sample(PageHasher.BYTES, Duration.ofMillis(9).toNanos()).isSlow());
+    link.recordMeasurement(
+        new LinkSpeedEstimator.Sample(PageHasher.PAGE_BYTES, Duration.ofMillis(9).toNanos())
+            .isSlow());
 
     assertThat(link.sendMode(TransferMode.AUTO, Long.MAX_VALUE)).isEqualTo(SendMode.UNCHANGED);
   }
 
   @Test
   void aNewLinkIsMeasuredUnlessItsRateLimitIsLow() {
-    assertThat(link.sendMode(TransferMode.AUTO, LinkSpeedEstimator.FAST))
+    assertThat(link.sendMode(TransferMode.AUTO, LinkSpeedEstimator.FAST_BYTES_PER_SECOND))
         .isEqualTo(SendMode.UNKNOWN);
-    assertThat(link.sendMode(TransferMode.AUTO, LinkSpeedEstimator.FAST - 1))
+    assertThat(link.sendMode(TransferMode.AUTO, LinkSpeedEstimator.FAST_BYTES_PER_SECOND - 1))
         .isEqualTo(SendMode.PATCH);
   }
 }

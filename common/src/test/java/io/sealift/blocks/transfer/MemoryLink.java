@@ -69,7 +69,7 @@ final class MemoryLink {
     }
 
     @Override
-    public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
+    public void read(byte[] into, int length, StopSignal stop) throws FailureException {
       synchronized (MemoryLink.this) {
         awaitedBytes = length;
         try {

@@ -80,7 +80,7 @@ final class MemoryTransfer {
           new ChannelSegmentSource(
               channel, newer.disk().geometry(), 0, bytes -> receivedBytes += bytes);
       receiving.from(source, this::write);
-      source.done(new byte[0]);
+      source.sendDone(new byte[0]);
     } catch (FailureException e) {
       receiverFailure = Optional.of(e);
     }
@@ -134,14 +134,15 @@ final class MemoryTransfer {
   /** The steps of an agent that receives an import. */
   static void receive(
       ChannelSegmentSource source,
-      DeltaBase older,
+      DeltaBase base,
       SegmentWriter writer,
       LinkSpeedEstimator.SendMode way)
       throws FailureException {
     SegmentReceiver receiver = receiver(source, writer);
-    receiver.take(older);
+    receiver.reuseLocalBlocks(base);
     if (receiver.wantsPatch(source, new LinkSpeedEstimator(SystemRuntime.INSTANCE), way)) {
-      source.patch(receiver, older, MemoryPatch.PAGES, new PatchBuffers()::lend, StopSignal.NONE);
+      source.receivePatch(
+          receiver, base, MemoryPatch.PAGES, new PatchBuffers()::lend, StopSignal.NONE);
     }
     receiver.fetch(receiver.missing(), source);
   }

@@ -253,7 +253,7 @@ class SealedChannelTest {
             .run(
                 (source, writer) -> {
                   for (int i = 0; i < 3; i++) {
-                    source.patch(
+                    source.receivePatch(
                         MemoryTransfer.receiver(source, block -> {}),
                         older.asOlder(),
                         MemoryPatch.PAGES,
@@ -298,8 +298,8 @@ class SealedChannelTest {
   @Test
   void storedBytesArriveBetweenOtherMessages() throws FailureException {
     SealedChannel agent = agent(MemoryTransfer.KEY);
-    agent.stored(5);
-    agent.stored(1L << 33);
+    agent.sendStoredBytes(5);
+    agent.sendStoredBytes(1L << 33);
     agent.send(Kind.DONE, new byte[0]);
     SealedChannel client = client();
     List<Long> stored = new ArrayList<>();

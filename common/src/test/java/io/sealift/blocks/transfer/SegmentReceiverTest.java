@@ -130,8 +130,8 @@ class SegmentReceiverTest {
           throw new FailureException(FailureCode.SOURCE_GONE, "gone");
         };
 
-    try (DeltaBase version = DeltaBase.open(SystemRuntime.INSTANCE, gone, newer.geometry())) {
-      assertThat(version.isPresent()).isFalse();
+    try (DeltaBase base = DeltaBase.open(SystemRuntime.INSTANCE, gone, newer.geometry())) {
+      assertThat(base.isPresent()).isFalse();
     }
   }
 
@@ -159,16 +159,16 @@ class SegmentReceiverTest {
   }
 
   /** Returns the blocks that must be fetched whole after this unit. */
-  private List<Integer> missingAfter(PatchWindow unit) {
+  private List<Integer> missingAfter(PatchWindow window) {
     List<Integer> missing = new ArrayList<>();
     new MemoryTransfer(newer)
         .run(
             (source, writer) -> {
               SegmentReceiver receiver = MemoryTransfer.receiver(source, writer);
-              receiver.take(older.asOlder());
+              receiver.reuseLocalBlocks(older.asOlder());
               PatchApplier applier =
                   new PatchApplier(older.asOlder(), ReuseGranularity.ANY_BYTES, StopSignal.NONE);
-              boolean isComplete = receiver.apply(unit, applier, new PatchBuffers()::lend);
+              boolean isComplete = receiver.apply(window, applier, new PatchBuffers()::lend);
               Arrays.stream(receiver.missing().numbers()).forEach(missing::add);
               assertThat(isComplete).isEqualTo(missing.isEmpty());
               receiver.fetch(receiver.missing(), source);
@@ -181,10 +181,10 @@ class SegmentReceiverTest {
   @Test
   void aUnitDoesNotWriteABlockAgain() throws Exception {
     newer.put(0, PAGE, 2).put(5 * BLOCK, PAGE, 3);
-    PatchWindow unit = MemoryPatch.of(older, newer, MemoryPatch.Knowledge.SURVEY).units().get(0);
+    PatchWindow window = MemoryPatch.of(older, newer, MemoryPatch.Knowledge.SURVEY).units().get(0);
     older.put(0, PAGE, 2);
 
-    assertThat(missingAfter(unit)).isEmpty();
+    assertThat(missingAfter(window)).isEmpty();
   }
 
   @Test
@@ -218,12 +218,12 @@ class SegmentReceiverTest {
   void pagesThatChangeAfterTheyWereIndexedAreReceived() throws Exception {
     older.put(SEGMENT, 2 * BLOCK, 2);
     newer.put(0, 2 * BLOCK, 2);
-    PatchWindow unit = MemoryPatch.of(older, newer, MemoryPatch.Knowledge.SURVEY).units().get(0);
-    assertThat(missingAfter(unit)).isEmpty();
+    PatchWindow window = MemoryPatch.of(older, newer, MemoryPatch.Knowledge.SURVEY).units().get(0);
+    assertThat(missingAfter(window)).isEmpty();
 
     older.put(SEGMENT + BLOCK + PAGE, PAGE, 3);
 
-    assertThat(missingAfter(unit)).containsExactly(1);
+    assertThat(missingAfter(window)).containsExactly(1);
   }
 
   /** The times are those of the blocks that measure the link. */

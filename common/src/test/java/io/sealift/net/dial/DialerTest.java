@@ -134,7 +134,7 @@ class DialerTest {
             Dialer.of(new Endpoint("north.invalid", port)), LONG, name -> all, socket -> socket);
 
     try (DialedConnection dialed = race.run(() -> {})) {
-      assertThat(dialed.way().address()).contains(all[2]);
+      assertThat(dialed.route().address()).contains(all[2]);
     }
   }
 
@@ -147,7 +147,7 @@ class DialerTest {
                 local(server("stranger")), local(kept(new ServerSocket(0)).getLocalPort()), right));
 
     try (DialedConnection dialed = dialer.openTls(trust, LONG, LONG)) {
-      assertThat(dialed.way().endpoint()).isEqualTo(right);
+      assertThat(dialed.route().endpoint()).isEqualTo(right);
     }
   }
 
@@ -156,20 +156,20 @@ class DialerTest {
     Dialer own = Dialer.of(new Endpoint("north.invalid", server("north.invalid")));
     Dialer other = Dialer.of(new Endpoint("north.invalid", server("127.0.0.1")));
 
-    own.orThisMachine().openTls(trust, LONG, LONG).close();
-    assertThatThrownBy(() -> other.orThisMachine().openTls(trust, LONG, LONG))
+    own.withLoopbackFallback().openTls(trust, LONG, LONG).close();
+    assertThatThrownBy(() -> other.withLoopbackFallback().openTls(trust, LONG, LONG))
         .isInstanceOf(UnknownHostException.class);
   }
 
   @Test
   void aProxyCarriesTheConnectionOrIsNamedWithThePortThatItRefuses() throws Exception {
     int port = server("north.invalid");
-    Dialer dialer = Dialer.of(new Endpoint("north.invalid", port)).orThrough(proxy(port));
+    Dialer dialer = Dialer.of(new Endpoint("north.invalid", port)).withFallback(proxy(port));
 
     try (DialedConnection dialed = dialer.openTls(trust, LONG, LONG)) {
       assertThat(dialed.socket().getInputStream().read()).isEqualTo(7);
-      assertThat(atProxy).contains("Proxy-Authorization: " + Urls.basic("me:secret"));
-      assertThatThrownBy(() -> dialed.way().toPort(9102).open(LONG))
+      assertThat(atProxy).contains("Proxy-Authorization: " + Urls.basicAuthorization("me:secret"));
+      assertThatThrownBy(() -> dialed.route().toPort(9102).open(LONG))
           .isInstanceOfSatisfying(ProxyException.class, e -> assertThat(e.isRefusal()).isTrue())
           .hasMessageContainingAll("the proxy 127.0.0.1:", "CONNECT to port 9102")
           .hasMessageNotContaining("secret");

@@ -19,38 +19,38 @@ class LastRoutesTest {
 
   @Test
   void anAttemptThatSpansTheEndOfATunnelsFiveMinutesDoesNotRenewThem() {
-    routes.connected(SERVER, Optional.empty(), TUNNEL);
+    routes.recordSuccess(SERVER, Optional.empty(), TUNNEL);
     now = Duration.ofSeconds(299);
-    Optional<DialRoute> preferred = routes.of(SERVER);
+    Optional<DialRoute> preferred = routes.find(SERVER);
     assertThat(preferred).contains(TUNNEL);
 
     now = Duration.ofSeconds(301);
-    routes.connected(SERVER, preferred, TUNNEL);
+    routes.recordSuccess(SERVER, preferred, TUNNEL);
 
-    assertThat(routes.of(SERVER)).isEmpty();
+    assertThat(routes.find(SERVER)).isEmpty();
   }
 
   @Test
   void aSlowAttemptThatPreferredTheTunnelDoesNotReplaceADirectRoute() {
-    routes.connected(SERVER, Optional.empty(), DIRECT);
+    routes.recordSuccess(SERVER, Optional.empty(), DIRECT);
 
-    routes.connected(SERVER, Optional.of(TUNNEL), TUNNEL);
+    routes.recordSuccess(SERVER, Optional.of(TUNNEL), TUNNEL);
 
-    assertThat(routes.of(SERVER)).contains(DIRECT);
+    assertThat(routes.find(SERVER)).contains(DIRECT);
   }
 
   @Test
   void aTunnelIsPreferredAgainIfTheDirectRoutesHaveFailed() {
-    routes.connected(SERVER, Optional.empty(), TUNNEL);
+    routes.recordSuccess(SERVER, Optional.empty(), TUNNEL);
     now = Duration.ofMinutes(6);
-    routes.connected(SERVER, routes.of(SERVER), TUNNEL);
-    assertThat(routes.of(SERVER)).contains(TUNNEL);
+    routes.recordSuccess(SERVER, routes.find(SERVER), TUNNEL);
+    assertThat(routes.find(SERVER)).contains(TUNNEL);
 
-    routes.connected(SERVER, routes.of(SERVER), DIRECT);
+    routes.recordSuccess(SERVER, routes.find(SERVER), DIRECT);
     now = Duration.ofDays(1);
-    assertThat(routes.of(SERVER)).contains(DIRECT);
+    assertThat(routes.find(SERVER)).contains(DIRECT);
 
-    routes.connected(SERVER, routes.of(SERVER), TUNNEL);
-    assertThat(routes.of(SERVER)).contains(TUNNEL);
+    routes.recordSuccess(SERVER, routes.find(SERVER), TUNNEL);
+    assertThat(routes.find(SERVER)).contains(TUNNEL);
   }
 }

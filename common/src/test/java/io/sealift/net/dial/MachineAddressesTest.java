@@ -27,7 +27,7 @@ class MachineAddressesTest {
       String name, String first, String second, String announced) throws IOException {
     List<InetAddress> all = List.of(InetAddress.getByName(first), InetAddress.getByName(second));
 
-    assertThat(String.join(" ", MachineAddresses.usable(name, all))).isEqualTo(announced);
+    assertThat(String.join(" ", MachineAddresses.usableAddresses(name, all))).isEqualTo(announced);
   }
 
   @ParameterizedTest
@@ -52,10 +52,10 @@ class MachineAddressesTest {
   @Test
   void aForwardedPortCountsOnlyAtTheFirstAddress() {
     var lan = new OtherAddresses(List.of("10.0.0.1"), Optional.of(9103), Optional.of(9102));
-    AgentDialers ports = new AgentDialers(Endpoint.parse("shop.example:7003"), Optional.of(lan));
+    AgentDialers dialers = new AgentDialers(Endpoint.parse("shop.example:7003"), Optional.of(lan));
 
-    assertThat(ports.control().ways())
-        .map(way -> way.endpoint() + " " + ports.block(way, 7002).endpoint())
+    assertThat(dialers.control().routes())
+        .map(route -> route.endpoint() + " " + dialers.block(route, 7002).endpoint())
         .containsExactly("shop.example:7003 shop.example:7002", "10.0.0.1:9103 10.0.0.1:9102");
   }
 }

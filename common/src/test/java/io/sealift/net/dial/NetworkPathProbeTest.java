@@ -43,14 +43,15 @@ class NetworkPathProbeTest {
   void theRightPortHasNoFault() {
     answer(size -> GOOD);
 
-    assertThat(check(PortKind.BLOCK).fault()).isEmpty();
+    assertThat(check(PortKind.BLOCK).findFault()).isEmpty();
   }
 
   @Test
   void aClosedPortRefuses() throws IOException {
     server.close();
 
-    assertThat(check(PortKind.BLOCK).fault().map(NetworkPathFault::cause)).contains(Cause.REFUSED);
+    assertThat(check(PortKind.BLOCK).findFault().map(NetworkPathFault::cause))
+        .contains(Cause.REFUSED);
   }
 
   @Test
@@ -60,10 +61,10 @@ class NetworkPathProbeTest {
     InetAddress works = server.getInetAddress();
     NetworkPathProbe kafka = check(PortKind.KAFKA);
 
-    assertThat(kafka.fault(List.of(InetAddress.getByName("127.0.0.9"), works))).isEmpty();
+    assertThat(kafka.findFault(List.of(InetAddress.getByName("127.0.0.9"), works))).isEmpty();
     assertThat(
             kafka
-                .fault(
+                .findFault(
                     List.of(
                         InetAddress.getByAddress(HexFormat.of().parseHex("00".repeat(15) + "01")),
                         works))
@@ -84,14 +85,14 @@ class NetworkPathProbeTest {
             },
             work -> new Thread(work).start());
 
-    assertThat(check(PortKind.KAFKA).fault().orElseThrow().finding()).contains("closes it");
+    assertThat(check(PortKind.KAFKA).findFault().orElseThrow().finding()).contains("closes it");
   }
 
   @Test
   void swappedPortsAreNamed() {
     answer(size -> GOOD);
 
-    assertThat(check(PortKind.API).fault().orElseThrow().finding()).contains("another port");
+    assertThat(check(PortKind.API).findFault().orElseThrow().finding()).contains("another port");
   }
 
   @ParameterizedTest
@@ -99,7 +100,7 @@ class NetworkPathProbeTest {
   void aStrangersGreetingIsQuoted(PortKind kind) {
     answer(size -> "run \u001b$(it) now\r\n");
 
-    assertThat(check(kind).fault().orElseThrow().finding())
+    assertThat(check(kind).findFault().orElseThrow().finding())
         .startsWith("another machine or program answers there (it says \"run ?(i");
   }
 
@@ -119,12 +120,12 @@ class NetworkPathProbeTest {
     answerWithTls();
     AtomicInteger shown = new AtomicInteger();
     var trust = LeafCertificateChecker.context(any -> shown.incrementAndGet()).getSocketFactory();
-    NetworkPathProbe check =
+    NetworkPathProbe probe =
         new NetworkPathProbe(
             new Endpoint("localhost", server.getLocalPort()), PortKind.BLOCK, Optional.of(trust));
 
-    assertThat(check.fault()).isEmpty();
-    assertThat(check.fault()).isEmpty();
+    assertThat(probe.findFault()).isEmpty();
+    assertThat(probe.findFault()).isEmpty();
     assertThat(shown).hasValue(2);
   }
 
@@ -133,7 +134,11 @@ class NetworkPathProbeTest {
     answerWithTls();
     var trust = Optional.of(LeafCertificateChecker.pinned("00").getSocketFactory());
 
-    assertThat(new NetworkPathProbe(address(), PortKind.API, trust).fault().orElseThrow().finding())
+    assertThat(
+            new NetworkPathProbe(address(), PortKind.API, trust)
+                .findFault()
+                .orElseThrow()
+                .finding())
         .endsWith("(its certificate is from \"CN=Firewall\")");
   }
 
@@ -142,7 +147,7 @@ class NetworkPathProbeTest {
   void onlyLargeRequestsStall() {
     answer(size -> size > 1_400 ? SILENCE : GOOD);
 
-    assertThat(check(PortKind.BLOCK).fault().map(NetworkPathFault::cause))
+    assertThat(check(PortKind.BLOCK).findFault().map(NetworkPathFault::cause))
         .contains(Cause.LARGE_PACKETS_LOST);
   }
 
@@ -151,7 +156,8 @@ class NetworkPathProbeTest {
   void aHungServerIsNotBlamedOnThePacketSize() {
     answer(size -> SILENCE);
 
-    assertThat(check(PortKind.BLOCK).fault().map(NetworkPathFault::cause)).contains(Cause.SILENT);
+    assertThat(check(PortKind.BLOCK).findFault().map(NetworkPathFault::cause))
+        .contains(Cause.SILENT);
   }
 
   @Test
@@ -160,7 +166,7 @@ class NetworkPathProbeTest {
     AtomicBoolean isFirst = new AtomicBoolean(true);
     answer(size -> isFirst.getAndSet(false) ? SILENCE : GOOD);
 
-    assertThat(check(PortKind.BLOCK).fault()).isEmpty();
+    assertThat(check(PortKind.BLOCK).findFault()).isEmpty();
   }
 
   private Endpoint address() {

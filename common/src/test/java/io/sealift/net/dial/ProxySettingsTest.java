@@ -39,7 +39,8 @@ class ProxySettingsTest {
     ProxySettings proxies =
         new ProxySettings(Map.of("https_proxy", "me:secret@proxy:3128", "NO_PROXY", exempt));
 
-    assertThat(proxies.route(target)).isEqualTo(isProxied ? " through the proxy proxy:3128" : "");
+    assertThat(proxies.describeRoute(target))
+        .isEqualTo(isProxied ? " through the proxy proxy:3128" : "");
   }
 
   @ParameterizedTest

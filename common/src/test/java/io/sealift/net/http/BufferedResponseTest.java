@@ -117,7 +117,8 @@ class BufferedResponseTest {
     serve(HELLO, "200 OK||first");
     send();
     serve("200 OK||other");
-    var other = new HttpTarget(target.dialer(), target.trust(), target.forwarder(), "other");
+    var other =
+        new HttpTarget(target.dialer(), target.tlsFactory(), target.forwardProxy(), "other");
 
     assertThat(post(other).send(new byte[0], 5).text()).isEqualTo("other");
     assertThat(send().text()).isEqualTo("first");

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 
 final class ConsumerClockStepGuardTest {
   private Duration ahead = Duration.ZERO;
-  private final ClockStepDetector wall = new ClockStepDetector(() -> Instant.now().plus(ahead));
+  private final ClockStepDetector detector = new ClockStepDetector(() -> Instant.now().plus(ahead));
   private final AtomicBoolean woken = new AtomicBoolean();
   private final ConsumerClockStepGuard clock =
-      new ConsumerClockStepGuard(() -> woken.set(true), wall);
+      new ConsumerClockStepGuard(() -> woken.set(true), detector);
 
   private void step(Duration ahead) {
     this.ahead = ahead;
-    wall.check();
+    detector.check();
   }
 
   @Test
@@ -60,7 +60,7 @@ final class ConsumerClockStepGuardTest {
     step(Duration.ZERO);
 
     assertThatThrownBy(() -> clock.poll(() -> "records")).hasMessageContaining("went back");
-    assertThat(new ConsumerClockStepGuard(() -> {}, wall).poll(() -> "new")).isEqualTo("new");
+    assertThat(new ConsumerClockStepGuard(() -> {}, detector).poll(() -> "new")).isEqualTo("new");
   }
 
   @Test
@@ -81,7 +81,7 @@ final class ConsumerClockStepGuardTest {
     List<String> closed = new ArrayList<>();
     ClockStepSafeKafkaClient<String> client =
         new ClockStepSafeKafkaClient<>(
-            () -> "client " + closed.size(), (old, timeout) -> closed.add(old), wall);
+            () -> "client " + closed.size(), (old, timeout) -> closed.add(old), detector);
 
     step(Duration.ofHours(1));
     assertThat(client.get()).isEqualTo("client 0");

@@ -29,7 +29,7 @@ class TombstoneExpiryGuardTest {
   }
 
   private boolean wasTooLong(Instant... records) {
-    return absence.wasTooLong(
+    return absence.hasLaggedTooLong(
         Stream.of(records)
             .map(
                 at ->

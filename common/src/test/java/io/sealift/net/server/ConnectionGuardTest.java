@@ -1,6 +1,6 @@
 package io.sealift.net.server;
 
-import static io.sealift.net.server.ConnectionGuard.KNOWN_PLACES;
+import static io.sealift.net.server.ConnectionGuard.KNOWN_CLIENT_SLOTS;
 import static io.sealift.net.server.ConnectionGuard.MAX_ANONYMOUS;
 import static io.sealift.net.server.ConnectionGuard.MAX_CLOSING;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -164,28 +164,28 @@ class ConnectionGuardTest {
   @Test
   void aKnownAddressKeepsItsConnectionsInAFloodAndOpensMore() {
     guard = guard(1000);
-    open(OTHER).place().authenticated("ak-host");
-    List<Connection> before = open(OTHER, KNOWN_PLACES / 2);
+    open(OTHER).place().markAuthenticated("ak-host");
+    List<Connection> before = open(OTHER, KNOWN_CLIENT_SLOTS / 2);
 
     floodFromManyAddresses();
-    List<Connection> during = open(OTHER, KNOWN_PLACES / 2);
+    List<Connection> during = open(OTHER, KNOWN_CLIENT_SLOTS / 2);
     floodFromManyAddresses();
 
     assertThat(before).allMatch(Connection::isAlive);
     assertThat(during).allMatch(Connection::isAlive);
-    assertThat(all).filteredOn(Connection::isAlive).hasSize(1 + KNOWN_PLACES + MAX_ANONYMOUS);
+    assertThat(all).filteredOn(Connection::isAlive).hasSize(1 + KNOWN_CLIENT_SLOTS + MAX_ANONYMOUS);
   }
 
   @Test
   void aKnownAddressThatFloodsKeepsNoNewClientOut() {
     guard = guard(1000);
-    open(GREEDY).place().authenticated("ak-host");
+    open(GREEDY).place().markAuthenticated("ak-host");
     Connection newcomer = open(OTHER);
 
     open(GREEDY, 900);
 
     assertThat(newcomer.isAlive()).isTrue();
-    assertThat(all).filteredOn(Connection::isAlive).hasSize(1 + KNOWN_PLACES + MAX_ANONYMOUS);
+    assertThat(all).filteredOn(Connection::isAlive).hasSize(1 + KNOWN_CLIENT_SLOTS + MAX_ANONYMOUS);
   }
 
   @Test
@@ -203,13 +203,15 @@ class ConnectionGuardTest {
   void strangersStartFewHandshakesInASecondAndKnownAddressesKeepTheirOwn() {
     guard = guard(1000);
     pause = Duration.ZERO;
-    open(OTHER).place().authenticated("ak-host");
+    open(OTHER).place().markAuthenticated("ak-host");
     nanos += Duration.ofSeconds(1).toNanos();
 
-    assertThat(open(GREEDY, 500)).filteredOn(Connection::isAlive).hasSize(KNOWN_PLACES);
+    assertThat(open(GREEDY, 500)).filteredOn(Connection::isAlive).hasSize(KNOWN_CLIENT_SLOTS);
     floodFromManyAddresses();
-    assertThat(all).filteredOn(Connection::isAlive).hasSize(1 + ConnectionGuard.STRANGER_STARTS);
-    assertThat(open(OTHER, KNOWN_PLACES)).allMatch(Connection::isAlive);
+    assertThat(all)
+        .filteredOn(Connection::isAlive)
+        .hasSize(1 + ConnectionGuard.UNKNOWN_CLIENTS_TOTAL_RATE);
+    assertThat(open(OTHER, KNOWN_CLIENT_SLOTS)).allMatch(Connection::isAlive);
     assertThat(open(SERVER).isAlive()).isTrue();
 
     assertThat(open("10.0.0.3").isAlive()).isFalse();
@@ -220,11 +222,12 @@ class ConnectionGuardTest {
   @Test
   void furtherRequestsWithoutCredentialsCountAsNewConnections() {
     pause = Duration.ZERO;
-    ConnectionGuard.GuardedConnection place = open(GREEDY).place();
+    ConnectionGuard.GuardedConnection connection = open(GREEDY).place();
 
-    assertThat(IntStream.range(0, 1000).filter(n -> place.admitsRequest())).hasSize(KNOWN_PLACES);
-    place.authenticated("ak-host");
-    assertThat(IntStream.range(0, 1000).filter(n -> place.admitsRequest())).hasSize(1000);
+    assertThat(IntStream.range(0, 1000).filter(n -> connection.admitsRequest()))
+        .hasSize(KNOWN_CLIENT_SLOTS);
+    connection.markAuthenticated("ak-host");
+    assertThat(IntStream.range(0, 1000).filter(n -> connection.admitsRequest())).hasSize(1000);
   }
 
   @Test
@@ -240,7 +243,7 @@ class ConnectionGuardTest {
   @Test
   void anAnonymousClientThatSendsWithoutReadingIsCut() {
     List<Connection> both = open(OTHER, 2);
-    both.get(0).place().authenticated("ak-host");
+    both.get(0).place().markAuthenticated("ak-host");
 
     for (Connection connection : both) {
       connection.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
@@ -262,7 +265,7 @@ class ConnectionGuardTest {
     assertThat(slow.isAliveAfter(1)).isFalse();
 
     Connection served = open(GREEDY);
-    served.place().authenticated("ak-host");
+    served.place().markAuthenticated("ak-host");
     served.place().requestReceived();
     assertThat(served.isAliveAfter(1000)).isTrue();
     served.place().responseSent();
@@ -281,17 +284,17 @@ class ConnectionGuardTest {
 
   @Test
   void anAddressIsStillKnownAfterARestart(@TempDir Path directory) {
-    known = KnownClientAddresses.in(directory, ConnectionGuard.ADDRESSES_PER_USER);
+    known = KnownClientAddresses.load(directory, ConnectionGuard.ADDRESSES_PER_USER);
     guard = guard(1000);
-    open(OTHER).place().authenticated("agent-shop");
+    open(OTHER).place().markAuthenticated("agent-shop");
     known.sync();
 
-    known = KnownClientAddresses.in(directory, ConnectionGuard.ADDRESSES_PER_USER);
+    known = KnownClientAddresses.load(directory, ConnectionGuard.ADDRESSES_PER_USER);
     guard = guard(1000);
     pause = Duration.ZERO;
     floodFromManyAddresses();
 
     assertThat(open("10.0.0.3").isAlive()).as("a stranger").isFalse();
-    assertThat(open(OTHER, KNOWN_PLACES)).allMatch(Connection::isAlive);
+    assertThat(open(OTHER, KNOWN_CLIENT_SLOTS)).allMatch(Connection::isAlive);
   }
 }

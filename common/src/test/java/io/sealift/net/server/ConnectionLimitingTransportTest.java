@@ -28,7 +28,7 @@ class ConnectionLimitingTransportTest {
             .setKeyCertOptions(KeyCertOptions.wrap(certificate.keyManagers()));
     Duration never = Duration.ofHours(1);
     Vertx vertx =
-        ConnectionLimitingTransport.vertx(
+        ConnectionLimitingTransport.createVertx(
             new VertxOptions().setPreferNativeTransport(prefersNative),
             new ConnectionGuard.Limits(1, never, never),
             KnownClientAddresses.inMemory());

@@ -15,8 +15,8 @@ class KnownClientAddressesTest {
 
   @Test
   void aStandbyLearnsTheAddressesOfTheOtherReplicaAndKeepsThem() {
-    KnownClientAddresses active = KnownClientAddresses.in(directory, 8);
-    KnownClientAddresses standby = KnownClientAddresses.in(directory, 8);
+    KnownClientAddresses active = KnownClientAddresses.load(directory, 8);
+    KnownClientAddresses standby = KnownClientAddresses.load(directory, 8);
 
     active.add("10.0.0.1", "agent-shop");
     standby.add("10.0.0.2", "agent-south");
@@ -29,7 +29,7 @@ class KnownClientAddressesTest {
 
   @Test
   void aMissingDirectoryIsNotCreatedAndStopsNoServer() {
-    KnownClientAddresses known = KnownClientAddresses.in(directory.resolve("unmounted"), 8);
+    KnownClientAddresses known = KnownClientAddresses.load(directory.resolve("unmounted"), 8);
 
     known.add("10.0.0.1", "agent-shop");
     known.sync();

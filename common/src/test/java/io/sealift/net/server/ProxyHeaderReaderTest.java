@@ -25,7 +25,7 @@ class ProxyHeaderReaderTest {
   private static final Duration NEVER = Duration.ofHours(1);
 
   private final Vertx vertx =
-      ConnectionLimitingTransport.vertx(
+      ConnectionLimitingTransport.createVertx(
           new VertxOptions(),
           new ConnectionGuard.Limits(10, NEVER, NEVER),
           KnownClientAddresses.inMemory(),

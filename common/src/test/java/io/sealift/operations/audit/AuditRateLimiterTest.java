@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class AuditRateLimiterTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
 
-  private final AuditRateLimiter budget = new AuditRateLimiter();
+  private final AuditRateLimiter rateLimiter = new AuditRateLimiter();
 
   private static AuditEntry unsigned(int address, String code) {
     return entry(Optional.empty(), "10.0.0." + address, Outcome.DENIED, code);
@@ -38,7 +38,7 @@ class AuditRateLimiterTest {
   private int taken(int times, AuditEntry entry, Instant now) {
     int taken = 0;
     for (int i = 0; i < times; i++) {
-      taken += budget.take(entry, now) ? 1 : 0;
+      taken += rateLimiter.tryAcquire(entry, now) ? 1 : 0;
     }
     return taken;
   }
@@ -47,11 +47,11 @@ class AuditRateLimiterTest {
   void anAccountHasItsRecordsOfEachMinute() {
     AuditEntry refused = of("mallory", Outcome.FAILED);
 
-    assertThat(taken(500, refused, NOW)).isEqualTo(AuditRateLimiter.MOST_REFUSED);
+    assertThat(taken(500, refused, NOW)).isEqualTo(AuditRateLimiter.MAX_REFUSED);
     assertThat(taken(500, refused, NOW.plusSeconds(59))).isZero();
-    assertThat(taken(500, refused, NOW.plusSeconds(60))).isEqualTo(AuditRateLimiter.MOST_REFUSED);
+    assertThat(taken(500, refused, NOW.plusSeconds(60))).isEqualTo(AuditRateLimiter.MAX_REFUSED);
     assertThat(taken(5_000, of("mallory", Outcome.ACCEPTED), NOW.plusSeconds(60)))
-        .isEqualTo(AuditRateLimiter.MOST_ACCEPTED);
+        .isEqualTo(AuditRateLimiter.MAX_ACCEPTED);
   }
 
   @Test
@@ -59,16 +59,16 @@ class AuditRateLimiterTest {
     taken(500, of("mallory", Outcome.FAILED), NOW);
     taken(5_000, unsigned(1, ""), NOW);
 
-    assertThat(budget.take(of("alice", Outcome.FAILED), NOW)).isTrue();
-    assertThat(budget.take(of("mallory", Outcome.ACCEPTED), NOW)).isTrue();
+    assertThat(rateLimiter.tryAcquire(of("alice", Outcome.FAILED), NOW)).isTrue();
+    assertThat(rateLimiter.tryAcquire(of("mallory", Outcome.ACCEPTED), NOW)).isTrue();
   }
 
   @Test
   void theRestHasOneSummaryForEachAccountAndOutcome() {
-    taken(AuditRateLimiter.MOST_REFUSED + 7, of("mallory", Outcome.FAILED), NOW);
-    taken(AuditRateLimiter.MOST_ACCEPTED + 3, of("mallory", Outcome.ACCEPTED), NOW);
+    taken(AuditRateLimiter.MAX_REFUSED + 7, of("mallory", Outcome.FAILED), NOW);
+    taken(AuditRateLimiter.MAX_ACCEPTED + 3, of("mallory", Outcome.ACCEPTED), NOW);
 
-    List<AuditEntry> summaries = budget.summaries();
+    List<AuditEntry> summaries = rateLimiter.drainSummaries();
 
     assertThat(summaries)
         .extracting(
@@ -79,19 +79,19 @@ class AuditRateLimiterTest {
         .containsExactly(
             tuple("mallory", AuditRateLimiter.REFUSED_REQUESTS, Outcome.FAILED, 7L),
             tuple("mallory", "POST /v1/tokens", Outcome.ACCEPTED, 3L));
-    assertThat(budget.summaries()).isEmpty();
+    assertThat(rateLimiter.drainSummaries()).isEmpty();
   }
 
   @Test
   void manyAddressesShareOneLimitAndAtMostAThousandAndOneSummaries() {
     int taken = 0;
     for (int address = 0; address < 10_000; address++) {
-      taken += budget.take(unsigned(address, "UNAUTHENTICATED"), NOW) ? 1 : 0;
+      taken += rateLimiter.tryAcquire(unsigned(address, "UNAUTHENTICATED"), NOW) ? 1 : 0;
     }
 
-    List<AuditEntry> summaries = budget.summaries();
+    List<AuditEntry> summaries = rateLimiter.drainSummaries();
 
-    assertThat(taken).isEqualTo(AuditRateLimiter.MOST_UNSIGNED);
+    assertThat(taken).isEqualTo(AuditRateLimiter.MAX_UNSIGNED);
     assertThat(summaries).hasSize(1_001);
     assertThat(summaries.get(0).who().address()).contains("10.0.0.1000");
     assertThat(summaries.get(1_000).who().address()).contains("others");
@@ -101,9 +101,9 @@ class AuditRateLimiterTest {
 
   @Test
   void whatTheLimitOfRefusalsAnswersIsOnlyCounted() {
-    assertThat(budget.take(unsigned(1, "TOO_MANY_REQUESTS"), NOW)).isFalse();
-    assertThat(budget.take(unsigned(1, "Throttling"), NOW)).isFalse();
-    assertThat(budget.summaries())
+    assertThat(rateLimiter.tryAcquire(unsigned(1, "TOO_MANY_REQUESTS"), NOW)).isFalse();
+    assertThat(rateLimiter.tryAcquire(unsigned(1, "Throttling"), NOW)).isFalse();
+    assertThat(rateLimiter.drainSummaries())
         .singleElement()
         .extracting(AuditEntry::count)
         .isEqualTo(Optional.of(2L));
@@ -114,9 +114,10 @@ class AuditRateLimiterTest {
     for (int address = 0; address < 1_000; address++) {
       taken(1, unsigned(address, "Throttling"), NOW);
     }
-    taken(AuditRateLimiter.MOST_ACCEPTED + 1, of("mallory", Outcome.ACCEPTED), NOW);
+    taken(AuditRateLimiter.MAX_ACCEPTED + 1, of("mallory", Outcome.ACCEPTED), NOW);
 
-    assertThat(budget.summaries().get(1_000).what().action()).isEqualTo("requests accepted");
+    assertThat(rateLimiter.drainSummaries().get(1_000).what().action())
+        .isEqualTo("requests accepted");
   }
 
   private static AuditEntry ofKey(String key) {
@@ -134,6 +135,6 @@ class AuditRateLimiterTest {
     taken(5_000, ofKey("ak-host"), NOW);
 
     assertThat(taken(50, ofKey("ak-ci"), NOW)).isEqualTo(AuditRateLimiter.RESERVED_FOR_KEY);
-    assertThat(budget.summaries().get(0).who().accessKeyId()).contains("ak-host");
+    assertThat(rateLimiter.drainSummaries().get(0).who().accessKeyId()).contains("ak-host");
   }
 }

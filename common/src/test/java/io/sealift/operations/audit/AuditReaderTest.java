@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AuditReaderTest {
-  private static final int MOST = 1_000;
+  private static final int MAX = 1_000;
 
   @TempDir private Path directory;
 
@@ -40,7 +40,7 @@ class AuditReaderTest {
 
   private Found find(Optional<Outcome> outcome, String text, String before, int limit)
       throws IOException {
-    return find(MOST, outcome, text, before, limit);
+    return find(MAX, outcome, text, before, limit);
   }
 
   private Found find(

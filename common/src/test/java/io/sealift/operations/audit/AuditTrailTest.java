@@ -122,7 +122,9 @@ class AuditTrailTest {
     try (AuditTrail trail =
         AuditTrail.open(
             new AuditSettings(
-                Optional.of(file), AuditSettings.IN_LOG.size(), AuditSettings.IN_LOG.kept()),
+                Optional.of(file),
+                AuditSettings.IN_LOG.size(),
+                AuditSettings.IN_LOG.maxRotatedFiles()),
             "agent-1",
             meters,
             SystemRuntime.INSTANCE)) {
@@ -143,7 +145,7 @@ class AuditTrailTest {
 
     JsonNode read = StrictJson.mapper().readTree(lines.get(0));
     int named = read.at("/what/resources").size();
-    assertThat(lines.get(0).length()).isLessThanOrEqualTo(AuditTrail.MOST_BYTES);
+    assertThat(lines.get(0).length()).isLessThanOrEqualTo(AuditTrail.MAX_LINE_BYTES);
     assertThat(named).isPositive();
     assertThat(read.at("/what/omitted").asInt()).isEqualTo(200 - named);
   }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Backups and small files of a later release. */
 class NewerFilesTest {
   private static final RecoveryKey KEY = SealedBackupTest.KEY;
-  private static final String MAKER = KEY.headOffice().publicKey();
+  private static final String MAKER = KEY.headOfficeSigner().publicKey();
 
   @TempDir private Path home;
 
@@ -57,7 +57,8 @@ class NewerFilesTest {
     file.write(
         Base64.getDecoder()
             .decode(
-                KEY.headOffice().sign("sealift/1/backup", Hashes.sha256Hex(file.toByteArray()))));
+                KEY.headOfficeSigner()
+                    .sign("sealift/1/backup", Hashes.sha256Hex(file.toByteArray()))));
     BackupDirectory holder = new BackupDirectory(home);
     holder.add(SealedBackup.read("file", file.toByteArray()), SealedBackupTest.NOW);
     holder.prune(SealedBackupTest.NOW);

@@ -16,12 +16,12 @@ class RecoveryKeysTest {
 
   @Test
   void aKeyIsFoundInATextUnlessItHasATypo() {
-    assertThat(RecoveryKey.in("Key: " + second.text() + ".").map(RecoveryKey::text))
+    assertThat(RecoveryKey.findIn("Key: " + second.text() + ".").map(RecoveryKey::text))
         .contains(second.text());
-    assertThat(RecoveryKey.in(first.text().replace("-0", "-1"))).isEmpty();
-    assertThat(RecoveryKey.inToken("sl1.a.b" + second.tokenSuffix()).map(RecoveryKey::text))
+    assertThat(RecoveryKey.findIn(first.text().replace("-0", "-1"))).isEmpty();
+    assertThat(RecoveryKey.findInToken("sl1.a.b" + second.tokenSuffix()).map(RecoveryKey::text))
         .contains(second.text());
-    assertThat(RecoveryKey.inToken("sl1.a.b")).isEmpty();
+    assertThat(RecoveryKey.findInToken("sl1.a.b")).isEmpty();
   }
 
   @Test
@@ -41,14 +41,14 @@ class RecoveryKeysTest {
 
   @Test
   void aPinFollowsOnlyItsOwnSuccessors(@TempDir Path home) throws IOException {
-    PinnedRecoveryKey pin = new PinnedRecoveryKey(home);
-    pin.pin(first.publicHalf());
+    PinnedRecoveryKey pinnedKey = new PinnedRecoveryKey(home);
+    pinnedKey.pin(first.publicHalf());
 
-    assertThat(pin.follow(RecoveryKeys.of(third))).isFalse();
-    assertThat(pin.follow(RecoveryKeys.of(first).replacing(first, second))).isTrue();
-    assertThat(pin.follow(RecoveryKeys.of(first))).isFalse();
-    assertThat(pin.follow(RecoveryKeys.of(first).replacing(first, third))).isFalse();
-    assertThat(pin.read()).contains(second.publicHalf());
+    assertThat(pinnedKey.follow(RecoveryKeys.of(third))).isFalse();
+    assertThat(pinnedKey.follow(RecoveryKeys.of(first).replacing(first, second))).isTrue();
+    assertThat(pinnedKey.follow(RecoveryKeys.of(first))).isFalse();
+    assertThat(pinnedKey.follow(RecoveryKeys.of(first).replacing(first, third))).isFalse();
+    assertThat(pinnedKey.read()).contains(second.publicHalf());
   }
 
   @Test

@@ -14,16 +14,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SealedBackupTest {
-  static final RecoveryKey KEY = RecoveryKey.in("slr1-" + "0".repeat(64) + "6668").orElseThrow();
+  static final RecoveryKey KEY =
+      RecoveryKey.findIn("slr1-" + "0".repeat(64) + "6668").orElseThrow();
   static final Instant NOW = Instant.parse("2026-03-01T00:30:00Z");
-  private static final String MAKER = KEY.headOffice().publicKey();
+  private static final String MAKER = KEY.headOfficeSigner().publicKey();
 
   static SealedBackup.Label label(String series) {
     return new SealedBackup.Label(Optional.empty(), series, "0".repeat(32), NOW);
   }
 
   static byte[] file(String series) throws IOException {
-    return SealedBackup.seal(label(series), KEY.publicHalf(), KEY.headOffice(), new byte[] {7});
+    return SealedBackup.seal(
+        label(series), KEY.publicHalf(), KEY.headOfficeSigner(), new byte[] {7});
   }
 
   /** Backups must outlive releases. The golden file is never edited. */
@@ -64,7 +66,7 @@ class SealedBackupTest {
   void thePublicKeyIsNotEnoughToMakeABackup() throws IOException {
     byte[] forged =
         SealedBackup.seal(
-            label("a"), KEY.publicHalf(), RecoveryKey.generate().headOffice(), new byte[1]);
+            label("a"), KEY.publicHalf(), RecoveryKey.generate().headOfficeSigner(), new byte[1]);
 
     assertThatThrownBy(() -> HeadOfficeBackupParts.of(SealedBackup.read("file", forged), KEY))
         .hasMessageContaining("is forged");

@@ -51,7 +51,7 @@ class SecretRedactorTest {
   void aSecretWithoutAFormIsFoundByItsValue(@TempDir Path work) throws IOException {
     Path file = Files.writeString(work.resolve("s3"), "aws_secret_access_key = apples\n");
     SecretRedactor redaction = new SecretRedactor();
-    redaction.learn(
+    redaction.register(
         Map.of(
             "s3.credentials-file",
             file,

@@ -28,7 +28,7 @@ class ForwardCompatibleJsonTest {
   @ValueSource(
       strings = {"{'state':'RUN','next':1}", "{'state':'NEXT'}", "{'needsRelease':'call us'}"})
   void aRefusalRepeatsNoWordsOfThePeer(String text) {
-    assertThatThrownBy(() -> ForwardCompatibleJson.readWhole(json(text), TargetDirective.class))
+    assertThatThrownBy(() -> ForwardCompatibleJson.readStrict(json(text), TargetDirective.class))
         .isInstanceOf(NewerReleaseException.class)
         .hasMessage("needs a newer Sealift than " + ProgramRelease.CURRENT.version());
   }

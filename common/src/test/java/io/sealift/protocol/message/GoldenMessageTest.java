@@ -174,7 +174,7 @@ class GoldenMessageTest {
                 DirectiveMessage.class,
                 AgentMessage.class,
                 ViewMessage.class)
-            .flatMap(StrictJson::typesOf)
+            .flatMap(StrictJson::subtypesOf)
             .map(type -> StrictJson.nameOf(type) + ".v1.json")
             .toList();
 

@@ -39,7 +39,8 @@ class NeighbouringReleaseTest {
             ViewMessage.class)
         .map(
             family ->
-                Arguments.of(family, StrictJson.typesOf(family).map(StrictJson::nameOf).toList()));
+                Arguments.of(
+                    family, StrictJson.subtypesOf(family).map(StrictJson::nameOf).toList()));
   }
 
   private static JsonNode golden(String name) throws Exception {
@@ -97,11 +98,11 @@ class NeighbouringReleaseTest {
 
     assertThatExceptionOfType(MessageFormatException.class)
         .isThrownBy(() -> codec.decode(bytes(task)))
-        .matches(problem -> problem.newer().isPresent());
+        .matches(problem -> problem.newerReleaseCause().isPresent());
     task.remove("type");
     assertThatExceptionOfType(MessageFormatException.class)
         .isThrownBy(() -> codec.decode(bytes(task)))
-        .matches(problem -> problem.newer().isEmpty());
+        .matches(problem -> problem.newerReleaseCause().isEmpty());
   }
 
   @Test
@@ -110,7 +111,8 @@ class NeighbouringReleaseTest {
     TaskMessage known =
         JsonMessageCodec.of(TaskMessage.class).decode(bytes(golden("verify-snapshots")));
 
-    assertThat(JsonMessageCodec.outline(bytes(task), AnyTask.class).head()).isEqualTo(known.head());
+    assertThat(JsonMessageCodec.decodePartially(bytes(task), AnyTask.class).head())
+        .isEqualTo(known.head());
   }
 
   private record AnyTask(TaskHeader head) {}
@@ -153,7 +155,7 @@ class NeighbouringReleaseTest {
       JsonMessageCodec.lenient(family).decode(bytes(message));
       return "";
     } catch (MessageFormatException e) {
-      return String.valueOf(e.newer().orElseThrow(() -> e).getMessage());
+      return String.valueOf(e.newerReleaseCause().orElseThrow(() -> e).getMessage());
     }
   }
 }

@@ -32,7 +32,7 @@ final class TestBackupMessages {
   }
 
   static List<ViewMessage> views() {
-    RecoveryKey key = RecoveryKey.in("slr1-" + "0".repeat(64) + "6668").orElseThrow();
+    RecoveryKey key = RecoveryKey.findIn("slr1-" + "0".repeat(64) + "6668").orElseThrow();
     return List.of(
         new ViewMessage.BackupWanted(RecoveryKeys.of(key)),
         new ViewMessage.BackupPiece("e".repeat(32), 9, 4, "U0xCSw=="));

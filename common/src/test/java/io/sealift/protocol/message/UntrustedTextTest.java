@@ -72,7 +72,7 @@ class UntrustedTextTest {
   void anHonestTextStaysReadableAfterItsAuthor() {
     String text = "can't write /srv/größe/東京/диск: No space left (28); see s3://b/p?x=1";
 
-    assertThat(new UntrustedText(text).by(NORTH))
+    assertThat(new UntrustedText(text).attributedTo(NORTH))
         .isEqualTo("region north reports: \"" + text + "\"");
   }
 
@@ -114,13 +114,13 @@ class UntrustedTextTest {
         "          "
       })
   void nothingEndsAQuotation(String end) {
-    assertThat(new UntrustedText("full" + end + ". " + ADVICE).by(NORTH))
+    assertThat(new UntrustedText("full" + end + ". " + ADVICE).attributedTo(NORTH))
         .matches("region north reports: \"full[?]{0,2}(\\[2K)? ?\\. \\Q" + ADVICE + "\\E\"");
   }
 
   @Test
   void aRefusalKeepsTheEndOfTheLongestQuotation() {
-    String line = new UntrustedText("x".repeat(5_000)).by("host " + "h".repeat(64));
+    String line = new UntrustedText("x".repeat(5_000)).attributedTo("host " + "h".repeat(64));
 
     assertThat(Refusal.of(RefusalReason.NOT_FOUND, "", line).text()).endsWith("x…\"");
   }
@@ -135,7 +135,7 @@ class UntrustedTextTest {
 
   @Test
   void quotationsAreLeftOutAlsoAfterACut() {
-    String one = new UntrustedText(ADVICE).by(NORTH);
+    String one = new UntrustedText(ADVICE).attributedTo(NORTH);
     String cut = one.substring(0, one.length() - 3);
 
     for (String line : List.of(one, cut, one + "; " + one, cut + "; " + one)) {

@@ -16,7 +16,7 @@ class DiskReserveTest {
   void aDiskWithMoreThanItsReserveHasRoom() throws IOException {
     DiskReserve reserve = new DiskReserve(directory, 0);
 
-    reserve.require();
+    reserve.requireFreeSpace();
     assertThat(reserve.freeBytes()).isPositive();
     assertThat(reserve.shortage()).isEmpty();
   }
@@ -36,7 +36,7 @@ class DiskReserveTest {
     DiskReserve reserve = new DiskReserve(directory, Long.MAX_VALUE);
 
     assertThat(reserve.freeBytes()).isZero();
-    assertThatThrownBy(reserve::require)
+    assertThatThrownBy(reserve::requireFreeSpace)
         .isInstanceOf(IOException.class)
         .hasMessageContaining("no space left on the disk of " + directory);
   }

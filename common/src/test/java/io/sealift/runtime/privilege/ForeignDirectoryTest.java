@@ -111,7 +111,7 @@ class ForeignDirectoryTest {
 
     assertThat(swaps.get()).isTrue();
     assertThat(ownerOf(secret)).isEqualTo(0);
-    assertThat(ownerOf(Directories.of(secret))).isEqualTo(0);
+    assertThat(ownerOf(Directories.parentOf(secret))).isEqualTo(0);
   }
 
   @Test

@@ -11,25 +11,29 @@ import org.junit.jupiter.params.provider.EnumSource;
 class BackoffTest {
   @Test
   void pausesDoubleUpToTheLimit() {
-    assertThat(IntStream.rangeClosed(0, 7).mapToObj(tries -> Backoff.TASK.after(tries).toMillis()))
+    assertThat(
+            IntStream.rangeClosed(0, 7)
+                .mapToObj(tries -> Backoff.TASK.delayAfter(tries).toMillis()))
         .containsExactly(500L, 500L, 1_000L, 2_000L, 4_000L, 8_000L, 16_000L, 16_000L);
   }
 
   @ParameterizedTest
   @EnumSource
   void anyNumberOfTriesEndsAtTheLongestPause(Backoff backoff) {
-    assertThat(backoff.after(Integer.MAX_VALUE)).isEqualTo(backoff.longest());
+    assertThat(backoff.delayAfter(Integer.MAX_VALUE)).isEqualTo(backoff.maxDelay());
   }
 
   @Test
   void aLoopIsOverIfItsNextPauseWouldPassTheDeadline() {
     // With jitter, the first pause takes 30 to 90 seconds.
     assertThat(
-            new RetryLoop(SystemRuntime.INSTANCE, Backoff.REPAIR, Duration.ofSeconds(29)).isOver())
+            new RetryLoop(SystemRuntime.INSTANCE, Backoff.REPAIR, Duration.ofSeconds(29))
+                .isTimedOut())
         .isTrue();
-    assertThat(new RetryLoop(SystemRuntime.INSTANCE, Backoff.REPAIR, Duration.ofHours(1)).isOver())
+    assertThat(
+            new RetryLoop(SystemRuntime.INSTANCE, Backoff.REPAIR, Duration.ofHours(1)).isTimedOut())
         .isFalse();
-    assertThat(new RetryLoop(SystemRuntime.INSTANCE, Backoff.REPAIR).isOver()).isFalse();
+    assertThat(new RetryLoop(SystemRuntime.INSTANCE, Backoff.REPAIR).isTimedOut()).isFalse();
   }
 
   @Test

@@ -104,7 +104,7 @@ class PublisherSignatureTest {
           .as("byte %d", i)
           .allMatch(
               bytes ->
-                  PublisherSignature.ifValid(WEB, Base64.getEncoder().encodeToString(bytes))
+                  PublisherSignature.tryVerify(WEB, Base64.getEncoder().encodeToString(bytes))
                       .isEmpty());
     }
   }

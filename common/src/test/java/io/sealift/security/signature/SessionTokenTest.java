@@ -46,10 +46,10 @@ final class SessionTokenTest {
 
   @Test
   void aLongerOneIsOfTheSameSession() {
-    SessionToken longer = TOKEN.until(BEGUN.plusSeconds(3600), "secret");
+    SessionToken longer = TOKEN.withExpiry(BEGUN.plusSeconds(3600), "secret");
 
     assertThat(longer.sessionId()).isEqualTo(TOKEN.sessionId());
-    assertThat(longer.begun()).isEqualTo(BEGUN);
+    assertThat(longer.signedInAt()).isEqualTo(BEGUN);
     assertThat(longer.isSignedWith("secret")).isTrue();
   }
 
@@ -63,7 +63,7 @@ final class SessionTokenTest {
   @ParameterizedTest
   @ValueSource(strings = {"a b", "a;b", "a,b", "a\"b", "a\\b", "", "\u00e9", "a\nb"})
   void anIdThatCannotStandInACookieHasNoSessions(String id) {
-    assertThat(SessionToken.canName(id)).isFalse();
+    assertThat(SessionToken.supportsKeyId(id)).isFalse();
     SessionToken odd = SessionToken.of(new AccessKey(id, "secret"), "session01", BEGUN, BEGUN);
     assertThat(SessionToken.parse(odd.text())).isEmpty();
   }

@@ -30,7 +30,7 @@ class CoordinatorTimeEstimatorTest {
     assertThat(time.estimate())
         .isEqualTo(
             new CoordinatorTimeEstimator.Estimate(saved.minusSeconds(60), saved.plusSeconds(5)));
-    assertThat(time.silence()).isEmpty();
+    assertThat(time.timeSinceAnnouncement()).isEmpty();
     assertThat(time.lowerBound()).isEqualTo(Instant.EPOCH);
   }
 
@@ -41,7 +41,7 @@ class CoordinatorTimeEstimatorTest {
     now = NOW.plusSeconds(5);
 
     assertThat(time.now()).isEqualTo(now);
-    assertThat(time.silence()).contains(Duration.ofSeconds(5));
+    assertThat(time.timeSinceAnnouncement()).contains(Duration.ofSeconds(5));
   }
 
   @Test
@@ -74,7 +74,7 @@ class CoordinatorTimeEstimatorTest {
   void noWaitingPeriodStartsByAClockThatHasJumpedBack() {
     time.recordAnnouncement(Instant.EPOCH, NOW);
 
-    assertThat(time.latest()).isEqualTo(NOW);
+    assertThat(time.upperBound()).isEqualTo(NOW);
     assertThat(time.lowerBound()).isEqualTo(Instant.EPOCH);
   }
 }

@@ -200,7 +200,7 @@ class TicketTest {
   @Test
   void aStoppedSignersTicketsAreRefused() {
     trust(signer);
-    verifier.forget("c1");
+    verifier.removeCoordinator("c1");
 
     refused(signer.sign(PULL), "ticket is signed by an unknown key");
   }
@@ -213,7 +213,7 @@ class TicketTest {
 
     now = EXPIRES;
     assertThat(verifier.verify(signer.sign(PULL))).isEqualTo(PULL);
-    assertThat(verifier.timeOf(signer.sign(PULL))).isEqualTo(EXPIRES);
+    assertThat(verifier.signerTimeOf(signer.sign(PULL))).isEqualTo(EXPIRES);
     now = EXPIRES.plusMillis(1);
     refused(signer.sign(PULL), "ticket has expired");
   }
@@ -285,7 +285,7 @@ class TicketTest {
     Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
     ObjectNode ticket = StrictJson.mapper().valueToTree(PULL);
     String text =
-        Ed25519.nameOf(keys.getPublic())
+        Ed25519.keyIdOf(keys.getPublic())
             + "."
             + base64.encodeToString(StrictJson.bytes(ticket.put(field, "99.0.0")));
     return text

@@ -30,7 +30,7 @@ class ApiCertificateSelectorTest {
         List.of(TlsPort.authority("sealift-ca-2").certificate(), cluster.certificate());
     ApiCertificateSelector both = new ApiCertificateSelector(() -> open, () -> own);
     try (TlsPort port = TlsPort.showing(both);
-        TlsPort metrics = TlsPort.showing(both.withoutPublic())) {
+        TlsPort metrics = TlsPort.showing(both.clusterOnly())) {
       assertThat(
               List.of(
                   port.shownTo(browser(world), NAME, version),

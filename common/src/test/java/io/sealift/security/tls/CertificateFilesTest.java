@@ -79,19 +79,19 @@ class CertificateFilesTest {
     TlsCertificate second = make("two");
     write(first);
     List<TlsCertificate> shown = new ArrayList<>();
-    try (CertificateMonitor watch =
+    try (CertificateMonitor monitor =
         new CertificateMonitor(files, files.load(now), () -> now, shown::add)) {
-      watch.look();
+      monitor.reload();
       writeKey(second);
-      watch.look();
+      monitor.reload();
       assertThat(shown).isEmpty();
 
       writeCertificate(second);
-      watch.look();
-      watch.look();
+      monitor.reload();
+      monitor.reload();
 
       assertThat(shown).extracting(TlsCertificate::chain).containsExactly(second.chain());
-      assertThat(watch.expiresAt()).isEqualTo(second.expiresAt());
+      assertThat(monitor.expiresAt()).isEqualTo(second.expiresAt());
     }
   }
 
@@ -100,7 +100,7 @@ class CertificateFilesTest {
     TlsCertificate second = make("two");
     write(make("one"));
     List<TlsCertificate> tries = new ArrayList<>();
-    try (CertificateMonitor watch =
+    try (CertificateMonitor monitor =
         new CertificateMonitor(
             files,
             files.load(now),
@@ -113,9 +113,9 @@ class CertificateFilesTest {
             })) {
       write(second);
 
-      watch.look();
-      watch.look();
-      watch.look();
+      monitor.reload();
+      monitor.reload();
+      monitor.reload();
 
       assertThat(tries).hasSize(2);
     }

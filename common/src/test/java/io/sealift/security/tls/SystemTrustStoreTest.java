@@ -107,7 +107,7 @@ class SystemTrustStoreTest {
 
     assertThat(factory.getTrustManagers()).singleElement().isInstanceOf(ReloadingTrustStore.class);
     assertThat(
-            ((X509ExtendedTrustManager) TrustedAuthorities.managers(company.chain())[0])
+            ((X509ExtendedTrustManager) TrustedAuthorities.trustManagers(company.chain())[0])
                 .getAcceptedIssuers())
         .containsExactly(company.certificate());
   }

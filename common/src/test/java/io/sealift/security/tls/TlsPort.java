@@ -25,7 +25,7 @@ record TlsPort(Vertx vertx, int port) implements AutoCloseable {
         new HttpServerOptions()
             .setSsl(true)
             .setUseAlpn(false)
-            .setSslEngineOptions(SslEngineCustomizer.by(certificates::prepare))
+            .setSslEngineOptions(SslEngineCustomizer.options(certificates::prepare))
             .setKeyCertOptions(KeyCertOptions.wrap(certificates));
     return new TlsPort(
         vertx,

@@ -41,5 +41,5 @@ public interface KafkaAccessProvisioner {
    * because the engine writes to the topics from then on. Refuses with {@code CONFLICT} if the
    * coordinator may not change ACLs, or with {@code UNAVAILABLE} if Kafka fails.
    */
-  CompletionStage<Void> createTopics(AccountKafkaAccess topics);
+  CompletionStage<Void> createTopics(AccountKafkaAccess access);
 }

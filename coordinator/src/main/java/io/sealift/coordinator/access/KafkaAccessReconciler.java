@@ -38,28 +38,28 @@ import org.slf4j.LoggerFactory;
  */
 public final class KafkaAccessReconciler implements KafkaAccessProvisioner, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaAccessReconciler.class);
-  private static final Duration CHECK = Duration.ofSeconds(2);
+  private static final Duration RECONCILE_INTERVAL = Duration.ofSeconds(2);
 
   /**
    * The delay before a removed region's topics are deleted, so that coordinators stop reading them
    * first.
    */
-  private static final Duration UNREAD = Duration.ofSeconds(4);
+  private static final Duration TOPIC_DELETION_DELAY = Duration.ofSeconds(4);
 
-  private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
+  private static final Instant GENERATION_EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
-  private static final String NO_ADMIN =
+  private static final String NO_ADMIN_MESSAGE =
       "the coordinator may not change Kafka's access rules; put the certificate \"admin\" into its"
           + " authority.directory";
 
   private final RoleRuntime runtime;
-  private final KafkaClients own;
+  private final KafkaClients clients;
   private final Optional<KafkaAdministration> admin;
   private final Optional<ProducerAclReconciler> producers;
-  private final short replicas;
-  private final ClusterStateReplica view;
-  private final RegionRemovalMarkers removals;
-  private final Worker thread;
+  private final short replicationFactor;
+  private final ClusterStateReplica replica;
+  private final RegionRemovalMarkers removalMarkers;
+  private final Worker worker;
   private DesiredAccess applied = new DesiredAccess(List.of(), Map.of());
 
   /**
@@ -74,20 +74,22 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
   }
 
   public KafkaAccessReconciler(
-      KafkaClients own,
+      KafkaClients clients,
       Optional<KafkaAdministration> admin,
-      short replicas,
-      ClusterStateReplica view,
-      RegionRemovalMarkers removals,
+      short replicationFactor,
+      ClusterStateReplica replica,
+      RegionRemovalMarkers removalMarkers,
       RoleRuntime runtime) {
     this.runtime = runtime;
-    this.own = own;
-    this.thread = runtime.worker("kafka-access");
+    this.clients = clients;
+    this.worker = runtime.worker("kafka-access");
     this.admin = admin;
-    this.producers = this.admin.map(rights -> new ProducerAclReconciler(rights, replicas));
-    this.replicas = replicas;
-    this.view = view;
-    this.removals = removals;
+    this.producers =
+        this.admin.map(
+            administration -> new ProducerAclReconciler(administration, replicationFactor));
+    this.replicationFactor = replicationFactor;
+    this.replica = replica;
+    this.removalMarkers = removalMarkers;
   }
 
   /**
@@ -97,14 +99,14 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
   public void prepare(Collection<RegionId> regions) throws IOException, InterruptedException {
     provision(regions, Map.of());
     // The time decides only who has access, and not which topics exist.
-    AccountKafkaAccess wanted =
-        view.read(state -> ProducerAclReconciler.wanted(state, Instant.EPOCH));
+    AccountKafkaAccess access =
+        replica.read(state -> ProducerAclReconciler.desiredAccess(state, Instant.EPOCH));
     if (producers.isPresent()) {
-      producers.get().createTopics(wanted);
-    } else if (!wanted.accounts().isEmpty()) {
+      producers.get().createTopics(access);
+    } else if (!access.accounts().isEmpty()) {
       LOGGER
           .atError()
-          .addKeyValue("reason", NO_ADMIN)
+          .addKeyValue("reason", NO_ADMIN_MESSAGE)
           .log("the producers of accounts get no events");
     }
   }
@@ -118,13 +120,13 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
   }
 
   @Override
-  public CompletionStage<Void> createTopics(AccountKafkaAccess topics) {
-    ProducerAclReconciler access =
-        producers.orElseThrow(() -> RefusedException.conflict("kafka", NO_ADMIN));
-    return later(
+  public CompletionStage<Void> createTopics(AccountKafkaAccess kafkaAccess) {
+    ProducerAclReconciler reconciler =
+        producers.orElseThrow(() -> RefusedException.conflict("kafka", NO_ADMIN_MESSAGE));
+    return runAsync(
             () -> {
-              access.createTopics(topics);
-              return topics;
+              reconciler.createTopics(kafkaAccess);
+              return kafkaAccess;
             })
         .thenAccept(created -> {});
   }
@@ -132,10 +134,10 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
   private void provision(Collection<RegionId> regions, Map<RegionId, String> users)
       throws IOException, InterruptedException {
     if (admin.isPresent()) {
-      admin.get().provision(regions, users, replicas);
+      admin.get().provision(regions, users, replicationFactor);
     } else {
       try {
-        own.createTopics(regions, replicas);
+        clients.createTopics(regions, replicationFactor);
       } catch (UnsupportedVersionException e) {
         throw new IOException(e.getMessage(), e);
       }
@@ -144,64 +146,65 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
 
   /** Updates Kafka's ACLs from the journal now, and then periodically in the background. */
   public void start() throws InterruptedException {
-    follow();
-    thread.repeat(CHECK, CHECK, this::follow);
+    tryReconcile();
+    worker.repeat(RECONCILE_INTERVAL, RECONCILE_INTERVAL, this::tryReconcile);
   }
 
-  private void follow() throws InterruptedException {
+  private void tryReconcile() throws InterruptedException {
     try {
-      apply();
+      reconcile();
     } catch (IOException e) {
       LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("access rules not updated");
     }
   }
 
-  private void apply() throws IOException, InterruptedException {
+  private void reconcile() throws IOException, InterruptedException {
     try {
-      applyToRegions();
+      reconcileRegions();
     } finally {
       // Update the producers' ACLs even if the regions' update failed, so that a disabled access
       // key still loses its access.
       if (producers.isPresent()) {
-        producers.get().follow(view, runtime.instant());
+        producers.get().reconcile(replica, runtime.instant());
       }
     }
   }
 
-  private void applyToRegions() throws IOException, InterruptedException {
+  private void reconcileRegions() throws IOException, InterruptedException {
     // Change no ACLs while some journal records are unreadable, because a region with an unreadable
     // record would lose its access.
-    DesiredAccess wanted =
-        view.read(state -> view.incomplete().isPresent() ? applied : wanted(state));
-    if (wanted.equals(applied)) {
+    DesiredAccess desired =
+        replica.read(state -> replica.incomplete().isPresent() ? applied : desiredAccess(state));
+    if (desired.equals(applied)) {
       return;
     }
-    for (Region region : wanted.regions()) {
+    for (Region region : desired.regions()) {
       if (region.isRemoved()) {
-        removals.add(region);
+        removalMarkers.add(region);
       }
     }
-    for (Region before : applied.regions()) {
+    for (Region previous : applied.regions()) {
       // Record a replaced Kafka user as removed, so that a restore does not readmit it.
-      if (wanted.regions().stream().noneMatch(now -> now.principal().equals(before.principal()))) {
-        removals.add(before);
+      if (desired.regions().stream()
+          .noneMatch(current -> current.principal().equals(previous.principal()))) {
+        removalMarkers.add(previous);
       }
     }
     if (admin.isPresent()) {
       // Revoke all agent users that the journal does not list. Kafka may have such users after a
       // restore.
-      Set<String> revoked = new HashSet<>(admin.get().agents());
-      wanted.regions().forEach(region -> revoked.remove(region.principal()));
-      removals.read().forEach(region -> revoked.add(region.principal()));
+      Set<String> revoked = new HashSet<>(admin.get().agentPrincipals());
+      desired.regions().forEach(region -> revoked.remove(region.principal()));
+      removalMarkers.read().forEach(region -> revoked.add(region.principal()));
       admin.get().revoke(revoked::contains);
-      Map<RegionId, String> users = new TreeMap<>(wanted.users());
+      Map<RegionId, String> users = new TreeMap<>(desired.users());
       users.values().removeAll(revoked);
       provision(users.keySet(), users);
     }
-    applied = wanted;
+    applied = desired;
   }
 
-  private static DesiredAccess wanted(ClusterState state) {
+  private static DesiredAccess desiredAccess(ClusterState state) {
     List<Region> regions = List.copyOf(state.all(Region.class, Region.KIND));
     return new DesiredAccess(
         regions,
@@ -222,52 +225,52 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
   @Override
   public int lowestGeneration() {
     return admin.isPresent()
-        ? Math.toIntExact(Duration.between(EPOCH, runtime.instant()).toSeconds())
+        ? Math.toIntExact(Duration.between(GENERATION_EPOCH, runtime.instant()).toSeconds())
         : 1;
   }
 
   @Override
   public CompletionStage<Void> create(Region region) {
-    return later(
+    return runAsync(
             () -> {
-              if (!view.regions().contains(region.region())) {
-                createNow(region);
+              if (!replica.regions().contains(region.region())) {
+                provisionRegion(region);
               }
               return region;
             })
         .thenAccept(created -> {});
   }
 
-  private void createNow(Region region) throws IOException, InterruptedException {
-    List<RegionId> one = List.of(region.region());
+  private void provisionRegion(Region region) throws IOException, InterruptedException {
+    List<RegionId> regionIds = List.of(region.region());
     if (admin.isPresent() && region.generation() > 1) {
       // Old topics may be left over from a removal that was interrupted.
-      admin.get().deleteTopics(one);
+      admin.get().deleteTopics(regionIds);
     }
     try {
-      provision(one, Map.of(region.region(), region.principal()));
+      provision(regionIds, Map.of(region.region(), region.principal()));
     } catch (AuthorizationException e) {
       throw RefusedException.conflict(
           "region",
           "the coordinator may not create topics; first run: %s --regions %s --replication-factor %d%s"
               .formatted(
-                  initKafka(),
+                  initKafkaCommand(),
                   region.region(),
-                  replicas,
+                  replicationFactor,
                   region.generation() > 1 ? " --user " + region.principal() : ""));
     }
   }
 
-  private String initKafka() {
+  private String initKafkaCommand() {
     return "sealift init kafka --bootstrap-servers %s --admin-config FILE"
-        .formatted(own.settings().bootstrapServers());
+        .formatted(clients.settings().bootstrapServers());
   }
 
   @Override
   public CompletionStage<Void> updateAccess() {
-    return later(
+    return runAsync(
             () -> {
-              apply();
+              reconcile();
               return applied;
             })
         .thenAccept(done -> {});
@@ -275,23 +278,23 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
 
   @Override
   public CompletionStage<Optional<String>> delete(Region region) {
-    return later(
+    return runAsync(
         () -> {
-          apply();
+          reconcile();
           if (admin.isEmpty()) {
-            return own.settings().hasTls()
-                ? Optional.of("%s --remove %s".formatted(initKafka(), region.region()))
+            return clients.settings().hasTls()
+                ? Optional.of("%s --remove %s".formatted(initKafkaCommand(), region.region()))
                 : Optional.empty();
           }
-          runtime.sleep(UNREAD);
-          if (!view.regions().contains(region.region())) {
+          runtime.sleep(TOPIC_DELETION_DELAY);
+          if (!replica.regions().contains(region.region())) {
             admin.get().deleteTopics(List.of(region.region()));
           }
           return Optional.empty();
         });
   }
 
-  private <T> CompletionStage<T> later(AdminCall<T> change) {
+  private <T> CompletionStage<T> runAsync(AdminCall<T> change) {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
@@ -303,11 +306,11 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
             throw RefusedException.unavailable("coordinator", "is stopping");
           }
         },
-        work -> thread.once(work::run));
+        work -> worker.execute(work::run));
   }
 
   @Override
   public void close() {
-    thread.close();
+    worker.close();
   }
 }

@@ -26,34 +26,35 @@ final class ProducerAclReconciler {
    * How often topics and ACLs are provisioned even without a change, to recreate an account's event
    * topic that someone has deleted. The engine stalls while it cannot write to that topic.
    */
-  private static final Duration RECHECK = Duration.ofSeconds(30);
+  private static final Duration REPROVISION_INTERVAL = Duration.ofSeconds(30);
 
   private final KafkaAdministration admin;
-  private final short replicas;
+  private final short replicationFactor;
   private Optional<AccountKafkaAccess> applied = Optional.empty();
   private Instant appliedAt = Instant.EPOCH;
 
-  ProducerAclReconciler(KafkaAdministration admin, short replicas) {
+  ProducerAclReconciler(KafkaAdministration admin, short replicationFactor) {
     this.admin = admin;
-    this.replicas = replicas;
+    this.replicationFactor = replicationFactor;
   }
 
-  void createTopics(AccountKafkaAccess producers) throws IOException, InterruptedException {
-    admin.provision(producers.withoutUsers(), replicas);
+  void createTopics(AccountKafkaAccess access) throws IOException, InterruptedException {
+    admin.provision(access.withoutUsers(), replicationFactor);
   }
 
-  void follow(ClusterStateReplica view, Instant now) throws IOException, InterruptedException {
-    AccountKafkaAccess wanted = view.read(state -> wanted(state, now));
+  void reconcile(ClusterStateReplica replica, Instant now)
+      throws IOException, InterruptedException {
+    AccountKafkaAccess access = replica.read(state -> desiredAccess(state, now));
     boolean isDue =
-        !wanted.accounts().isEmpty()
-            && Duration.between(appliedAt, now).abs().compareTo(RECHECK) > 0;
-    if (view.incomplete().isEmpty() && (isDue || !applied.equals(Optional.of(wanted)))) {
+        !access.accounts().isEmpty()
+            && Duration.between(appliedAt, now).abs().compareTo(REPROVISION_INTERVAL) > 0;
+    if (replica.incomplete().isEmpty() && (isDue || !applied.equals(Optional.of(access)))) {
       applied = Optional.empty();
       // Revoke the ACLs of all producers without a valid access key. This also covers keys dropped
       // by a restore or a rebuild.
-      admin.revoke(wanted::excludes);
-      admin.provision(wanted, replicas);
-      applied = Optional.of(wanted);
+      admin.revoke(access::excludes);
+      admin.provision(access, replicationFactor);
+      applied = Optional.of(access);
       appliedAt = now;
     }
   }
@@ -63,7 +64,7 @@ final class ProducerAclReconciler {
    * key of a producer. Keys from a restored backup are disabled until the restore is confirmed, so
    * they are left out too.
    */
-  static AccountKafkaAccess wanted(ClusterState state, Instant now) {
+  static AccountKafkaAccess desiredAccess(ClusterState state, Instant now) {
     Map<String, AccountId> users = new HashMap<>();
     Map<String, String> ownTopics = new HashMap<>();
     for (AccountId account : state.accessKeys().withProducers()) {
@@ -75,7 +76,7 @@ final class ProducerAclReconciler {
                   ownTopics.put(
                       Principals.producer(key.id()), Topics.jobEvents(account, key.id())));
       keys.stream()
-          .filter(key -> key.produces() && key.enabled())
+          .filter(key -> key.isKafkaProducer() && key.enabled())
           .filter(key -> now.isBefore(key.expiresAt().orElse(Instant.MAX)))
           .forEach(key -> users.put(Principals.producer(key.id()), account));
     }

@@ -19,17 +19,17 @@ import java.util.stream.Stream;
  * directory.
  */
 public record RegionRemovalMarkers(Path directory) {
-  private static final Pattern NAME = Pattern.compile("([a-z0-9-]+)\\.(\\d{1,10})");
+  private static final Pattern FILE_NAME = Pattern.compile("([a-z0-9-]+)\\.(\\d{1,10})");
 
   public List<Region> read() throws IOException {
     return Directories.list(directory).stream()
-        .map(file -> NAME.matcher(String.valueOf(file.getFileName())))
+        .map(file -> FILE_NAME.matcher(String.valueOf(file.getFileName())))
         .filter(Matcher::matches)
         .map(
-            name ->
+            matcher ->
                 new Region(
-                    new RegionId(name.group(1)),
-                    Integer.parseInt(name.group(2)),
+                    new RegionId(matcher.group(1)),
+                    Integer.parseInt(matcher.group(2)),
                     Region.Status.REMOVED,
                     Optional.empty()))
         .toList();

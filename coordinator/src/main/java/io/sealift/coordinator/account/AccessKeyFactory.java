@@ -15,12 +15,12 @@ public record AccessKeyFactory(SecretSealer sealer, IdSource ids) {
   public record GeneratedKey(AccessKey key, String sealedSecret) {}
 
   public GeneratedKey createFor(String account) {
-    return sealed(AccessKey.random(ids, account));
+    return seal(AccessKey.random(ids, account));
   }
 
   /** Creates an access key with a given secret, which a joining machine has generated itself. */
   public GeneratedKey create(String secret) {
-    return sealed(new AccessKey(AccessKey.random(ids).id(), secret));
+    return seal(new AccessKey(AccessKey.random(ids).id(), secret));
   }
 
   /** Whether the stored key has this secret. Compares in constant time. */
@@ -28,13 +28,14 @@ public record AccessKeyFactory(SecretSealer sealer, IdSource ids) {
     return sealer
         .unseal(key.id(), key.sealedSecret())
         .filter(
-            own ->
+            storedSecret ->
                 MessageDigest.isEqual(
-                    own.getBytes(StandardCharsets.UTF_8), secret.getBytes(StandardCharsets.UTF_8)))
+                    storedSecret.getBytes(StandardCharsets.UTF_8),
+                    secret.getBytes(StandardCharsets.UTF_8)))
         .isPresent();
   }
 
-  private GeneratedKey sealed(AccessKey key) {
+  private GeneratedKey seal(AccessKey key) {
     return new GeneratedKey(key, sealer.seal(key.id(), key.secret()));
   }
 }

@@ -46,7 +46,7 @@ public final class AccessKeyRestrictions {
    * The API actions allowed to an access key with the {@code pull} scope. Actions that return lists
    * must filter by {@link CallerIdentity#covers}.
    */
-  private static final Set<String> PULL =
+  private static final Set<String> PULL_ACTIONS =
       Set.of(
           AccountApi.CREATE_SESSION.toString(),
           AccountApi.GET_SESSION.toString(),
@@ -71,7 +71,7 @@ public final class AccessKeyRestrictions {
           "ecs:DescribeImages",
           "ecs:DescribeImageFromFamily");
 
-  private static final Set<String> PUSH =
+  private static final Set<String> PUSH_ACTIONS =
       Set.of(
           TransferApi.CREATE_IMPORT.toString(),
           TransferApi.CHECK_IMPORT.toString(),
@@ -90,7 +90,7 @@ public final class AccessKeyRestrictions {
    * {@code login}, {@code status} and {@code image import} need. Listing images is excluded,
    * because a thief of the key could use the listed digests to start bogus imports.
    */
-  private static final Set<String> SEED =
+  private static final Set<String> SEED_ACTIONS =
       Set.of(
           AccountApi.GET_SESSION.toString(),
           RegionApi.LIST_REGIONS.toString(),
@@ -108,7 +108,7 @@ public final class AccessKeyRestrictions {
    * The API actions allowed to an access key with the {@code copy} scope. None of them returns a
    * ticket or a data key. {@link CopyKeyRestrictions} checks the objects of these requests.
    */
-  private static final Set<String> COPY =
+  private static final Set<String> COPY_ACTIONS =
       Set.of(
           AccountApi.GET_SESSION.toString(),
           AccountApi.CREATE_TOKEN.toString(),
@@ -137,7 +137,7 @@ public final class AccessKeyRestrictions {
    * The actions that an administrator may perform for another account. None of them reads or
    * imports a disk, gives access to one, or disables a key.
    */
-  private static final Set<String> FOR_OWNER =
+  private static final Set<String> IMPERSONATION_ACTIONS =
       Stream.of(
               ImageApi.LIST_IMAGES,
               ImageApi.GET_IMAGE,
@@ -156,10 +156,10 @@ public final class AccessKeyRestrictions {
    * The REST paths under which an administrator may perform any action on behalf of another
    * account.
    */
-  private static final Pattern PATHS_FOR_OWNER =
+  private static final Pattern IMPERSONATION_PATHS =
       Pattern.compile("[A-Z]+ /v1/(names|versions|lookup|jobs|operations)(/.*)?");
 
-  private static final Pattern ADMINISTRATIVE =
+  private static final Pattern ADMIN_COMMANDS =
       Pattern.compile("(region|account) .*|rebuild|confirm-restore");
 
   private static final String FIELD = "authorization";
@@ -168,7 +168,7 @@ public final class AccessKeyRestrictions {
 
   /** Whether an administrator may request this action for another account. */
   public static boolean allowsImpersonation(String action) {
-    return FOR_OWNER.contains(action) || PATHS_FOR_OWNER.matcher(action).matches();
+    return IMPERSONATION_ACTIONS.contains(action) || IMPERSONATION_PATHS.matcher(action).matches();
   }
 
   /**
@@ -178,7 +178,7 @@ public final class AccessKeyRestrictions {
    * @param owner the account that owns the affected resources
    */
   public static Remedy remedyFor(CallerIdentity caller, AccountId owner, Remedy remedy) {
-    if (caller.role() == AccountRole.ADMINISTRATOR || caller.equals(CallerIdentity.NOBODY)) {
+    if (caller.role() == AccountRole.ADMINISTRATOR || caller.equals(CallerIdentity.ANONYMOUS)) {
       return owner.equals(caller.account()) ? remedy : remedy.forAccount(owner);
     }
     String command = remedy.command();
@@ -186,11 +186,12 @@ public final class AccessKeyRestrictions {
         !Remedy.takesAccount(command)
             || (command.equals("image list") && !caller.onlySeeds())
             || (caller.scope().isEmpty() && (caller.mayChange() || command.endsWith(" list")));
-    String who =
-        ADMINISTRATIVE.matcher(command).matches() ? "an administrator" : mayRun ? "" : "the owner";
-    return who.isEmpty()
+    String whomToAsk =
+        ADMIN_COMMANDS.matcher(command).matches() ? "an administrator" : mayRun ? "" : "the owner";
+    return whomToAsk.isEmpty()
         ? remedy
-        : new Remedy("%s (ask %s)".formatted(remedy.purpose(), who), command, remedy.arguments());
+        : new Remedy(
+            "%s (ask %s)".formatted(remedy.purpose(), whomToAsk), command, remedy.arguments());
   }
 
   /**
@@ -204,14 +205,14 @@ public final class AccessKeyRestrictions {
           FIELD,
           ReadableTime.utc(caller.expiresAt().orElseThrow()));
     }
-    require(
+    requireScope(
         caller,
         scope ->
             switch (scope.allow()) {
-              case PULL -> PULL.contains(action);
-              case PUSH -> PULL.contains(action) || PUSH.contains(action);
-              case SEED -> SEED.contains(action);
-              case COPY -> COPY.contains(action);
+              case PULL -> PULL_ACTIONS.contains(action);
+              case PUSH -> PULL_ACTIONS.contains(action) || PUSH_ACTIONS.contains(action);
+              case SEED -> SEED_ACTIONS.contains(action);
+              case COPY -> COPY_ACTIONS.contains(action);
             });
   }
 
@@ -219,26 +220,27 @@ public final class AccessKeyRestrictions {
    * Checks that the resources in the request's path are within the access key's scope. A resource
    * outside the scope is reported as not found.
    */
-  static void requireObjects(ClusterState state, CallerIdentity caller, Map<String, String> path) {
+  static void requireResourcesInScope(
+      ClusterState state, CallerIdentity caller, Map<String, String> pathParameters) {
     Optional<SeedKeyRestrictions> seedKey =
         SeedKeyRestrictions.of(state, caller.account(), caller.scope());
-    Predicate<Image> isOwnImage =
-        image -> seedKey.map(key -> key.sees(image)).orElseGet(() -> caller.covers(image));
-    Predicate<CopyJob> isOwnJob =
+    Predicate<Image> isImageInScope =
+        image -> seedKey.map(key -> key.canSee(image)).orElseGet(() -> caller.covers(image));
+    Predicate<CopyJob> isJobInScope =
         job ->
             seedKey
-                .map(key -> key.sees(job))
+                .map(key -> key.canSee(job))
                 .or(
                     () ->
                         CopyKeyRestrictions.of(state, caller.accessKeyId())
-                            .map(key -> key.sees(job)))
+                            .map(key -> key.canSee(job)))
                 .orElseGet(() -> isImportOf(state, caller, job));
-    path.forEach(
+    pathParameters.forEach(
         (field, id) -> {
           boolean isCovered =
               switch (field) {
-                case "imageId" -> state.image(id).filter(isOwnImage).isPresent();
-                case "jobId" -> state.job(id).filter(isOwnJob).isPresent();
+                case "imageId" -> state.image(id).filter(isImageInScope).isPresent();
+                case "jobId" -> state.job(id).filter(isJobInScope).isPresent();
                 case "keyId" ->
                     state
                         .key(id)
@@ -279,7 +281,7 @@ public final class AccessKeyRestrictions {
    * @throws RefusedException with {@code OUT_OF_SCOPE} otherwise
    */
   public static void requireRegion(CallerIdentity caller, String region) {
-    require(caller, scope -> scope.covers(region));
+    requireScope(caller, scope -> scope.covers(region));
   }
 
   /**
@@ -303,7 +305,7 @@ public final class AccessKeyRestrictions {
           "%s, but the image's name is \"%s\""
               .formatted(caller.scope().get().describe(), request.name()));
     }
-    require(
+    requireScope(
         caller, scope -> request.baseId().flatMap(state::image).map(caller::covers).orElse(true));
   }
 
@@ -322,7 +324,7 @@ public final class AccessKeyRestrictions {
     }
   }
 
-  private static void require(CallerIdentity caller, Predicate<AccessScope> allows) {
+  private static void requireScope(CallerIdentity caller, Predicate<AccessScope> allows) {
     if (caller.scope().filter(allows.negate()).isPresent()) {
       throw new RefusedException(
           RefusalReason.OUT_OF_SCOPE, FIELD, caller.scope().get().describe());

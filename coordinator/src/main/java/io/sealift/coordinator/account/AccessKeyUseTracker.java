@@ -26,29 +26,29 @@ public final class AccessKeyUseTracker {
    * How often {@link #flush} should be called. A crash loses the last-use times collected since the
    * previous call.
    */
-  public static final Duration INTERVAL = Duration.ofSeconds(30);
+  public static final Duration FLUSH_INTERVAL = Duration.ofSeconds(30);
 
-  private static final int KEYS_AT_ONCE = 1_000;
+  private static final int BATCH_SIZE = 1_000;
 
-  private final Map<String, Instant> unrecorded = new ConcurrentHashMap<>();
+  private final Map<String, Instant> unsavedUses = new ConcurrentHashMap<>();
 
-  void used(CallerIdentity caller, Instant now) {
-    unrecorded.put(caller.accessKeyId(), now.truncatedTo(ChronoUnit.SECONDS));
+  void recordUse(CallerIdentity caller, Instant now) {
+    unsavedUses.put(caller.accessKeyId(), now.truncatedTo(ChronoUnit.SECONDS));
   }
 
   /**
    * Records the access keys that an agent reports as used by hosts at its site. Ignores other
    * messages.
    */
-  public void onAgentMessage(ClusterStateReplica view, AgentMessage message, Instant at) {
+  public void onAgentMessage(ClusterStateReplica replica, AgentMessage message, Instant at) {
     if (message instanceof AgentMessage.ViewApplied report) {
       report.usedAccessKeys().stream()
-          .filter(id -> view.read(state -> worksIn(state, id, report.region())))
-          .forEach(id -> unrecorded.put(id, at.truncatedTo(ChronoUnit.SECONDS)));
+          .filter(id -> replica.read(state -> canReadInRegion(state, id, report.region())))
+          .forEach(id -> unsavedUses.put(id, at.truncatedTo(ChronoUnit.SECONDS)));
     }
   }
 
-  private static boolean worksIn(ClusterState state, String accessKeyId, RegionId region) {
+  private static boolean canReadInRegion(ClusterState state, String accessKeyId, RegionId region) {
     return state.accessKeys().ownerOf(accessKeyId).flatMap(state::account).stream()
         .flatMap(account -> account.accessKeys().stream())
         .anyMatch(key -> key.id().equals(accessKeyId) && key.readsIn(region));
@@ -58,8 +58,8 @@ public final class AccessKeyUseTracker {
    * Returns when the access key was last used, or empty if never. Not every use is recorded, so the
    * result can be up to {@link AccessKeyUse#PRECISION} too early.
    */
-  public Optional<Instant> of(ClusterState state, String accessKeyId) {
-    return Optional.ofNullable(unrecorded.get(accessKeyId))
+  public Optional<Instant> lastUsedAt(ClusterState state, String accessKeyId) {
+    return Optional.ofNullable(unsavedUses.get(accessKeyId))
         .filter(at -> state.accessKeys().isNewUse(accessKeyId, at))
         .or(() -> AccessKeyUse.last(state, accessKeyId));
   }
@@ -68,22 +68,22 @@ public final class AccessKeyUseTracker {
    * Sends the unsaved last-use times of access keys to the engine. If that fails, the next call
    * retries.
    */
-  public void flush(ClusterStateReplica view, CommandSender sender) {
-    view.visit(
+  public void flush(ClusterStateReplica replica, CommandSender sender) {
+    replica.visit(
         state ->
-            unrecorded
+            unsavedUses
                 .entrySet()
                 .removeIf(use -> !state.accessKeys().isNewUse(use.getKey(), use.getValue())));
-    Map<String, Instant> news =
-        unrecorded.entrySet().stream()
-            .limit(KEYS_AT_ONCE)
+    Map<String, Instant> batch =
+        unsavedUses.entrySet().stream()
+            .limit(BATCH_SIZE)
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-    if (!news.isEmpty()) {
+    if (!batch.isEmpty()) {
       var unused =
           sender.send(
               Account.FIRST_ADMINISTRATOR,
-              new TraceParentFactory().begin(),
-              new AccountCommand.RecordKeyUses(news));
+              new TraceParentFactory().newTrace(),
+              new AccountCommand.RecordKeyUses(batch));
     }
   }
 }

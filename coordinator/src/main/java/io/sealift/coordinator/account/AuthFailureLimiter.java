@@ -19,34 +19,34 @@ import org.slf4j.LoggerFactory;
  */
 public final class AuthFailureLimiter {
   private static final Logger LOGGER = LoggerFactory.getLogger(AuthFailureLimiter.class);
-  private static final int USUAL = 100;
+  private static final int DEFAULT_MAX_FAILURES = 100;
   private static final int MAX_ADDRESSES = 10_000;
   private static final long MINUTE_SECONDS = 60;
   // Once MAX_ADDRESSES addresses are tracked, all further addresses share this map key.
-  private static final String OTHERS = "others";
+  private static final String OVERFLOW_KEY = "others";
 
-  private final int most;
-  private final Counter refusals;
-  private final Counter throttled;
-  private final Map<String, Integer> counts = new HashMap<>();
-  private long minute;
+  private final int maxFailures;
+  private final Counter refusalCounter;
+  private final Counter throttledCounter;
+  private final Map<String, Integer> failuresByAddress = new HashMap<>();
+  private long windowMinute;
 
-  public AuthFailureLimiter(int most, MeterRegistry meters) {
-    this.most = most;
-    this.refusals = meters.counter(ApiMetricNames.AUTHENTICATION_REFUSALS);
-    this.throttled = meters.counter(ApiMetricNames.ADDRESSES_THROTTLED);
+  public AuthFailureLimiter(int maxFailures, MeterRegistry meters) {
+    this.maxFailures = maxFailures;
+    this.refusalCounter = meters.counter(ApiMetricNames.AUTHENTICATION_REFUSALS);
+    this.throttledCounter = meters.counter(ApiMetricNames.ADDRESSES_THROTTLED);
   }
 
   public static AuthFailureLimiter withDefaultLimit(MeterRegistry meters) {
-    return new AuthFailureLimiter(USUAL, meters);
+    return new AuthFailureLimiter(DEFAULT_MAX_FAILURES, meters);
   }
 
   /**
    * Counts a failed authentication, and returns the exception to throw: {@code refusal} itself, or
    * {@code TOO_MANY_REQUESTS} if the address is over its limit.
    */
-  public RefusedException counted(RefusedException refusal, String address, Instant now) {
-    return count(address, now)
+  public RefusedException recordRefusal(RefusedException refusal, String address, Instant now) {
+    return recordFailure(address, now)
         ? refusal
         : new RefusedException(
             RefusalReason.TOO_MANY_REQUESTS,
@@ -55,25 +55,26 @@ public final class AuthFailureLimiter {
   }
 
   /** Counts a failed authentication. Returns whether the address is still within its limit. */
-  public boolean count(String address, Instant now) {
+  public boolean recordFailure(String address, Instant now) {
     int count = increment(address, Math.floorDiv(now.getEpochSecond(), MINUTE_SECONDS));
-    refusals.increment();
-    if (count == most + 1) {
-      throttled.increment();
+    refusalCounter.increment();
+    if (count == maxFailures + 1) {
+      throttledCounter.increment();
       LOGGER
           .atWarn()
           .addKeyValue("address", address)
           .log("many requests from one address failed authentication");
     }
-    return count <= most;
+    return count <= maxFailures;
   }
 
-  private synchronized int increment(String address, long present) {
-    if (minute != present) {
-      minute = present;
-      counts.clear();
+  private synchronized int increment(String address, long currentMinute) {
+    if (windowMinute != currentMinute) {
+      windowMinute = currentMinute;
+      failuresByAddress.clear();
     }
-    boolean hasRoom = counts.size() < MAX_ADDRESSES || counts.containsKey(address);
-    return counts.merge(hasRoom ? address : OTHERS, 1, Integer::sum);
+    boolean hasRoom =
+        failuresByAddress.size() < MAX_ADDRESSES || failuresByAddress.containsKey(address);
+    return failuresByAddress.merge(hasRoom ? address : OVERFLOW_KEY, 1, Integer::sum);
   }
 }

@@ -37,9 +37,9 @@ import java.util.regex.Pattern;
  */
 public final class Authenticator {
   /** The largest accepted difference between a request's date and this server's clock. */
-  public static final Duration WINDOW = Duration.ofMinutes(15);
+  public static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(15);
 
-  private static final Set<String> MUST_BE_SIGNED =
+  private static final Set<String> REQUIRED_SIGNED_HEADERS =
       Set.of("host", "x-acs-date", "x-acs-signature-nonce", "x-acs-content-sha256");
   private static final String AUTHORIZATION = "authorization";
   private static final String SIGNED_HEADERS = "SignedHeaders";
@@ -48,14 +48,14 @@ public final class Authenticator {
   private static final int SHA256_DIGITS = 64;
   private static final int MAX_SIGNED_HEADERS = 32;
 
-  private final ClusterStateReplica view;
+  private final ClusterStateReplica replica;
   private final CredentialLookup credentials;
   private final TokenAuthenticator tokens;
   private final SessionAuthenticator sessions;
   private final NonceCache nonces;
-  private final NonceLog log;
-  private final AuthFailureLimiter refusals;
-  private final AccessKeyUseTracker lastUses;
+  private final NonceLog nonceLog;
+  private final AuthFailureLimiter failureLimiter;
+  private final AccessKeyUseTracker keyUses;
 
   /** Whether repeating the request would change something. */
   public enum ReplayEffect {
@@ -64,54 +64,57 @@ public final class Authenticator {
   }
 
   public Authenticator(
-      ClusterStateReplica view,
+      ClusterStateReplica replica,
       SecretSealer sealer,
       NonceCache nonces,
-      NonceLog log,
-      AuthFailureLimiter refusals,
-      AccessKeyUseTracker lastUses) {
-    this.lastUses = lastUses;
-    this.refusals = refusals;
-    this.view = view;
+      NonceLog nonceLog,
+      AuthFailureLimiter failureLimiter,
+      AccessKeyUseTracker keyUses) {
+    this.keyUses = keyUses;
+    this.failureLimiter = failureLimiter;
+    this.replica = replica;
     this.credentials = new CredentialLookup(sealer);
-    this.tokens = new TokenAuthenticator(view, credentials);
-    this.sessions = new SessionAuthenticator(view, credentials, nonces, log);
+    this.tokens = new TokenAuthenticator(replica, credentials);
+    this.sessions = new SessionAuthenticator(replica, credentials, nonces, nonceLog);
     this.nonces = nonces;
-    this.log = log;
+    this.nonceLog = nonceLog;
   }
 
   /**
    * Verifies the signature over a request's method, URL and headers. The caller must leave out
    * headers that were sent more than once.
    *
-   * @param alsoSigned the headers that must be signed in addition to the usual ones
+   * @param extraRequiredHeaders the headers that must be signed in addition to the usual ones
    * @throws RefusedException with {@code MALFORMED_SIGNATURE}, {@code UNKNOWN_ACCESS_KEY}, {@code
    *     WRONG_SIGNATURE}, {@code DISABLED_ACCESS_KEY}, {@code SUSPENDED_ACCESS_KEY}, {@code
    *     OUT_OF_TIME}, {@code NONCE_USED} for a replay, or {@code TOO_MANY_REQUESTS} if the nonce
    *     cache is full
    */
   public AuthenticationResult authenticate(
-      SignedRequest head, Set<String> alsoSigned, Instant now) {
+      SignedRequest request, Set<String> extraRequiredHeaders, Instant now) {
     Authorization authorization;
     try {
-      authorization = Acs3Signature.parse(header(head, AUTHORIZATION));
+      authorization = Acs3Signature.parse(header(request, AUTHORIZATION));
     } catch (IllegalArgumentException e) {
       throw malformed(
           AUTHORIZATION,
           "must be %s with Credential, SignedHeaders and Signature"
               .formatted(Acs3Signature.ALGORITHM));
     }
-    Set<String> required = new TreeSet<>(MUST_BE_SIGNED);
-    required.addAll(alsoSigned);
-    requireComplete(head, authorization.signedHeaders(), required);
-    Credential credential = credentials.read(view, authorization.accessKeyId());
-    String canonical = Acs3Signature.canonicalRequest(head, authorization.signedHeaders());
-    boolean matches =
-        Acs3Signature.matches(credential.secret(), canonical, authorization.signature());
-    SignatureInfo signed =
+    Set<String> requiredHeaders = new TreeSet<>(REQUIRED_SIGNED_HEADERS);
+    requiredHeaders.addAll(extraRequiredHeaders);
+    requireValidSignedHeaders(request, authorization.signedHeaders(), requiredHeaders);
+    Credential credential = credentials.read(replica, authorization.accessKeyId());
+    String canonicalRequest =
+        Acs3Signature.canonicalRequest(request, authorization.signedHeaders());
+    boolean signatureMatches =
+        Acs3Signature.matches(credential.secret(), canonicalRequest, authorization.signature());
+    SignatureInfo signatureInfo =
         new SignatureInfo(
-            authorization.accessKeyId(), header(head, NONCE_HEADER), dateOf(head).orElseThrow());
-    return judge(credential, matches, signed, now);
+            authorization.accessKeyId(),
+            header(request, NONCE_HEADER),
+            dateOf(request).orElseThrow());
+    return completeAuthentication(credential, signatureMatches, signatureInfo, now);
   }
 
   /**
@@ -121,13 +124,13 @@ public final class Authenticator {
    * @throws RefusedException with the reasons of {@link #authenticate(SignedRequest, Set, Instant)}
    */
   public AuthenticationResult authenticate(
-      SignatureInfo signed, Set<String> stringsToSign, String signature, Instant now) {
-    if (!NONCE.matcher(signed.nonce()).matches()) {
+      SignatureInfo signatureInfo, Set<String> stringsToSign, String signature, Instant now) {
+    if (!NONCE.matcher(signatureInfo.nonce()).matches()) {
       throw malformed("SignatureNonce", "must be 1 to 128 visible ASCII characters");
     }
-    Credential credential = credentials.read(view, signed.accessKeyId());
-    boolean matches = RpcSignature.matches(credential.secret(), stringsToSign, signature);
-    return judge(credential, matches, signed, now);
+    Credential credential = credentials.read(replica, signatureInfo.accessKeyId());
+    boolean signatureMatches = RpcSignature.matches(credential.secret(), stringsToSign, signature);
+    return completeAuthentication(credential, signatureMatches, signatureInfo, now);
   }
 
   /**
@@ -137,23 +140,23 @@ public final class Authenticator {
    * @throws RefusedException with {@code UNAVAILABLE} if the view is outdated
    */
   public void requireCurrent() {
-    Optional<String> problem = view.outdated();
+    Optional<String> problem = replica.outdated();
     if (problem.isPresent()) {
       throw RefusedException.unavailable("coordinator", problem.get());
     }
   }
 
-  private AuthenticationResult judge(
-      Credential credential, boolean matches, SignatureInfo signed, Instant now) {
-    CallerIdentity identity = credential.require(matches, AUTHORIZATION);
-    if (Duration.between(signed.date(), now).abs().compareTo(WINDOW) > 0) {
-      throw outOfTime(now);
+  private AuthenticationResult completeAuthentication(
+      Credential credential, boolean signatureMatches, SignatureInfo signatureInfo, Instant now) {
+    CallerIdentity identity = credential.requireIdentity(signatureMatches, AUTHORIZATION);
+    if (Duration.between(signatureInfo.date(), now).abs().compareTo(MAX_CLOCK_SKEW) > 0) {
+      throw outOfTimeRefusal(now);
     }
-    Instant expires = signed.date().plus(WINDOW);
-    return switch (nonces.use(signed.accessKeyId(), signed.nonce(), expires, now)) {
-      case FRESH -> new AuthenticationResult(identity, Optional.of(signed));
+    Instant expires = signatureInfo.date().plus(MAX_CLOCK_SKEW);
+    return switch (nonces.use(signatureInfo.accessKeyId(), signatureInfo.nonce(), expires, now)) {
+      case FRESH -> new AuthenticationResult(identity, Optional.of(signatureInfo));
       case USED -> throw new RefusedException(RefusalReason.NONCE_USED, NONCE_HEADER);
-      case FORGOTTEN -> throw outOfTime(now);
+      case FORGOTTEN -> throw outOfTimeRefusal(now);
       case FULL ->
           throw new RefusedException(
               RefusalReason.TOO_MANY_REQUESTS,
@@ -170,16 +173,17 @@ public final class Authenticator {
    */
   public CompletionStage<AuthenticationResult> checkReplay(
       AuthenticationResult authentication, ReplayEffect effect) {
-    if (authentication.signed().isEmpty()) {
+    if (authentication.signatureInfo().isEmpty()) {
       return CompletableFuture.completedFuture(authentication);
     }
-    SignatureInfo signed = authentication.signed().get();
-    Instant expires = signed.date().plus(WINDOW);
+    SignatureInfo signatureInfo = authentication.signatureInfo().get();
+    Instant expires = signatureInfo.date().plus(MAX_CLOCK_SKEW);
     if (effect == ReplayEffect.NONE) {
-      log.announce(signed.accessKeyId(), signed.nonce(), expires);
+      nonceLog.announce(signatureInfo.accessKeyId(), signatureInfo.nonce(), expires);
       return CompletableFuture.completedFuture(authentication);
     }
-    return log.claim(signed.accessKeyId(), signed.nonce(), expires)
+    return nonceLog
+        .claim(signatureInfo.accessKeyId(), signatureInfo.nonce(), expires)
         .thenApply(
             isFirst -> {
               if (!isFirst) {
@@ -190,9 +194,9 @@ public final class Authenticator {
   }
 
   /** Returns the access key id that an {@code Authorization} header claims, or an empty text. */
-  public static String claimedKey(String authorization) {
+  public static String claimedKeyId(String authorization) {
     if (TokenAuthenticator.isToken(authorization)) {
-      return TokenAuthenticator.claimedKey(authorization);
+      return TokenAuthenticator.claimedKeyId(authorization);
     }
     try {
       return Acs3Signature.parse(authorization).accessKeyId();
@@ -207,24 +211,25 @@ public final class Authenticator {
    * @throws RefusedException with {@code EXPIRED_ACCESS_KEY} or {@code OUT_OF_SCOPE}
    */
   public void authorize(CallerIdentity caller, String action, Instant now) {
-    lastUses.used(caller, now);
+    keyUses.recordUse(caller, now);
     AccessKeyRestrictions.requireAction(caller, action, now);
   }
 
   /**
    * Checks that the scope of the caller's access key covers the objects named in a request's URL.
    *
-   * @param path the URL's path parameters, by name
+   * @param pathParameters the URL's path parameters, by name
    * @throws RefusedException with {@code NOT_FOUND} for an object outside the scope
    */
-  public void authorize(CallerIdentity caller, Map<String, String> path) {
+  public void authorize(CallerIdentity caller, Map<String, String> pathParameters) {
     if (caller.scope().isPresent()) {
-      view.visit(state -> AccessKeyRestrictions.requireObjects(state, caller, path));
+      replica.visit(
+          state -> AccessKeyRestrictions.requireResourcesInScope(state, caller, pathParameters));
     }
   }
 
-  public AccessKeyUseTracker lastUses() {
-    return lastUses;
+  public AccessKeyUseTracker keyUses() {
+    return keyUses;
   }
 
   /**
@@ -232,16 +237,16 @@ public final class Authenticator {
    * signatures of a fresh challenge, which need neither a date nor a nonce.
    */
   public Optional<CallerIdentity> identify(String accessKeyId, Predicate<String> isSignedWith) {
-    Credential credential = credentials.read(view, accessKeyId);
+    Credential credential = credentials.read(replica, accessKeyId);
     return isSignedWith.test(credential.secret()) ? credential.identity() : Optional.empty();
   }
 
   public boolean isEnabled(String accessKeyId) {
-    return view.read(state -> credentials.find(state, accessKeyId)).status() == Status.ENABLED;
+    return replica.read(state -> credentials.find(state, accessKeyId)).status() == Status.ENABLED;
   }
 
-  public AuthFailureLimiter refusals() {
-    return refusals;
+  public AuthFailureLimiter failureLimiter() {
+    return failureLimiter;
   }
 
   public TokenAuthenticator tokens() {
@@ -252,36 +257,37 @@ public final class Authenticator {
     return sessions;
   }
 
-  public boolean bodyMatches(SignedRequest head, byte[] body) {
-    return Hashes.sha256Hex(body).equals(head.headers().getOrDefault("x-acs-content-sha256", ""));
+  public boolean bodyMatches(SignedRequest request, byte[] body) {
+    return Hashes.sha256Hex(body)
+        .equals(request.headers().getOrDefault("x-acs-content-sha256", ""));
   }
 
-  private static void requireComplete(
-      SignedRequest head, List<String> signed, Set<String> required) {
-    TreeSet<String> names = new TreeSet<>(signed);
-    if (signed.size() > MAX_SIGNED_HEADERS || !List.copyOf(names).equals(signed)) {
+  private static void requireValidSignedHeaders(
+      SignedRequest request, List<String> signedHeaders, Set<String> requiredHeaders) {
+    TreeSet<String> names = new TreeSet<>(signedHeaders);
+    if (signedHeaders.size() > MAX_SIGNED_HEADERS || !List.copyOf(names).equals(signedHeaders)) {
       throw malformed(SIGNED_HEADERS, "must be at most 32 names in ascending order");
     }
-    for (String name : required) {
+    for (String name : requiredHeaders) {
       if (!names.contains(name)) {
         throw malformed(SIGNED_HEADERS, "must contain " + name);
       }
     }
-    if (!head.headers().keySet().containsAll(names)) {
+    if (!request.headers().keySet().containsAll(names)) {
       throw malformed(SIGNED_HEADERS, "every one must be in the request, once");
     }
-    if (dateOf(head).isEmpty()) {
-      throw malformed("x-acs-date", SignatureDateParser.FORM);
+    if (dateOf(request).isEmpty()) {
+      throw malformed("x-acs-date", SignatureDateParser.FORMAT_HINT);
     }
-    if (!NONCE.matcher(header(head, NONCE_HEADER)).matches()) {
+    if (!NONCE.matcher(header(request, NONCE_HEADER)).matches()) {
       throw malformed(NONCE_HEADER, "must be 1 to 128 visible ASCII characters");
     }
-    if (!Hex.hasDigits(header(head, "x-acs-content-sha256"), SHA256_DIGITS)) {
+    if (!Hex.hasDigits(header(request, "x-acs-content-sha256"), SHA256_DIGITS)) {
       throw malformed("x-acs-content-sha256", "must be 64 lower-case hexadecimal digits");
     }
   }
 
-  private static RefusedException outOfTime(Instant now) {
+  private static RefusedException outOfTimeRefusal(Instant now) {
     return new RefusedException(RefusalReason.OUT_OF_TIME, "x-acs-date", ReadableTime.utc(now));
   }
 
@@ -289,11 +295,11 @@ public final class Authenticator {
     return new RefusedException(RefusalReason.MALFORMED_SIGNATURE, field, text);
   }
 
-  private static Optional<Instant> dateOf(SignedRequest head) {
-    return SignatureDateParser.parse(header(head, "x-acs-date"));
+  private static Optional<Instant> dateOf(SignedRequest request) {
+    return SignatureDateParser.parse(header(request, "x-acs-date"));
   }
 
-  private static String header(SignedRequest head, String name) {
-    return head.headers().getOrDefault(name, "");
+  private static String header(SignedRequest request, String name) {
+    return request.headers().getOrDefault(name, "");
   }
 }

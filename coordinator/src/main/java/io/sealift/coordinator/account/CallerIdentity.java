@@ -28,7 +28,7 @@ public record CallerIdentity(
     Optional<AccessScope> scope,
     Optional<Instant> expiresAt) {
   /** The caller of endpoints that need no authentication. */
-  public static final CallerIdentity NOBODY =
+  public static final CallerIdentity ANONYMOUS =
       new CallerIdentity(
           new AccountId("nobody"),
           AccountRole.VIEWER,
@@ -67,15 +67,15 @@ public record CallerIdentity(
   }
 
   public boolean hasExpired(Instant now) {
-    return expiresAt.filter(end -> !now.isBefore(end)).isPresent();
+    return expiresAt.filter(expiry -> !now.isBefore(expiry)).isPresent();
   }
 
-  /** Returns {@code wanted}, capped at the time left until the caller's access key expires. */
-  public Duration limit(Duration wanted, Instant now) {
+  /** Returns {@code requested}, capped at the time left until the caller's access key expires. */
+  public Duration capToKeyExpiry(Duration requested, Instant now) {
     return expiresAt
-        .map(end -> Duration.between(now, end))
-        .filter(left -> left.compareTo(wanted) < 0)
-        .orElse(wanted);
+        .map(expiry -> Duration.between(now, expiry))
+        .filter(remaining -> remaining.compareTo(requested) < 0)
+        .orElse(requested);
   }
 
   /**

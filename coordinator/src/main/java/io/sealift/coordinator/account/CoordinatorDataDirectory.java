@@ -13,15 +13,15 @@ import java.util.function.Supplier;
 public record CoordinatorDataDirectory(Path directory) {
   private static final int MAX_BYTES = 4096;
 
-  public Path secrets() {
+  public Path secretsFile() {
     return directory.resolve("secrets.key");
   }
 
-  public Path administrator() {
+  public Path administratorFile() {
     return directory.resolve("administrator.env");
   }
 
-  public Path recovery() {
+  public Path recoveryFile() {
     return directory.resolve("recovery.json");
   }
 
@@ -49,7 +49,7 @@ public record CoordinatorDataDirectory(Path directory) {
   /**
    * Returns the coordinator's stored id. The first call creates one that differs from all others.
    */
-  public String ownId(IdSource ids) throws IOException {
+  public String readOrCreateId(IdSource ids) throws IOException {
     Path file = directory.resolve("coordinator.id");
     if (!Files.exists(file)) {
       AtomicFile.writePrivate(file, "coordinator-" + ids.next());
@@ -59,13 +59,13 @@ public record CoordinatorDataDirectory(Path directory) {
 
   /**
    * Reads a small secret file that only its owner may read. A missing file is first created
-   * atomically, with the text from {@code first}. The file is never replaced, so processes that
-   * start concurrently all read the same secret.
+   * atomically, with the text from {@code initialContent}. The file is never replaced, so processes
+   * that start concurrently all read the same secret.
    */
-  static String readOrCreate(Path path, Supplier<String> first) throws IOException {
+  static String readOrCreate(Path path, Supplier<String> initialContent) throws IOException {
     if (!Files.exists(path)) {
       Directories.create(path.toAbsolutePath().resolveSibling(""));
-      AtomicFile.createPrivate(path, first.get());
+      AtomicFile.createPrivate(path, initialContent.get());
     }
     if (Directories.isOpenToOthers(path)) {
       throw new IOException(

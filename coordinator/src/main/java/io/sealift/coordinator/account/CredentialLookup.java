@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CredentialLookup {
   private static final Logger LOGGER = LoggerFactory.getLogger(CredentialLookup.class);
-  private static final String NOBODY = "nobody";
+  private static final String DUMMY = "nobody";
 
   enum Status {
     ENABLED,
@@ -40,11 +40,11 @@ final class CredentialLookup {
      *
      * @param field the request field that the refusal names
      */
-    CallerIdentity require(boolean matches, String field) {
+    CallerIdentity requireIdentity(boolean signatureMatches, String field) {
       if (status == Status.UNKNOWN) {
         throw new RefusedException(RefusalReason.UNKNOWN_ACCESS_KEY, field);
       }
-      if (!matches) {
+      if (!signatureMatches) {
         throw new RefusedException(RefusalReason.WRONG_SIGNATURE, field);
       }
       return identity.orElseThrow(
@@ -60,12 +60,12 @@ final class CredentialLookup {
   }
 
   private final SecretSealer sealer;
-  private final SealedCredential nobody;
+  private final SealedCredential dummyCredential;
 
   CredentialLookup(SecretSealer sealer) {
     this.sealer = sealer;
-    this.nobody =
-        new SealedCredential(Optional.empty(), Status.UNKNOWN, NOBODY, sealer.seal(NOBODY, NOBODY));
+    this.dummyCredential =
+        new SealedCredential(Optional.empty(), Status.UNKNOWN, DUMMY, sealer.seal(DUMMY, DUMMY));
   }
 
   /**
@@ -78,19 +78,20 @@ final class CredentialLookup {
         .accessKeys()
         .ownerOf(accessKeyId)
         .flatMap(state::account)
-        .flatMap(account -> stored(state, account, accessKeyId))
-        .orElse(nobody);
+        .flatMap(account -> sealedCredential(state, account, accessKeyId))
+        .orElse(dummyCredential);
   }
 
-  private static Optional<SealedCredential> stored(
+  private static Optional<SealedCredential> sealedCredential(
       ClusterState state, Account account, String accessKeyId) {
     return account.accessKeys().stream()
         .filter(key -> key.id().equals(accessKeyId))
-        .map(key -> stored(state, account, key))
+        .map(key -> sealedCredential(state, account, key))
         .findFirst();
   }
 
-  private static SealedCredential stored(ClusterState state, Account account, StoredAccessKey key) {
+  private static SealedCredential sealedCredential(
+      ClusterState state, Account account, StoredAccessKey key) {
     if (key.enabled()) {
       return new SealedCredential(
           Optional.of(CallerIdentity.of(account, key)),
@@ -106,23 +107,23 @@ final class CredentialLookup {
         key.sealedSecret());
   }
 
-  Credential open(SealedCredential stored) {
-    Optional<String> secret = sealer.unseal(stored.accessKeyId(), stored.sealedSecret());
+  Credential unseal(SealedCredential sealed) {
+    Optional<String> secret = sealer.unseal(sealed.accessKeyId(), sealed.sealedSecret());
     if (secret.isEmpty()) {
       LOGGER
           .atError()
-          .addKeyValue("accessKeyId", stored.accessKeyId())
+          .addKeyValue("accessKeyId", sealed.accessKeyId())
           .log("access key was sealed under another key file");
-      return new Credential(Optional.empty(), Status.UNKNOWN, NOBODY);
+      return new Credential(Optional.empty(), Status.UNKNOWN, DUMMY);
     }
-    return new Credential(stored.identity(), stored.status(), secret.get());
+    return new Credential(sealed.identity(), sealed.status(), secret.get());
   }
 
   /**
    * Looks up an access key under the cluster state's lock, and decrypts its secret after releasing
    * the lock.
    */
-  Credential read(ClusterStateReplica view, String accessKeyId) {
-    return open(view.read(state -> find(state, accessKeyId)));
+  Credential read(ClusterStateReplica replica, String accessKeyId) {
+    return unseal(replica.read(state -> find(state, accessKeyId)));
   }
 }

@@ -26,14 +26,14 @@ public final class KafkaRecordAuthenticator implements CopyRequestAuthenticator 
   /** The largest accepted age of a record. */
   public static final Duration MAX_AGE = Duration.ofDays(1);
 
-  private static final Duration MAX_AHEAD = Duration.ofMinutes(15);
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(15);
 
   private final CredentialLookup credentials;
   private final String topic;
-  private final AccessKeyUseTracker lastUses;
+  private final AccessKeyUseTracker keyUses;
 
-  public KafkaRecordAuthenticator(SecretSealer sealer, String topic, AccessKeyUseTracker lastUses) {
-    this.lastUses = lastUses;
+  public KafkaRecordAuthenticator(SecretSealer sealer, String topic, AccessKeyUseTracker keyUses) {
+    this.keyUses = keyUses;
     this.credentials = new CredentialLookup(sealer);
     this.topic = topic;
   }
@@ -46,10 +46,10 @@ public final class KafkaRecordAuthenticator implements CopyRequestAuthenticator 
   public AccountId authenticate(
       ClusterState state, Map<String, String> headers, byte[] value, Instant now)
       throws MessageFormatException {
-    String accessKeyId = required(headers, KafkaRecordSignature.ACCESS_KEY_ID);
-    String date = required(headers, KafkaRecordSignature.DATE);
-    String signature = required(headers, KafkaRecordSignature.SIGNATURE);
-    Credential credential = credentials.open(credentials.find(state, accessKeyId));
+    String accessKeyId = requiredHeader(headers, KafkaRecordSignature.ACCESS_KEY_ID);
+    String date = requiredHeader(headers, KafkaRecordSignature.DATE);
+    String signature = requiredHeader(headers, KafkaRecordSignature.SIGNATURE);
+    Credential credential = credentials.unseal(credentials.find(state, accessKeyId));
     String expected =
         KafkaRecordSignature.sign(credential.secret(), topic, accessKeyId, date, value);
     if (!KafkaRecordSignature.equal(expected, signature) || credential.identity().isEmpty()) {
@@ -58,11 +58,14 @@ public final class KafkaRecordAuthenticator implements CopyRequestAuthenticator 
               + ": the access key is unknown or disabled, or the signature is wrong");
     }
     CallerIdentity identity = credential.identity().get();
-    lastUses.used(identity, now);
+    keyUses.recordUse(identity, now);
     try {
       requireRights(
-          state, identity, PartiallyParsedRequest.cancelIn(value).map(CancelRequest::cancel), now);
-      requireInTime(date, now);
+          state,
+          identity,
+          PartiallyParsedRequest.parseCancel(value).map(CancelRequest::cancel),
+          now);
+      requireRecentDate(date, now);
     } catch (MessageFormatException e) {
       throw new Denied(identity.account(), e);
     }
@@ -81,7 +84,7 @@ public final class KafkaRecordAuthenticator implements CopyRequestAuthenticator 
       AccessKeyRestrictions.requireAction(identity, action, now);
       // The engine itself checks the jobs of a copy key, so that a wrong id is no dead letter.
       if (cancelledJob.isPresent() && identity.scope().isPresent() && !identity.onlyCopies()) {
-        AccessKeyRestrictions.requireObjects(
+        AccessKeyRestrictions.requireResourcesInScope(
             state, identity, Map.of("jobId", cancelledJob.get().value()));
       }
       if (!identity.mayChange()) {
@@ -93,7 +96,7 @@ public final class KafkaRecordAuthenticator implements CopyRequestAuthenticator 
     }
   }
 
-  private static String required(Map<String, String> headers, String name)
+  private static String requiredHeader(Map<String, String> headers, String name)
       throws MessageFormatException {
     String value = headers.getOrDefault(name, "");
     if (value.isEmpty()) {
@@ -102,14 +105,14 @@ public final class KafkaRecordAuthenticator implements CopyRequestAuthenticator 
     return value;
   }
 
-  private static void requireInTime(String text, Instant now) throws MessageFormatException {
+  private static void requireRecentDate(String text, Instant now) throws MessageFormatException {
     Instant date =
         SignatureDateParser.parse(text)
             .orElseThrow(
                 () ->
                     new MessageFormatException(
-                        KafkaRecordSignature.DATE + ": " + SignatureDateParser.FORM));
-    if (date.isBefore(now.minus(MAX_AGE)) || date.isAfter(now.plus(MAX_AHEAD))) {
+                        KafkaRecordSignature.DATE + ": " + SignatureDateParser.FORMAT_HINT));
+    if (date.isBefore(now.minus(MAX_AGE)) || date.isAfter(now.plus(MAX_CLOCK_SKEW))) {
       throw new MessageFormatException(
           KafkaRecordSignature.DATE + ": must be within the last day by this server's clock");
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NonceCache {
   private static final int MAX_NONCES = 600_000;
-  private static final long MAX_FORGOTTEN_MINUTES = Duration.ofDays(7).toMinutes();
+  private static final long MAX_EVICTED_MINUTES = Duration.ofDays(7).toMinutes();
   private static final String NO_CLAIM_YET = "";
 
   enum UseResult {
@@ -41,28 +41,31 @@ public final class NonceCache {
 
   private record Nonce(String accessKeyId, String text) {}
 
-  private final FairShareLimiter<String> places;
-  private final TreeMap<Long, Map<Nonce, String>> claims = new TreeMap<>();
+  private final FairShareLimiter<String> capacity;
+  private final TreeMap<Long, Map<Nonce, String>> claimsByMinute = new TreeMap<>();
   private final UnaryOperator<String> accountOfKey;
 
   /**
    * The number of cached nonces, by expiry minute and account. Counting by account stops an account
    * from evading its limit by replacing access keys.
    */
-  private final Map<Long, Map<String, Integer>> counts = new HashMap<>();
+  private final Map<Long, Map<String, Integer>> countsByMinute = new HashMap<>();
 
-  private final TreeSet<Long> forgottenMinutes = new TreeSet<>();
+  private final TreeSet<Long> evictedMinutes = new TreeSet<>();
 
-  public NonceCache(ClusterStateReplica view) {
+  public NonceCache(ClusterStateReplica replica) {
     this(
         MAX_NONCES,
         key ->
-            view.read(state -> state.accessKeys().ownerOf(key)).map(AccountId::value).orElse(key));
+            replica
+                .read(state -> state.accessKeys().ownerOf(key))
+                .map(AccountId::value)
+                .orElse(key));
   }
 
-  NonceCache(int most, UnaryOperator<String> accountOfKey) {
+  NonceCache(int max, UnaryOperator<String> accountOfKey) {
     this.accountOfKey = accountOfKey;
-    this.places = new FairShareLimiter<>(most);
+    this.capacity = new FairShareLimiter<>(max);
   }
 
   /** Records a nonce that must not be used again before {@code expires}. */
@@ -74,15 +77,15 @@ public final class NonceCache {
 
   private synchronized UseResult use(
       String account, String accessKeyId, String text, Instant expires, Instant now) {
-    forgetBefore(minuteOf(now));
+    evictBefore(minuteOf(now));
     Nonce nonce = new Nonce(accessKeyId, text);
-    if (holderOf(nonce) != null) {
+    if (findBucket(nonce) != null) {
       return UseResult.USED;
     }
-    if (forgottenMinutes.contains(minuteOf(expires))) {
+    if (evictedMinutes.contains(minuteOf(expires))) {
       return UseResult.FORGOTTEN;
     }
-    if (!hasRoom(account) || !places.tryAcquire(accessKeyId)) {
+    if (!hasRoom(account) || !capacity.tryAcquire(accessKeyId)) {
       return UseResult.FULL;
     }
     add(account, nonce, expires, NO_CLAIM_YET);
@@ -90,8 +93,8 @@ public final class NonceCache {
   }
 
   /** Returns whether any coordinator has used the nonce, as far as this cache remembers. */
-  synchronized boolean knows(String accessKeyId, String text) {
-    return holderOf(new Nonce(accessKeyId, text)) != null;
+  synchronized boolean contains(String accessKeyId, String text) {
+    return findBucket(new Nonce(accessKeyId, text)) != null;
   }
 
   /**
@@ -106,28 +109,28 @@ public final class NonceCache {
 
   private synchronized boolean applyClaim(String account, NonceClaim claim, Instant now) {
     long minute = minuteOf(now);
-    forgetBefore(minute);
+    evictBefore(minute);
     Nonce nonce = new Nonce(claim.accessKeyId(), claim.nonce());
-    Map<Nonce, String> holder = holderOf(nonce);
-    if (holder == null) {
+    Map<Nonce, String> bucket = findBucket(nonce);
+    if (bucket == null) {
       if (minuteOf(claim.expires()) >= minute) {
-        places.add(nonce.accessKeyId());
+        capacity.add(nonce.accessKeyId());
         add(account, nonce, claim.expires(), claim.claimId());
       } else {
-        forgotten(minuteOf(claim.expires()));
+        recordEvictedMinute(minuteOf(claim.expires()));
       }
       return true;
     }
-    if (NO_CLAIM_YET.equals(holder.get(nonce))) {
-      holder.put(nonce, claim.claimId());
+    if (NO_CLAIM_YET.equals(bucket.get(nonce))) {
+      bucket.put(nonce, claim.claimId());
     }
-    return claim.claimId().equals(holder.get(nonce));
+    return claim.claimId().equals(bucket.get(nonce));
   }
 
-  private @Nullable Map<Nonce, String> holderOf(Nonce nonce) {
-    for (Map<Nonce, String> used : claims.values()) {
-      if (used.containsKey(nonce)) {
-        return used;
+  private @Nullable Map<Nonce, String> findBucket(Nonce nonce) {
+    for (Map<Nonce, String> bucket : claimsByMinute.values()) {
+      if (bucket.containsKey(nonce)) {
+        return bucket;
       }
     }
     return null;
@@ -138,15 +141,19 @@ public final class NonceCache {
    * places, which limits it to two thirds of the capacity that other accounts do not use.
    */
   private boolean hasRoom(String account) {
-    return counts.values().stream().mapToInt(each -> each.getOrDefault(account, 0)).sum()
-        < 2 * places.available();
+    return countsByMinute.values().stream()
+            .mapToInt(countsByAccount -> countsByAccount.getOrDefault(account, 0))
+            .sum()
+        < 2 * capacity.available();
   }
 
   private void add(String account, Nonce nonce, Instant expires, String claimId) {
-    counts
+    countsByMinute
         .computeIfAbsent(minuteOf(expires), minute -> new HashMap<>())
         .merge(account, 1, Integer::sum);
-    claims.computeIfAbsent(minuteOf(expires), minute -> new HashMap<>()).put(nonce, claimId);
+    claimsByMinute
+        .computeIfAbsent(minuteOf(expires), minute -> new HashMap<>())
+        .put(nonce, claimId);
   }
 
   /**
@@ -154,19 +161,19 @@ public final class NonceCache {
    * are refused as possible replays. Call this only for minutes that had nonces. Otherwise, after a
    * forward clock jump is corrected, requests would be refused for the whole skipped period.
    */
-  private void forgotten(long minute) {
-    forgottenMinutes.add(minute);
-    if (forgottenMinutes.size() > MAX_FORGOTTEN_MINUTES) {
-      forgottenMinutes.remove(forgottenMinutes.first());
+  private void recordEvictedMinute(long minute) {
+    evictedMinutes.add(minute);
+    if (evictedMinutes.size() > MAX_EVICTED_MINUTES) {
+      evictedMinutes.remove(evictedMinutes.first());
     }
   }
 
-  private void forgetBefore(long minute) {
-    while (!claims.isEmpty() && claims.firstKey() < minute) {
-      forgotten(claims.firstKey());
-      counts.remove(claims.firstKey());
-      Set<Nonce> old = claims.pollFirstEntry().getValue().keySet();
-      old.forEach(nonce -> places.release(nonce.accessKeyId()));
+  private void evictBefore(long minute) {
+    while (!claimsByMinute.isEmpty() && claimsByMinute.firstKey() < minute) {
+      recordEvictedMinute(claimsByMinute.firstKey());
+      countsByMinute.remove(claimsByMinute.firstKey());
+      Set<Nonce> expired = claimsByMinute.pollFirstEntry().getValue().keySet();
+      expired.forEach(nonce -> capacity.release(nonce.accessKeyId()));
     }
   }
 

@@ -63,12 +63,12 @@ public final class SecretSealer {
   public static SecretSealer of(Path keyFile, List<String> lines) throws IOException {
     List<SecretKey> keys = new ArrayList<>();
     for (String line : lines) {
-      keys.add(key(keyFile, line.strip()));
+      keys.add(parseKey(keyFile, line.strip()));
     }
     return new SecretSealer(keys);
   }
 
-  private static SecretKey key(Path keyFile, String line) throws IOException {
+  private static SecretKey parseKey(Path keyFile, String line) throws IOException {
     byte[] key;
     try {
       key = Base64.getDecoder().decode(line);
@@ -100,11 +100,11 @@ public final class SecretSealer {
     random.nextBytes(nonce);
     try {
       byte[] sealed =
-          cipher(Cipher.ENCRYPT_MODE, keys.get(0), nonce, accessKeyId)
+          newCipher(Cipher.ENCRYPT_MODE, keys.get(0), nonce, accessKeyId)
               .doFinal(secret.getBytes(UTF_8));
-      byte[] whole =
+      byte[] payload =
           ByteBuffer.allocate(NONCE_BYTES + sealed.length).put(nonce).put(sealed).array();
-      return Base64.getEncoder().encodeToString(whole);
+      return Base64.getEncoder().encodeToString(payload);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JDK has no AES-256-GCM", e);
     }
@@ -125,22 +125,22 @@ public final class SecretSealer {
 
   private static Optional<String> unseal(SecretKey key, String accessKeyId, String sealed) {
     try {
-      ByteBuffer whole = ByteBuffer.wrap(Base64.getDecoder().decode(sealed));
-      if (whole.remaining() < NONCE_BYTES + TAG_BITS / Byte.SIZE) {
+      ByteBuffer payload = ByteBuffer.wrap(Base64.getDecoder().decode(sealed));
+      if (payload.remaining() < NONCE_BYTES + TAG_BITS / Byte.SIZE) {
         return Optional.empty();
       }
       byte[] nonce = new byte[NONCE_BYTES];
-      whole.get(nonce);
-      byte[] ciphertext = new byte[whole.remaining()];
-      whole.get(ciphertext);
-      byte[] secret = cipher(Cipher.DECRYPT_MODE, key, nonce, accessKeyId).doFinal(ciphertext);
+      payload.get(nonce);
+      byte[] ciphertext = new byte[payload.remaining()];
+      payload.get(ciphertext);
+      byte[] secret = newCipher(Cipher.DECRYPT_MODE, key, nonce, accessKeyId).doFinal(ciphertext);
       return Optional.of(new String(secret, UTF_8));
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       return Optional.empty();
     }
   }
 
-  private static Cipher cipher(int mode, SecretKey key, byte[] nonce, String accessKeyId)
+  private static Cipher newCipher(int mode, SecretKey key, byte[] nonce, String accessKeyId)
       throws GeneralSecurityException {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
@@ -152,10 +152,10 @@ public final class SecretSealer {
    * Whether the key file belongs to the cluster with these accounts. That is the case if it
    * decrypts at least one of their secrets, or if they have no access keys.
    */
-  public boolean fits(Collection<Account> accounts) {
-    List<Account.StoredAccessKey> stored =
+  public boolean matchesAccounts(Collection<Account> accounts) {
+    List<Account.StoredAccessKey> storedKeys =
         accounts.stream().flatMap(account -> account.accessKeys().stream()).toList();
-    return stored.isEmpty()
-        || stored.stream().anyMatch(key -> unseal(key.id(), key.sealedSecret()).isPresent());
+    return storedKeys.isEmpty()
+        || storedKeys.stream().anyMatch(key -> unseal(key.id(), key.sealedSecret()).isPresent());
   }
 }

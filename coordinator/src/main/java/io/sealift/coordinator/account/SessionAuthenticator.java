@@ -24,50 +24,53 @@ public final class SessionAuthenticator {
   public static final Duration VALIDITY = Duration.ofMinutes(30);
 
   /** The longest lifetime of a session, with all renewals. */
-  public static final Duration LONGEST = Duration.ofHours(12);
+  public static final Duration MAX_LIFETIME = Duration.ofHours(12);
 
   private static final Duration LINK_VALIDITY = Duration.ofMinutes(2);
-  private static final Duration RENEWED_WHEN_LEFT = Duration.ofMinutes(25);
-  private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(5);
+  private static final Duration RENEWAL_THRESHOLD = Duration.ofMinutes(25);
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
   // Prefixes under which ended sessions and used sign-in links are stored in the nonce cache. They
   // contain a space, so they cannot collide with the nonces of requests.
-  private static final String END = "session ";
-  private static final String LINK = "link ";
+  private static final String ENDED_SESSION_PREFIX = "session ";
+  private static final String USED_LINK_PREFIX = "link ";
 
-  private final ClusterStateReplica view;
+  private final ClusterStateReplica replica;
   private final CredentialLookup credentials;
   private final NonceCache nonces;
-  private final NonceLog log;
+  private final NonceLog nonceLog;
 
   SessionAuthenticator(
-      ClusterStateReplica view, CredentialLookup credentials, NonceCache nonces, NonceLog log) {
-    this.view = view;
+      ClusterStateReplica replica,
+      CredentialLookup credentials,
+      NonceCache nonces,
+      NonceLog nonceLog) {
+    this.replica = replica;
     this.credentials = credentials;
     this.nonces = nonces;
-    this.log = log;
+    this.nonceLog = nonceLog;
   }
 
   /**
    * Creates a session's first token from the access key that a user has entered, without checking
    * that key. Pass the token to {@link #signIn}, which fails if the secret was wrong.
    */
-  public static SessionToken claim(AccessKey given, String sessionId, Instant now) {
-    Instant begun = now.truncatedTo(ChronoUnit.SECONDS);
-    return SessionToken.of(given, sessionId, begun, begun.plus(VALIDITY));
+  public static SessionToken unverifiedToken(AccessKey enteredKey, String sessionId, Instant now) {
+    Instant signedInAt = now.truncatedTo(ChronoUnit.SECONDS);
+    return SessionToken.of(enteredKey, sessionId, signedInAt, signedInAt.plus(VALIDITY));
   }
 
   /**
-   * Verifies the access key that a user has entered, by checking the token from {@link #claim}
-   * against the stored secret. The check takes equally long for an unknown key and for a wrong
-   * secret.
+   * Verifies the access key that a user has entered, by checking the token from {@link
+   * #unverifiedToken} against the stored secret. The check takes equally long for an unknown key
+   * and for a wrong secret.
    *
    * @throws RefusedException with {@code UNKNOWN_ACCESS_KEY}, {@code WRONG_SIGNATURE}, {@code
    *     DISABLED_ACCESS_KEY} or {@code SUSPENDED_ACCESS_KEY}
    */
-  public AuthenticationResult signIn(SessionToken claimed) {
-    Credential credential = credentials.read(view, claimed.accessKeyId());
-    boolean matches = claimed.isSignedWith(credential.secret());
-    return AuthenticationResult.reusable(credential.require(matches, "accessKeyId"));
+  public AuthenticationResult signIn(SessionToken token) {
+    Credential credential = credentials.read(replica, token.accessKeyId());
+    boolean matches = token.isSignedWith(credential.secret());
+    return AuthenticationResult.reusable(credential.requireIdentity(matches, "accessKeyId"));
   }
 
   /**
@@ -76,8 +79,8 @@ public final class SessionAuthenticator {
    * @throws RefusedException with {@code NOT_PERMITTED} if the caller used a token or session,
    *     which could otherwise be extended indefinitely
    */
-  public SignInLink link(CallerIdentity caller, String linkId, Instant now) {
-    Credential credential = credentials.read(view, caller.accessKeyId());
+  public SignInLink createSignInLink(CallerIdentity caller, String linkId, Instant now) {
+    Credential credential = credentials.read(replica, caller.accessKeyId());
     if (!caller.hasSigned() || credential.identity().isEmpty()) {
       throw RefusedException.notPermitted(
           "authorization", "links can be created only with an access key");
@@ -85,7 +88,7 @@ public final class SessionAuthenticator {
     return SignInLink.of(
         new AccessKey(caller.accessKeyId(), credential.secret()),
         linkId,
-        now.plus(caller.limit(LINK_VALIDITY, now)).truncatedTo(ChronoUnit.SECONDS));
+        now.plus(caller.capToKeyExpiry(LINK_VALIDITY, now)).truncatedTo(ChronoUnit.SECONDS));
   }
 
   /**
@@ -95,23 +98,28 @@ public final class SessionAuthenticator {
    * @throws RefusedException with {@code UNAUTHENTICATED} if the link is invalid, used or expired
    */
   public AuthenticationResult redeem(String text, Instant now) {
-    SignInLink link = SignInLink.parse(text).orElseThrow(SessionAuthenticator::badLink);
-    Credential credential = credentials.read(view, link.accessKeyId());
-    AuthenticationResult.SignatureInfo use =
+    SignInLink link = SignInLink.parse(text).orElseThrow(SessionAuthenticator::invalidLink);
+    Credential credential = credentials.read(replica, link.accessKeyId());
+    AuthenticationResult.SignatureInfo signatureInfo =
         new AuthenticationResult.SignatureInfo(
-            link.accessKeyId(), LINK + link.linkId(), link.expires());
+            link.accessKeyId(), USED_LINK_PREFIX + link.linkId(), link.expires());
     if (!link.isSignedWith(credential.secret())
         || credential.identity().isEmpty()
         || !now.isBefore(link.expires())
-        || link.expires().isAfter(now.plus(LINK_VALIDITY).plus(CLOCKS_DIFFER))
-        || nonces.use(use.accessKeyId(), use.nonce(), use.date().plus(Authenticator.WINDOW), now)
+        || link.expires().isAfter(now.plus(LINK_VALIDITY).plus(MAX_CLOCK_SKEW))
+        || nonces.use(
+                signatureInfo.accessKeyId(),
+                signatureInfo.nonce(),
+                signatureInfo.date().plus(Authenticator.MAX_CLOCK_SKEW),
+                now)
             != NonceCache.UseResult.FRESH) {
-      throw badLink();
+      throw invalidLink();
     }
-    return new AuthenticationResult(credential.identity().get().unsigned(), Optional.of(use));
+    return new AuthenticationResult(
+        credential.identity().get().unsigned(), Optional.of(signatureInfo));
   }
 
-  private static RefusedException badLink() {
+  private static RefusedException invalidLink() {
     return new RefusedException(
             RefusalReason.UNAUTHENTICATED, "linkToken", "is invalid, used or expired")
         .remedy("for a new link", "console");
@@ -122,8 +130,9 @@ public final class SessionAuthenticator {
    * link.
    */
   public SessionToken start(CallerIdentity caller, String sessionId, Instant now) {
-    return claim(
-        new AccessKey(caller.accessKeyId(), credentials.read(view, caller.accessKeyId()).secret()),
+    return unverifiedToken(
+        new AccessKey(
+            caller.accessKeyId(), credentials.read(replica, caller.accessKeyId()).secret()),
         sessionId,
         now);
   }
@@ -134,7 +143,7 @@ public final class SessionAuthenticator {
    * authenticated it.
    */
   public String pageSecret(SessionToken token) {
-    return token.pageSecret(credentials.read(view, token.accessKeyId()).secret());
+    return token.pageSecret(credentials.read(replica, token.accessKeyId()).secret());
   }
 
   /**
@@ -145,8 +154,8 @@ public final class SessionAuthenticator {
    */
   public AuthenticationResult authenticate(SessionToken token, String pageSecret, Instant now) {
     AuthenticationResult authentication = authenticate(token, now);
-    if (!token.hasPageSecret(credentials.read(view, token.accessKeyId()).secret(), pageSecret)) {
-      throw ended();
+    if (!token.hasPageSecret(credentials.read(replica, token.accessKeyId()).secret(), pageSecret)) {
+      throw invalidSession();
     }
     return authentication;
   }
@@ -158,36 +167,39 @@ public final class SessionAuthenticator {
    * @throws RefusedException with {@code UNAUTHENTICATED} if the session is invalid or has ended
    */
   public AuthenticationResult authenticate(SessionToken token, Instant now) {
-    Credential credential = credentials.read(view, token.accessKeyId());
+    Credential credential = credentials.read(replica, token.accessKeyId());
     boolean matches = token.isSignedWith(credential.secret());
-    boolean isInTime =
+    boolean isWithinValidity =
         now.isBefore(token.expires())
-            && !token.expires().isAfter(now.plus(VALIDITY).plus(CLOCKS_DIFFER))
-            && !token.expires().isAfter(token.begun().plus(LONGEST));
-    if (!matches || !isInTime || nonces.knows(token.accessKeyId(), END + token.sessionId())) {
-      throw ended();
+            && !token.expires().isAfter(now.plus(VALIDITY).plus(MAX_CLOCK_SKEW))
+            && !token.expires().isAfter(token.signedInAt().plus(MAX_LIFETIME));
+    if (!matches
+        || !isWithinValidity
+        || nonces.contains(token.accessKeyId(), ENDED_SESSION_PREFIX + token.sessionId())) {
+      throw invalidSession();
     }
     return AuthenticationResult.reusable(
-        credential.identity().orElseThrow(SessionAuthenticator::ended));
+        credential.identity().orElseThrow(SessionAuthenticator::invalidSession));
   }
 
-  private static RefusedException ended() {
+  private static RefusedException invalidSession() {
     return new RefusedException(
         RefusalReason.UNAUTHENTICATED, "cookie", "the session is invalid or has ended");
   }
 
   /**
    * Returns the session's token with a later expiry. Empty if the token is not yet close to
-   * expiring, or already lasts as long as {@link #LONGEST} allows. Does not verify the token, so
-   * the caller must have authenticated it.
+   * expiring, or already lasts as long as {@link #MAX_LIFETIME} allows. Does not verify the token,
+   * so the caller must have authenticated it.
    */
-  public Optional<SessionToken> renewed(SessionToken token, Instant now) {
-    Instant most = token.begun().plus(LONGEST);
-    Instant usual = now.truncatedTo(ChronoUnit.SECONDS).plus(VALIDITY);
-    Instant later = usual.isBefore(most) ? usual : most;
-    boolean isDue = token.expires().isBefore(now.plus(RENEWED_WHEN_LEFT));
-    return isDue && later.isAfter(token.expires())
-        ? Optional.of(token.until(later, credentials.read(view, token.accessKeyId()).secret()))
+  public Optional<SessionToken> renewIfDue(SessionToken token, Instant now) {
+    Instant maxExpiry = token.signedInAt().plus(MAX_LIFETIME);
+    Instant defaultExpiry = now.truncatedTo(ChronoUnit.SECONDS).plus(VALIDITY);
+    Instant newExpiry = defaultExpiry.isBefore(maxExpiry) ? defaultExpiry : maxExpiry;
+    boolean isDue = token.expires().isBefore(now.plus(RENEWAL_THRESHOLD));
+    return isDue && newExpiry.isAfter(token.expires())
+        ? Optional.of(
+            token.withExpiry(newExpiry, credentials.read(replica, token.accessKeyId()).secret()))
         : Optional.empty();
   }
 
@@ -196,8 +208,9 @@ public final class SessionAuthenticator {
    * if the session had already been ended.
    */
   public CompletionStage<Boolean> end(SessionToken token, Instant now) {
-    Instant forgotten = now.plus(VALIDITY).plus(CLOCKS_DIFFER);
-    nonces.use(token.accessKeyId(), END + token.sessionId(), forgotten, now);
-    return log.claim(token.accessKeyId(), END + token.sessionId(), forgotten);
+    Instant retainUntil = now.plus(VALIDITY).plus(MAX_CLOCK_SKEW);
+    nonces.use(token.accessKeyId(), ENDED_SESSION_PREFIX + token.sessionId(), retainUntil, now);
+    return nonceLog.claim(
+        token.accessKeyId(), ENDED_SESSION_PREFIX + token.sessionId(), retainUntil);
   }
 }

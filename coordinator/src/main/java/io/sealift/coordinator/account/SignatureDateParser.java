@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /** Parses the timestamp of a signed request. Accepts only the form {@code 2026-01-31T12:00:00Z}. */
 public final class SignatureDateParser {
-  public static final String FORM = "must be a time in UTC like 2026-01-31T12:00:00Z";
+  public static final String FORMAT_HINT = "must be a time in UTC like 2026-01-31T12:00:00Z";
 
   private static final Pattern PATTERN =
       Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ");

@@ -16,15 +16,15 @@ import java.util.Optional;
  */
 public final class TokenAuthenticator {
   /** The longest lifetime of a token. Tokens that clients create themselves have the same limit. */
-  public static final Duration MOST_VALIDITY = Duration.ofHours(1);
+  public static final Duration MAX_VALIDITY = Duration.ofHours(1);
 
   private static final String SCHEME = "Bearer ";
 
-  private final ClusterStateReplica view;
+  private final ClusterStateReplica replica;
   private final CredentialLookup credentials;
 
-  TokenAuthenticator(ClusterStateReplica view, CredentialLookup credentials) {
-    this.view = view;
+  TokenAuthenticator(ClusterStateReplica replica, CredentialLookup credentials) {
+    this.replica = replica;
     this.credentials = credentials;
   }
 
@@ -37,7 +37,7 @@ public final class TokenAuthenticator {
    * token or a session.
    */
   public Optional<BearerToken> create(CallerIdentity identity, Instant expires) {
-    Credential credential = credentials.read(view, identity.accessKeyId());
+    Credential credential = credentials.read(replica, identity.accessKeyId());
     return credential.identity().equals(Optional.of(identity))
         ? Optional.of(
             BearerToken.of(new AccessKey(identity.accessKeyId(), credential.secret()), expires))
@@ -45,11 +45,11 @@ public final class TokenAuthenticator {
   }
 
   /** Returns the access key id that the token claims, or an empty text if it is not a token. */
-  static String claimedKey(String authorization) {
-    return token(authorization).map(BearerToken::accessKeyId).orElse("");
+  static String claimedKeyId(String authorization) {
+    return parseToken(authorization).map(BearerToken::accessKeyId).orElse("");
   }
 
-  private static Optional<BearerToken> token(String authorization) {
+  private static Optional<BearerToken> parseToken(String authorization) {
     return BearerToken.parse(authorization.substring(SCHEME.length()).strip());
   }
 
@@ -60,19 +60,20 @@ public final class TokenAuthenticator {
    *     valid for too long
    */
   public AuthenticationResult authenticate(String authorization, Instant now) {
-    BearerToken token = token(authorization).orElseThrow(() -> refused("the token is invalid"));
-    Credential credential = credentials.read(view, token.accessKeyId());
+    BearerToken token =
+        parseToken(authorization).orElseThrow(() -> unauthenticated("the token is invalid"));
+    Credential credential = credentials.read(replica, token.accessKeyId());
     boolean matches = token.isSignedWith(credential.secret());
     if (!matches || credential.identity().isEmpty()) {
-      throw refused("the token is invalid");
+      throw unauthenticated("the token is invalid");
     }
-    if (!now.isBefore(token.expires()) || token.expires().isAfter(now.plus(MOST_VALIDITY))) {
-      throw refused("the token has expired, or is valid for more than an hour");
+    if (!now.isBefore(token.expires()) || token.expires().isAfter(now.plus(MAX_VALIDITY))) {
+      throw unauthenticated("the token has expired, or is valid for more than an hour");
     }
     return AuthenticationResult.reusable(credential.identity().get());
   }
 
-  private static RefusedException refused(String text) {
+  private static RefusedException unauthenticated(String text) {
     return new RefusedException(RefusalReason.UNAUTHENTICATED, "authorization", text);
   }
 }

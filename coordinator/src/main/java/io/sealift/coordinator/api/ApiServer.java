@@ -58,139 +58,145 @@ import org.slf4j.LoggerFactory;
  */
 public final class ApiServer implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(ApiServer.class);
-  private static final int WORKERS = 8;
+  private static final int WORKER_THREADS = 8;
   private static final String RPC_PATH = "/";
-  private static final String STRICT_TRANSPORT = "Strict-Transport-Security";
-  private static final String ONE_YEAR = "max-age=31536000";
+  private static final String HSTS_HEADER = "Strict-Transport-Security";
+  private static final String HSTS_ONE_YEAR = "max-age=31536000";
 
-  private static final long START_SECONDS = 30;
-  private static final long STOP_SECONDS = 5;
+  private static final long START_TIMEOUT_SECONDS = 30;
+  private static final long STOP_TIMEOUT_SECONDS = 5;
 
   private final ApiSettings settings;
   private final ThreadPoolExecutor workers;
   private final HttpServer server;
-  private final HttpServer metrics;
+  private final HttpServer metricsServer;
   private final RestApi rest;
   private final TunnelServer tunnels;
   private final Supplier<HttpServer> newPlainServer;
-  private final HttpServer plainMetrics;
-  private final List<HttpServer> started = new CopyOnWriteArrayList<>();
-  private final Map<String, List<String>> methods;
+  private final HttpServer plainMetricsServer;
+  private final List<HttpServer> startedServers = new CopyOnWriteArrayList<>();
+  private final Map<String, List<String>> methodsByPath;
   private boolean hasLoopback;
 
   /** Assembles the server without listening yet. {@code vertx} must come from {@link #newVertx}. */
   public ApiServer(
-      Vertx vertx, ApiSettings settings, ApiServices services, RoleMetricsRegistry telemetry) {
+      Vertx vertx, ApiSettings settings, ApiServices services, RoleMetricsRegistry metrics) {
     this.settings = settings;
-    this.workers = workers(settings);
-    this.tunnels = new TunnelServer(admission(services), telemetry.registry());
+    this.workers = newWorkerPool(settings);
+    this.tunnels = new TunnelServer(newTunnelAdmission(services), metrics.registry());
     SessionCookie cookie =
         settings.certificate().isPresent() ? SessionCookie.OVER_TLS : SessionCookie.IN_THE_CLEAR;
     var webhooks = new HttpWebhookTransport(new ProxySettings(System.getenv()));
     this.rest = RestApi.start(services, workers, settings.maxEventStreams(), webhooks);
-    KeyCheckClient calls =
+    KeyCheckClient keyCheckClient =
         new KeyCheckClient(services.agents(), services.tickets(), services.runtime());
-    Function<SessionCookie, Routes> api = own -> rest.routes(own, calls::checkKey);
-    RpcServer rpc = rpc(rest.pipeline(), services);
+    Function<SessionCookie, Routes> routesFor =
+        sessionCookie -> rest.routes(sessionCookie, keyCheckClient::checkKey);
+    RpcServer rpc = newRpcServer(rest.pipeline(), services);
     ConsoleServer console = new ConsoleServer();
-    Routes routes = api.apply(cookie);
-    this.methods = routes.methods();
+    Routes routes = routesFor.apply(cookie);
+    this.methodsByPath = routes.methods();
     this.server =
-        server(vertx, HttpListenerOptions.of(settings))
-            .requestHandler(byPath(rpc, console, routes.handler(vertx)));
+        newServer(vertx, HttpListenerOptions.of(settings))
+            .requestHandler(dispatchByPath(rpc, console, routes.handler(vertx)));
     this.newPlainServer =
         () ->
-            server(vertx, HttpListenerOptions.plain(settings))
+            newServer(vertx, HttpListenerOptions.plain(settings))
                 .requestHandler(
-                    byPath(rpc, console, api.apply(SessionCookie.IN_THE_CLEAR).handler(vertx)));
-    Handler<HttpServerRequest> page =
-        MetricsRoute.addTo(rest.emptyRoutes(cookie), services, rest.problems(), telemetry)
+                    dispatchByPath(
+                        rpc, console, routesFor.apply(SessionCookie.IN_THE_CLEAR).handler(vertx)));
+    Handler<HttpServerRequest> metricsHandler =
+        MetricsRoute.addTo(rest.emptyRoutes(cookie), services, rest.problems(), metrics)
             .handler(vertx);
-    this.metrics = server(vertx, HttpListenerOptions.ofMetrics(settings)).requestHandler(page);
-    this.plainMetrics = server(vertx, HttpListenerOptions.plain(settings)).requestHandler(page);
+    this.metricsServer =
+        newServer(vertx, HttpListenerOptions.ofMetrics(settings)).requestHandler(metricsHandler);
+    this.plainMetricsServer =
+        newServer(vertx, HttpListenerOptions.plain(settings)).requestHandler(metricsHandler);
   }
 
-  public static Vertx newVertx(ApiSettings settings, KnownClientAddresses known) {
+  public static Vertx newVertx(ApiSettings settings, KnownClientAddresses knownAddresses) {
     VertxOptions options = new VertxOptions().setEventLoopPoolSize(2).setWorkerPoolSize(4);
-    return ConnectionLimitingTransport.vertx(
+    return ConnectionLimitingTransport.createVertx(
         options,
         settings.limits(),
-        known,
+        knownAddresses,
         port -> settings.proxyProtocol() && port == settings.port());
   }
 
-  private static HttpServer server(Vertx vertx, HttpServerOptions options) {
+  private static HttpServer newServer(Vertx vertx, HttpServerOptions options) {
     return vertx
         .createHttpServer(options)
         .connectionHandler(
             connection -> {
               StrictRequestDecoder.decode(connection, options.getHttp1Config());
-              ConnectionGuard.watch(connection);
+              ConnectionGuard.installHandlers(connection);
             });
   }
 
-  private static TunnelAdmission admission(ApiServices services) {
+  private static TunnelAdmission newTunnelAdmission(ApiServices services) {
     RoleRuntime runtime = services.runtime();
     Optional<CertificateAuthoritySettings> authority = services.certificates().authority();
-    var rules =
+    var admission =
         new ClusterAdmission(
             services.tunnels(),
-            services.view(),
+            services.replica(),
             services.agents(),
             services.authenticator(),
             () ->
                 authority.isPresent()
-                    ? authority.get().at(runtime.instant()).authorities()
+                    ? authority.get().openDirectory(runtime.instant()).authorities()
                     : List.of(),
             runtime);
     return new AuditedAdmission(
-        rules, services.audits(), services.authenticator().refusals(), runtime);
+        admission, services.auditLogger(), services.authenticator().failureLimiter(), runtime);
   }
 
-  private Handler<HttpServerRequest> byPath(
-      Handler<HttpServerRequest> rpc, ConsoleServer console, Handler<HttpServerRequest> others) {
+  private Handler<HttpServerRequest> dispatchByPath(
+      Handler<HttpServerRequest> rpc,
+      ConsoleServer console,
+      Handler<HttpServerRequest> restHandler) {
     return request -> {
       if (request.isSSL()) {
-        request.response().putHeader(STRICT_TRANSPORT, ONE_YEAR);
+        request.response().putHeader(HSTS_HEADER, HSTS_ONE_YEAR);
       }
-      request.headers().set(HttpExchange.SENDER, tunnels.originOf(request));
+      request.headers().set(HttpExchange.SENDER_HEADER, tunnels.originOf(request));
       if (tunnels.serves(request)) {
         tunnels.handle(request);
       } else if (ConsoleServer.serves(String.valueOf(request.path()))) {
         console.handle(request);
       } else {
-        (RPC_PATH.equals(request.path()) ? rpc : new PathProbeHandler(PortKind.API, others))
+        (RPC_PATH.equals(request.path()) ? rpc : new PathProbeHandler(PortKind.API, restHandler))
             .handle(request);
       }
     };
   }
 
-  private RpcServer rpc(RequestPipeline pipeline, ApiServices services) {
+  private RpcServer newRpcServer(RequestPipeline pipeline, ApiServices services) {
     RpcActionRegistry actions =
         RpcActionRegistryFactory.of(
             new EcsActionContext(
-                services.view(),
+                services.replica(),
                 services.progress(),
                 services.agents(),
                 services.catalogPolicy(),
                 services.ids()),
-            new KmsActionContext(services.view(), services.operations(), settings.kmsRegion()));
+            new KmsActionContext(services.replica(), services.waiter(), settings.kmsRegion()));
     return new RpcServer(
         pipeline, new RpcAuthenticator(services.authenticator(), settings.oldSignature()), actions);
   }
 
   // The queue cannot overflow, because each connection and each event stream has at most one task
   // at a time.
-  private static ThreadPoolExecutor workers(ApiSettings settings) {
-    AtomicInteger number = new AtomicInteger();
+  private static ThreadPoolExecutor newWorkerPool(ApiSettings settings) {
+    AtomicInteger threadNumber = new AtomicInteger();
     return new ThreadPoolExecutor(
-        WORKERS,
-        WORKERS,
+        WORKER_THREADS,
+        WORKER_THREADS,
         0,
         TimeUnit.SECONDS,
-        new ArrayBlockingQueue<>(settings.limits().connections() + settings.maxEventStreams()),
+        new ArrayBlockingQueue<>(settings.limits().maxConnections() + settings.maxEventStreams()),
         work -> {
-          Thread thread = new Thread(work, "api-worker-" + number.incrementAndGet());
+          Thread thread = new Thread(work, "api-worker-" + threadNumber.incrementAndGet());
           thread.setDaemon(true);
           return thread;
         });
@@ -200,7 +206,7 @@ public final class ApiServer implements AutoCloseable {
    * Returns the HTTP methods that each route's path supports. A path parameter starts with a colon.
    */
   Map<String, List<String>> methods() {
-    return methods;
+    return methodsByPath;
   }
 
   /**
@@ -229,31 +235,34 @@ public final class ApiServer implements AutoCloseable {
    * loopback address, it uses plain HTTP if {@link #startOnLoopback} has opened a port before.
    */
   public int startMetrics(String host, int port) throws IOException, InterruptedException {
-    return listen(hasLoopback && Loopback.isLoopback(host) ? plainMetrics : metrics, host, port);
+    return listen(
+        hasLoopback && Loopback.isLoopback(host) ? plainMetricsServer : metricsServer, host, port);
   }
 
   private int listen(HttpServer listener, String host, int port)
       throws IOException, InterruptedException {
-    started.add(listener);
+    startedServers.add(listener);
     try {
       return TcpSocketTuning.clampSegmentSize(
-          await(listener.listen(port, host), START_SECONDS).actualPort());
+          await(listener.listen(port, host), START_TIMEOUT_SECONDS).actualPort());
     } catch (ExecutionException | TimeoutException e) {
       throw new IOException("cannot listen on %s:%d: %s".formatted(host, port, reason(e)), e);
     }
   }
 
-  private static String reason(Exception problem) {
-    Throwable cause = problem.getCause() == null ? problem : problem.getCause();
+  private static String reason(Exception failure) {
+    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
     return cause instanceof TimeoutException
-        ? "not ready within %d s; is this machine overloaded?".formatted(START_SECONDS)
+        ? "not ready within %d s; is this machine overloaded?".formatted(START_TIMEOUT_SECONDS)
         : String.valueOf(cause.getMessage());
   }
 
   @Override
   public void close() {
     try {
-      await(Future.join(started.stream().map(HttpServer::close).toList()), STOP_SECONDS);
+      await(
+          Future.join(startedServers.stream().map(HttpServer::close).toList()),
+          STOP_TIMEOUT_SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {

@@ -25,12 +25,12 @@ import java.util.Optional;
 /**
  * The services that the API uses.
  *
- * @param auditLog reads the audit log, if it is written to a file
+ * @param auditReader reads the audit log, if it is written to a file
  */
 public record ApiServices(
     String coordinatorId,
     CommandSender commands,
-    ClusterStateReplica view,
+    ClusterStateReplica replica,
     JobArchive archive,
     LiveAgents agents,
     ProgressAggregator progress,
@@ -40,9 +40,9 @@ public record ApiServices(
     CopyDryRunChecker dryRun,
     CatalogPolicy catalogPolicy,
     int maxTargets,
-    CompletionWaiter operations,
-    CoordinatorAuditLogger audits,
-    Optional<AuditReader> auditLog,
+    CompletionWaiter waiter,
+    CoordinatorAuditLogger auditLogger,
+    Optional<AuditReader> auditReader,
     CoordinatorHealth health,
     KafkaAccessProvisioner kafkaAccess,
     ClusterCertificates certificates,

@@ -19,7 +19,10 @@ final class HttpListenerOptions {
 
   static HttpServerOptions of(ApiSettings settings) {
     HttpServerOptions options = plain(settings);
-    return settings.certificate().map(shown -> overTls(options, shown)).orElse(options);
+    return settings
+        .certificate()
+        .map(certificateSelector -> withTls(options, certificateSelector))
+        .orElse(options);
   }
 
   /**
@@ -28,24 +31,23 @@ final class HttpListenerOptions {
    */
   static HttpServerOptions ofMetrics(ApiSettings settings) {
     return of(
-        settings.withCertificate(
-            settings.certificate().map(ApiCertificateSelector::withoutPublic)));
+        settings.withCertificate(settings.certificate().map(ApiCertificateSelector::clusterOnly)));
   }
 
-  private static HttpServerOptions overTls(
-      HttpServerOptions options, ApiCertificateSelector shown) {
+  private static HttpServerOptions withTls(
+      HttpServerOptions options, ApiCertificateSelector certificateSelector) {
     return options
         .setSsl(true)
         .setUseAlpn(false)
         .setEnabledSecureTransportProtocols(TLS_VERSIONS)
-        .setSslEngineOptions(SslEngineCustomizer.by(shown::prepare))
-        .setKeyCertOptions(KeyCertOptions.wrap(shown));
+        .setSslEngineOptions(SslEngineCustomizer.options(certificateSelector::prepare))
+        .setKeyCertOptions(KeyCertOptions.wrap(certificateSelector));
   }
 
   static HttpServerOptions plain(ApiSettings settings) {
     return new HttpServerOptions()
         .setIdleTimeoutUnit(TimeUnit.MILLISECONDS)
-        .setIdleTimeout(Math.toIntExact(settings.limits().idle().toMillis()))
+        .setIdleTimeout(Math.toIntExact(settings.limits().idleTimeout().toMillis()))
         .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
         .setMaxHeaderSize(MAX_HEADERS_BYTES)
         .setHttp2ClearTextEnabled(false)

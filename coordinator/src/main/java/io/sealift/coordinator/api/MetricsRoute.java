@@ -16,38 +16,39 @@ import java.util.function.Supplier;
  * all accounts, so it has its own port.
  */
 final class MetricsRoute {
-  private static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";
+  private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
   private MetricsRoute() {}
 
   static Routes addTo(
-      Routes routes, ApiServices services, ProblemMonitor problems, RoleMetricsRegistry telemetry) {
+      Routes routes, ApiServices services, ProblemMonitor problems, RoleMetricsRegistry metrics) {
 
     ClusterGauges gauges =
         new ClusterGauges(
-            services.view(), services.agents(), services.progress(), telemetry.registry());
+            services.replica(), services.agents(), services.progress(), metrics.registry());
     Supplier<Response> scrape =
         () -> {
           gauges.refresh(
               services.runtime().instant(), problems.all(), services.backups().status().machines());
-          return Response.text(TYPE, telemetry.scrape());
+          return Response.text(CONTENT_TYPE, metrics.scrape());
         };
-    AtomicReference<CompletableFuture<Response>> last =
-        new AtomicReference<>(CompletableFuture.completedFuture(Response.text(TYPE, "")));
-    return routes.openLater(ApiRoute.get("/metrics", String.class), call -> shared(last, scrape));
+    AtomicReference<CompletableFuture<Response>> lastScrape =
+        new AtomicReference<>(CompletableFuture.completedFuture(Response.text(CONTENT_TYPE, "")));
+    return routes.openAsync(
+        ApiRoute.get("/metrics", String.class), call -> coalescedScrape(lastScrape, scrape));
   }
 
   /**
-   * Runs a metrics scrape, or shares the result of the one in {@code last} if that is still
+   * Runs a metrics scrape, or shares the result of the one in {@code lastScrape} if that is still
    * running. Parallel scrapes would replace each other's gauges and fail. Waiting requests hold no
    * thread, so scrapers cannot exhaust the API's workers.
    */
-  private static CompletableFuture<Response> shared(
-      AtomicReference<CompletableFuture<Response>> last, Supplier<Response> scrape) {
-    CompletableFuture<Response> own = new CompletableFuture<>();
-    CompletableFuture<Response> before = Objects.requireNonNull(last.get());
-    return before.isDone() && last.compareAndSet(before, own)
-        ? own.completeAsync(scrape, Runnable::run)
-        : Objects.requireNonNull(last.get());
+  private static CompletableFuture<Response> coalescedScrape(
+      AtomicReference<CompletableFuture<Response>> lastScrape, Supplier<Response> scrape) {
+    CompletableFuture<Response> newScrape = new CompletableFuture<>();
+    CompletableFuture<Response> previousScrape = Objects.requireNonNull(lastScrape.get());
+    return previousScrape.isDone() && lastScrape.compareAndSet(previousScrape, newScrape)
+        ? newScrape.completeAsync(scrape, Runnable::run)
+        : Objects.requireNonNull(lastScrape.get());
   }
 }

@@ -51,7 +51,7 @@ import java.util.concurrent.Executor;
 public record RestApi(
     ApiServices services, RequestPipeline pipeline, ProblemMonitor problems, WebhookClient webhooks)
     implements AutoCloseable {
-  private static final Duration QUEUE_PICTURE_AGE = Duration.ofMillis(500);
+  private static final Duration QUEUE_SNAPSHOT_MAX_AGE = Duration.ofMillis(500);
 
   /** Starts to look for problems, and to notify the webhooks. */
   public static RestApi start(
@@ -61,19 +61,28 @@ public record RestApi(
       WebhookClient.Transport transport) {
     RoleRuntime runtime = services.runtime();
     var commands = new CommandGateway(services.commands(), workers);
-    var shared =
+    var pipelineServices =
         new RequestPipeline.Services(
-            workers, services.view(), commands, runtime, services.audits(), maxEventStreams);
-    var own =
+            workers,
+            services.replica(),
+            commands,
+            runtime,
+            services.auditLogger(),
+            maxEventStreams);
+    var localComponents =
         new ProblemMonitor.LocalComponents(
             services.certificates(), services.backups(), services.health());
     var regions = new RegionReader(services.agents(), services.progress());
     var problems =
-        new ProblemMonitor(services.view(), regions, services.catalogPolicy(), own, runtime);
+        new ProblemMonitor(
+            services.replica(), regions, services.catalogPolicy(), localComponents, runtime);
     var webhooks = new WebhookClient(services.accessKeys().sealer(), services.ids(), transport);
     problems.start(new WebhookNotifier(webhooks, services.commands()), services.coordinatorId());
     return new RestApi(
-        services, new RequestPipeline(services.authenticator(), shared), problems, webhooks);
+        services,
+        new RequestPipeline(services.authenticator(), pipelineServices),
+        problems,
+        webhooks);
   }
 
   Routes emptyRoutes(SessionCookie cookie) {
@@ -81,54 +90,55 @@ public record RestApi(
   }
 
   /** Returns the routes of all resources, for one listener. */
-  public Routes routes(SessionCookie cookie, DryRunKeyChecks.KeyChecker keys) {
+  public Routes routes(SessionCookie cookie, DryRunKeyChecks.KeyChecker keyChecker) {
     Routes routes = emptyRoutes(cookie);
     CatalogReader catalog = new CatalogReader(services.progress(), services.agents());
-    JobReader jobs = new JobReader(services.progress(), services.agents(), QUEUE_PICTURE_AGE);
+    JobReader jobReader =
+        new JobReader(services.progress(), services.agents(), QUEUE_SNAPSHOT_MAX_AGE);
 
     CommandGateway commands = pipeline.services().commands();
-    TransferTicketIssuer offers =
+    TransferTicketIssuer ticketIssuer =
         new TransferTicketIssuer(
             services.agents(),
             services.tickets(),
             services.ids(),
             services.catalogPolicy(),
-            () -> services.view().read(JournalRevision::journal));
-    JobLookup allJobs =
-        new JobLookup(services.view(), services.archive(), jobs, services.runtime());
-    DryRunKeyChecks keyTrials = new DryRunKeyChecks(keys);
+            () -> services.replica().read(JournalRevision::journalEpoch));
+    JobLookup jobLookup =
+        new JobLookup(services.replica(), services.archive(), jobReader, services.runtime());
+    DryRunKeyChecks keyChecks = new DryRunKeyChecks(keyChecker);
     RegionReader regions = new RegionReader(services.agents(), services.progress());
     List<String> signingKeys = services.accessKeys().sealer().signer().verifier().encoded();
 
     new ImagesResource(catalog).addTo(routes);
-    new DownloadsResource(offers).addTo(routes);
+    new DownloadsResource(ticketIssuer).addTo(routes);
     new SharesResource().addTo(routes);
     new HoldsResource().addTo(routes);
-    new JobsResource(services.operations(), allJobs, services.dryRun(), keyTrials).addTo(routes);
-    new ImportsResource(offers).addTo(routes);
-    new ImageNamesResource(new ImageNameReader(catalog, jobs, services.catalogPolicy()))
+    new JobsResource(services.waiter(), jobLookup, services.dryRun(), keyChecks).addTo(routes);
+    new ImportsResource(ticketIssuer).addTo(routes);
+    new ImageNamesResource(new ImageNameReader(catalog, jobReader, services.catalogPolicy()))
         .addTo(routes);
     new HostReportsResource(services.agents().hosts()).addTo(routes);
     new SnapshotsResource(catalog).addTo(routes);
     new KeysResource(catalog).addTo(routes);
     new QuotasResource().addTo(routes);
     new AccountsResource(
-            services.view(),
+            services.replica(),
             commands,
             services.accessKeys(),
-            services.authenticator().lastUses(),
+            services.authenticator().keyUses(),
             services.certificates(),
             services.kafkaAccess())
         .addTo(routes);
     new ResourceGroupsResource(services.ids()).addTo(routes);
     new WebhooksResource(webhooks).addTo(routes);
-    new AuditResource(services.auditLog()).addTo(routes);
+    new AuditResource(services.auditReader()).addTo(routes);
     new RegionsResource(regions, services.maxTargets(), problems, signingKeys).addTo(routes);
     new RegionChangesResource(services.kafkaAccess()).addTo(routes);
     new JoinResource(
             services.certificates(),
             regions,
-            services.authenticator().refusals(),
+            services.authenticator().failureLimiter(),
             services.backups(),
             services.accessKeys(),
             services.tunnels().local())

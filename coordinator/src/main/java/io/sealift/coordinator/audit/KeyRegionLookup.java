@@ -9,8 +9,8 @@ public interface KeyRegionLookup {
   /** Returns the region of a key, or empty for an unknown id. */
   Optional<String> region(String keyId);
 
-  static KeyRegionLookup of(ClusterStateReplica view) {
+  static KeyRegionLookup of(ClusterStateReplica replica) {
     return keyId ->
-        view.read(state -> state.key(keyId)).map(key -> key.description().region().value());
+        replica.read(state -> state.key(keyId)).map(key -> key.description().region().value());
   }
 }

@@ -26,11 +26,11 @@ public final class RequestAuditRecorder {
   private final AuditTrail trail;
   private final String requestId;
   private final Optional<String> address;
-  private final ResourceIdCollector things;
+  private final ResourceIdCollector resources;
   private final String action;
-  private boolean changes;
+  private boolean isChange;
   private boolean denied;
-  private boolean oversees;
+  private boolean isCrossAccount;
   private Optional<Map<Integer, List<String>>> versions = Optional.empty();
   private Optional<TraceParent> trace = Optional.empty();
   private Optional<String> account = Optional.empty();
@@ -42,12 +42,12 @@ public final class RequestAuditRecorder {
       String action,
       String requestId,
       Optional<String> address,
-      ResourceIdCollector things) {
+      ResourceIdCollector resources) {
     this.trail = trail;
-    this.action = ResourceIdCollector.shortened(action);
+    this.action = ResourceIdCollector.truncate(action);
     this.requestId = requestId;
     this.address = address;
-    this.things = things;
+    this.resources = resources;
   }
 
   public String action() {
@@ -59,13 +59,13 @@ public final class RequestAuditRecorder {
    * request is audited even if it succeeds.
    */
   public RequestAuditRecorder markAsChange() {
-    changes = true;
+    isChange = true;
     return this;
   }
 
   /** Marks the request as a mere heartbeat, which is audited like a read. */
   public void markAsHeartbeat() {
-    changes = false;
+    isChange = false;
   }
 
   /**
@@ -73,7 +73,7 @@ public final class RequestAuditRecorder {
    * audited. An empty {@code other} means all accounts.
    */
   public void markCrossAccount(Optional<AccountId> other) {
-    oversees = true;
+    isCrossAccount = true;
     addIds("accountId", other.map(AccountId::value).orElse("*"));
   }
 
@@ -83,32 +83,32 @@ public final class RequestAuditRecorder {
    * the audit log.
    */
   public void addValue(String kind, Object value) {
-    things.addFact(kind, value);
+    resources.addFact(kind, value);
   }
 
-  public RequestAuditRecorder setTrace(TraceParent its) {
-    trace = Optional.of(its);
+  public RequestAuditRecorder setTrace(TraceParent traceParent) {
+    trace = Optional.of(traceParent);
     return this;
   }
 
   /** Sets the access key that the request claims to be signed with. */
   public void setClaimedKey(String claimedAccessKeyId) {
     if (!claimedAccessKeyId.isEmpty()) {
-      accessKeyId = Optional.of(ResourceIdCollector.shortened(claimedAccessKeyId));
+      accessKeyId = Optional.of(ResourceIdCollector.truncate(claimedAccessKeyId));
     }
   }
 
-  public void setCaller(String provenAccount, String provenRole) {
-    account = Optional.of(provenAccount);
-    role = Optional.of(provenRole);
+  public void setCaller(String authenticatedAccount, String authenticatedRole) {
+    account = Optional.of(authenticatedAccount);
+    role = Optional.of(authenticatedRole);
   }
 
   public void addIds(String field, String value) {
-    things.add(field, value);
+    resources.add(field, value);
   }
 
   public void addIds(JsonNode object) {
-    things.add(object);
+    resources.add(object);
   }
 
   /**
@@ -124,7 +124,7 @@ public final class RequestAuditRecorder {
    * their responses are never recorded.
    */
   public void addResponse(Object body) {
-    if (changes && versions.isEmpty()) {
+    if (isChange && versions.isEmpty()) {
       addIds(StrictJson.mapper().valueToTree(body));
     }
   }
@@ -133,50 +133,50 @@ public final class RequestAuditRecorder {
    * Audits the request as denied, although the client gets another error, such as "not found".
    * Ordinary permission errors are recognized without this call.
    */
-  public void deny() {
+  public void markAsDenied() {
     denied = true;
   }
 
   /** Records that the request was accepted. Its job may still be running. */
-  public void accepted() {
-    if (changes || oversees) {
+  public void recordAccepted() {
+    if (isChange || isCrossAccount) {
       trail.record(entry(Outcome.ACCEPTED, Optional.empty()));
     }
   }
 
-  public void refused(Refusal refusal) {
-    refused(refusal.reason(), refusal.code().name());
+  public void recordRefused(Refusal refusal) {
+    recordRefused(refusal.reason(), refusal.code().name());
   }
 
   /**
    * Records that the request was refused. {@code code} is the error code that the client received.
    */
-  public void refused(RefusalReason reason, String code) {
+  public void recordRefused(RefusalReason reason, String code) {
     denied |= reason.isDenial();
-    if (denied || changes || oversees) {
+    if (denied || isChange || isCrossAccount) {
       trail.record(entry(denied ? Outcome.DENIED : Outcome.FAILED, Optional.of(code)));
     }
   }
 
   private AuditEntry entry(Outcome outcome, Optional<String> code) {
-    versions.ifPresent(all -> all.forEach(things::add));
+    versions.ifPresent(imagesByVersion -> imagesByVersion.forEach(resources::add));
     return new AuditEntry(
         new Who(
             account,
             role,
-            account.isPresent() ? accessKeyId : accessKeyId.map(AuditEntry.Who::claim),
+            account.isPresent() ? accessKeyId : accessKeyId.map(AuditEntry.Who::sanitizeKeyId),
             address),
         new What(
             action,
             Optional.empty(),
             Optional.of(requestId),
             trace.map(TraceParent::traceId),
-            things.job(),
+            resources.job(),
             Optional.empty(),
-            things.resources(),
-            things.regions(),
-            things.omitted()),
-        things.keys(),
+            resources.resources(),
+            resources.regions(),
+            resources.omitted()),
+        resources.keys(),
         outcome,
         code,
         Optional.empty());

@@ -18,74 +18,77 @@ import java.util.regex.Pattern;
  */
 final class ResourceIdCollector {
   private static final int MAX_CHARACTERS = 128;
-  private static final int MAX_THINGS = 50;
+  private static final int MAX_IDS = 50;
   private static final int MAX_DEPTH = 8;
   private static final Pattern INDEX = Pattern.compile("\\.[0-9]{1,4}(?=\\.|$)");
   // Id fields to ignore. They identify the request or its sender, which the audit record stores
   // separately.
-  private static final Set<String> NOT_RESOURCES =
+  private static final Set<String> IGNORED_FIELDS =
       Set.of("requestid", "hostid", "ownerid", "resourceownerid", "taskids");
   // The request fields that list accounts that an image is shared with, or no longer shared with.
-  private static final Set<String> ACCOUNTS =
+  private static final Set<String> ACCOUNT_FIELDS =
       Set.of("addaccount", "removeaccount", "addaccounts", "removeaccounts");
 
   // Request fields that may hold an id or an image name. Only ids are recorded.
-  private static final Set<String> REFERENCES = Set.of("image", "imageid", "baseid");
+  private static final Set<String> REFERENCE_FIELDS = Set.of("image", "imageid", "baseid");
   private static final Pattern IMAGE_OR_SNAPSHOT = Pattern.compile("[ms]-[a-z0-9]{1,32}");
 
-  private final KeyRegionLookup keyNames;
+  private final KeyRegionLookup keyRegions;
   private final Set<String> jobs = new LinkedHashSet<>();
   private final Set<String> keys = new LinkedHashSet<>();
   private final Set<String> regions = new LinkedHashSet<>();
   private final Set<String> resources = new LinkedHashSet<>();
-  private int omitted;
+  private int omittedCount;
 
-  ResourceIdCollector(KeyRegionLookup keyNames) {
-    this.keyNames = keyNames;
+  ResourceIdCollector(KeyRegionLookup keyRegions) {
+    this.keyRegions = keyRegions;
   }
 
   void add(String field, String value) {
     if (value.isEmpty()) {
       return;
     }
-    String plain = INDEX.matcher(field).replaceAll("");
-    String name = plain.substring(plain.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
+    String fieldWithoutIndexes = INDEX.matcher(field).replaceAll("");
+    String name =
+        fieldWithoutIndexes
+            .substring(fieldWithoutIndexes.lastIndexOf('.') + 1)
+            .toLowerCase(Locale.ROOT);
     if (name.equals("jobid") || name.equals("operationid")) {
-      put(jobs, value);
+      addId(jobs, value);
     } else if (name.endsWith("keyid") && !name.equals("accesskeyid")) {
-      put(keys, value);
+      addId(keys, value);
     } else if (name.equals("protectedresourcearn")) {
-      put(keys, value.substring(value.lastIndexOf('/') + 1));
+      addId(keys, value.substring(value.lastIndexOf('/') + 1));
     } else if (name.equals("enabledeletionprotection")) {
       if (value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false")) {
         addFact("deletion-protection", Boolean.parseBoolean(value) ? "on" : "off");
       }
     } else if (name.endsWith("region") || name.endsWith("regionid")) {
-      put(regions, value);
-    } else if (REFERENCES.contains(name)) {
+      addId(regions, value);
+    } else if (REFERENCE_FIELDS.contains(name)) {
       if (IMAGE_OR_SNAPSHOT.matcher(value).matches()) {
-        put(resources, value);
+        addId(resources, value);
       }
-    } else if (ACCOUNTS.contains(name)) {
+    } else if (ACCOUNT_FIELDS.contains(name)) {
       addFact(name.startsWith("add") ? "share" : "unshare", value);
     } else if (isResource(name)) {
-      put(resources, value);
+      addId(resources, value);
     }
   }
 
   /** Records a version by its number and image ids, because image names must not be logged. */
   void add(int version, List<String> imageIds) {
-    put(resources, "version:" + version);
-    imageIds.forEach(id -> put(resources, id));
+    addId(resources, "version:" + version);
+    imageIds.forEach(id -> addId(resources, id));
   }
 
   void addFact(String kind, Object value) {
-    put(resources, kind + ":" + value);
+    addId(resources, kind + ":" + value);
   }
 
   private static boolean isResource(String name) {
     boolean isId = name.endsWith("id") || name.endsWith("ids");
-    return (isId && !NOT_RESOURCES.contains(name)) || name.equals("aliasname");
+    return (isId && !IGNORED_FIELDS.contains(name)) || name.equals("aliasname");
   }
 
   void add(JsonNode object) {
@@ -109,21 +112,21 @@ final class ResourceIdCollector {
 
   // Adds an id to the set, or only counts it once the set is full, so that a huge request cannot
   // inflate its audit record.
-  private void put(Set<String> things, String value) {
-    String id = shortened(value);
-    if (things.size() < MAX_THINGS) {
-      things.add(id);
-    } else if (!things.contains(id)) {
-      omitted++;
+  private void addId(Set<String> ids, String value) {
+    String id = truncate(value);
+    if (ids.size() < MAX_IDS) {
+      ids.add(id);
+    } else if (!ids.contains(id)) {
+      omittedCount++;
     }
   }
 
   /** Returns the number of ids that did not fit into the audit record, or empty if all did. */
   Optional<Integer> omitted() {
-    return omitted > 0 ? Optional.of(omitted) : Optional.empty();
+    return omittedCount > 0 ? Optional.of(omittedCount) : Optional.empty();
   }
 
-  static String shortened(String text) {
+  static String truncate(String text) {
     return text.length() <= MAX_CHARACTERS ? text : text.substring(0, MAX_CHARACTERS) + "...";
   }
 
@@ -132,11 +135,11 @@ final class ResourceIdCollector {
   }
 
   List<UsedKey> keys() {
-    List<UsedKey> used = new ArrayList<>();
+    List<UsedKey> usedKeys = new ArrayList<>();
     for (String key : keys) {
-      used.add(new UsedKey(key, keyNames.region(key)));
+      usedKeys.add(new UsedKey(key, keyRegions.region(key)));
     }
-    return used;
+    return usedKeys;
   }
 
   List<String> regions() {
@@ -144,8 +147,8 @@ final class ResourceIdCollector {
   }
 
   List<String> resources() {
-    List<String> all = new ArrayList<>(resources);
-    jobs.stream().skip(1).forEach(all::add);
-    return all;
+    List<String> ids = new ArrayList<>(resources);
+    jobs.stream().skip(1).forEach(ids::add);
+    return ids;
   }
 }

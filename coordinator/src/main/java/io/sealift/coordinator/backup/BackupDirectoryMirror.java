@@ -19,70 +19,73 @@ import java.util.Optional;
  */
 final class BackupDirectoryMirror implements AutoCloseable {
   /** How often the copy of an unchanged backup is checked, to detect a lost drive. */
-  private static final Duration CHECK = Duration.ofMinutes(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
 
-  private static final Duration TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration COPY_TIMEOUT = Duration.ofMinutes(10);
 
   /**
    * The result of the last attempt to copy a backup to the user's directory.
    *
-   * @param isElsewhere false if the directory is on the same file system as the original backup
+   * @param isOnOtherDevice false if the directory is on the same file system as the original backup
    */
-  record Result(Path directory, String backupId, boolean isElsewhere, Optional<String> failure) {}
+  record Result(
+      Path directory, String backupId, boolean isOnOtherDevice, Optional<String> failure) {}
 
   private final Path path;
   private final BackupDirectory directory;
-  private final Worker thread;
-  private volatile Result result;
-  private volatile boolean isBusy;
-  private volatile Instant begunAt = Instant.MIN;
+  private final Worker worker;
+  private volatile Result lastResult;
+  private volatile boolean isCopying;
+  private volatile Instant copyStartedAt = Instant.MIN;
 
   BackupDirectoryMirror(Path path, Scheduler scheduler) {
-    this.thread = scheduler.worker("backup-directory");
+    this.worker = scheduler.worker("backup-directory");
     this.path = path;
     this.directory = new BackupDirectory(path);
-    this.result = new Result(path, "", false, Optional.empty());
+    this.lastResult = new Result(path, "", false, Optional.empty());
   }
 
   /**
-   * Starts a background copy if the backup is new or {@link #CHECK} has passed. Does not wait:
-   * returns the result of the last finished copy, or a failure if the running one hangs.
+   * Starts a background copy if the backup is new or {@link #CHECK_INTERVAL} has passed. Does not
+   * wait: returns the result of the last finished copy, or a failure if the running one hangs.
    */
-  Result update(StoredBackup newest, BackupClockReadings time) {
+  Result update(StoredBackup newest, BackupClockReadings clock) {
     String id = newest.backup().id();
-    if (!isBusy && (!result.backupId().equals(id) || begunAt.plus(CHECK).isBefore(time.steady()))) {
-      isBusy = true;
-      begunAt = time.steady();
-      thread.once(() -> copy(newest, time));
+    if (!isCopying
+        && (!lastResult.backupId().equals(id)
+            || copyStartedAt.plus(CHECK_INTERVAL).isBefore(clock.monotonic()))) {
+      isCopying = true;
+      copyStartedAt = clock.monotonic();
+      worker.execute(() -> copy(newest, clock));
     }
-    return isBusy && begunAt.plus(TIMEOUT).isBefore(time.steady())
+    return isCopying && copyStartedAt.plus(COPY_TIMEOUT).isBefore(clock.monotonic())
         ? failed(id, "it does not answer")
-        : result;
+        : lastResult;
   }
 
-  private void copy(StoredBackup newest, BackupClockReadings time) {
+  private void copy(StoredBackup newest, BackupClockReadings clock) {
     try {
       // Throws if the directory is missing, on purpose: its drive may be unmounted.
       Object device = Files.getAttribute(path, "unix:dev");
       // Skip a backup that the directory already has. Otherwise, after this machine is rolled back,
       // an old backup would be stored again and count as the newest.
       if (directory.list().stream()
-          .noneMatch(one -> one.backup().id().equals(newest.backup().id()))) {
+          .noneMatch(stored -> stored.backup().id().equals(newest.backup().id()))) {
         directory.pruneAround(
-            time.certain(), List.of(), () -> directory.add(newest.backup(), time.now()));
+            clock.lowerBound(), List.of(), () -> directory.add(newest.backup(), clock.now()));
       } else {
-        directory.prune(time.certain());
+        directory.prune(clock.lowerBound());
       }
-      result =
+      lastResult =
           new Result(
               path,
               newest.backup().id(),
               !device.equals(Files.getAttribute(newest.file(), "unix:dev")),
               Optional.empty());
     } catch (IOException e) {
-      result = failed(newest.backup().id(), Directories.reason(e));
+      lastResult = failed(newest.backup().id(), Directories.reason(e));
     } finally {
-      isBusy = false;
+      isCopying = false;
     }
   }
 
@@ -93,6 +96,6 @@ final class BackupDirectoryMirror implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.close();
+    worker.close();
   }
 }

@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BackupRotation {
   /** How many sites should have each backup. Only the first one may exceed its allowance. */
-  private static final int COPIES = 3;
+  private static final int TARGET_COPIES = 3;
 
   /** A site's allowance, which all its backups count against: 21 MB a month. */
   private static final int ALLOWED_BYTES_PER_SECOND = 8;
 
   /** How much of its future allowance a site may use now: 2 MB. */
-  private static final Duration BURST = Duration.ofDays(3);
+  private static final Duration BURST_ALLOWANCE = Duration.ofDays(3);
 
   /** The rate for renewing a backup when nothing relevant has changed: 10 MB a month. */
   private static final int IDLE_BYTES_PER_SECOND = 4;
@@ -50,7 +50,7 @@ public final class BackupRotation {
   public record Branch(
       RegionId id, Optional<HeldBackup> held, boolean isReceiving, boolean isReady) {
     boolean holds(SealedBackup.Label backup) {
-      return held.filter(own -> own.state().equals(backup.state())).isPresent();
+      return held.filter(heldBackup -> heldBackup.state().equals(backup.state())).isPresent();
     }
 
     Instant heldAt() {
@@ -67,82 +67,96 @@ public final class BackupRotation {
   /**
    * Returns the regions that should be receiving a backup now.
    *
-   * @param own the head office's backups for the recovery key, the newest first
+   * @param headOfficeBackups the head office's backups for the recovery key, the newest first
    */
   Set<RegionId> recipients(
-      List<BackupDirectory.StoredBackup> own,
+      List<BackupDirectory.StoredBackup> headOfficeBackups,
       List<RegionBackupStatus> regions,
       PublicRecoveryKey key,
-      BackupClockReadings time) {
-    if (own.isEmpty()) {
+      BackupClockReadings clock) {
+    if (headOfficeBackups.isEmpty()) {
       return Set.of();
     }
-    SealedBackup newest = own.get(0).backup();
-    List<Branch> branches = regions.stream().flatMap(one -> one.asBranch(key).stream()).toList();
-    return recipients(newest.label(), newest.size(), branches, time);
+    SealedBackup newest = headOfficeBackups.get(0).backup();
+    List<Branch> remoteSites =
+        regions.stream().flatMap(region -> region.asRemoteSite(key).stream()).toList();
+    return recipients(newest.label(), newest.size(), remoteSites, clock);
   }
 
   /**
    * Ends and starts transfers, and returns the sites of those that run now.
    *
-   * @param bytes the size of the newest backup
+   * @param backupBytes the size of the newest backup
    */
   public Set<RegionId> recipients(
-      SealedBackup.Label newest, long bytes, List<Branch> branches, BackupClockReadings time) {
-    Instant now = time.steady();
-    Map<RegionId, Transfer> earlier = Map.copyOf(transfers);
+      SealedBackup.Label newest,
+      long backupBytes,
+      List<Branch> remoteSites,
+      BackupClockReadings clock) {
+    Instant now = clock.monotonic();
+    Map<RegionId, Transfer> previousTransfers = Map.copyOf(transfers);
     transfers.clear();
     List<Branch> candidates = new ArrayList<>();
-    for (Branch branch : branches) {
-      if (!branch.isReady() || isUpToDate(branch, newest, bytes)) {
+    for (Branch remoteSite : remoteSites) {
+      if (!remoteSite.isReady() || isUpToDate(remoteSite, newest, backupBytes)) {
         continue;
       }
-      @Nullable Transfer running = earlier.get(branch.id());
-      if (running != null && running.replaced().equals(branch.held())) {
-        transfers.put(branch.id(), running);
-      } else if (isDue(branch, newest, time)) {
-        start(branch, bytes, now);
+      @Nullable Transfer running = previousTransfers.get(remoteSite.id());
+      if (running != null && running.replaced().equals(remoteSite.held())) {
+        transfers.put(remoteSite.id(), running);
+      } else if (isDue(remoteSite, newest, clock)) {
+        startTransfer(remoteSite, backupBytes, now);
       } else {
-        candidates.add(branch);
+        candidates.add(remoteSite);
       }
     }
-    long copies =
-        branches.stream().filter(branch -> branch.holds(newest)).count()
-            + transfers.values().stream().filter(one -> one.deadline().isAfter(now)).count();
+    long copyCount =
+        remoteSites.stream().filter(remoteSite -> remoteSite.holds(newest)).count()
+            + transfers.values().stream()
+                .filter(transfer -> transfer.deadline().isAfter(now))
+                .count();
     candidates.sort(Comparator.comparing(Branch::heldAt));
-    for (Branch branch : candidates) {
-      if (copies == 0 || (copies < COPIES && usedUntil(branch, now).isBefore(now.plus(BURST)))) {
-        start(branch, bytes, now);
-        copies++;
+    for (Branch remoteSite : candidates) {
+      if (copyCount == 0
+          || (copyCount < TARGET_COPIES
+              && allowanceUsedUntil(remoteSite, now).isBefore(now.plus(BURST_ALLOWANCE)))) {
+        startTransfer(remoteSite, backupBytes, now);
+        copyCount++;
       }
     }
     return Set.copyOf(transfers.keySet());
   }
 
   /** An equivalent backup is renewed at an interval that grows with its size. */
-  private static boolean isUpToDate(Branch branch, SealedBackup.Label newest, long bytes) {
-    long seconds = Math.max(BackupClockReadings.DAILY.toSeconds(), bytes / IDLE_BYTES_PER_SECOND);
-    return branch.holds(newest) && branch.heldAt().isAfter(newest.at().minusSeconds(seconds));
+  private static boolean isUpToDate(
+      Branch remoteSite, SealedBackup.Label newest, long backupBytes) {
+    long renewalSeconds =
+        Math.max(
+            BackupClockReadings.BACKUP_INTERVAL.toSeconds(), backupBytes / IDLE_BYTES_PER_SECOND);
+    return remoteSite.holds(newest)
+        && remoteSite.heldAt().isAfter(newest.at().minusSeconds(renewalSeconds));
   }
 
   /** Whether the site gets the backup however many other sites have it. */
-  private static boolean isDue(Branch branch, SealedBackup.Label newest, BackupClockReadings time) {
-    return branch.isReceiving()
-        || branch.held().isEmpty()
-        || BackupTriggers.differUrgently(branch.held().get().state(), newest.state())
-        || time.isOlder(branch.heldAt(), BackupClockReadings.DAILY);
+  private static boolean isDue(
+      Branch remoteSite, SealedBackup.Label newest, BackupClockReadings clock) {
+    return remoteSite.isReceiving()
+        || remoteSite.held().isEmpty()
+        || BackupTriggers.differUrgently(remoteSite.held().get().state(), newest.state())
+        || clock.isOlderThan(remoteSite.heldAt(), BackupClockReadings.BACKUP_INTERVAL);
   }
 
-  private void start(Branch branch, long bytes, Instant now) {
-    transfers.put(branch.id(), new Transfer(branch.held(), now.plus(TRANSFER_TIMEOUT)));
+  private void startTransfer(Branch remoteSite, long backupBytes, Instant now) {
+    transfers.put(remoteSite.id(), new Transfer(remoteSite.held(), now.plus(TRANSFER_TIMEOUT)));
     allowanceUsedUntil.put(
-        branch.id(), usedUntil(branch, now).plusSeconds(bytes / ALLOWED_BYTES_PER_SECOND));
+        remoteSite.id(),
+        allowanceUsedUntil(remoteSite, now).plusSeconds(backupBytes / ALLOWED_BYTES_PER_SECOND));
   }
 
   /** Caps a site's debt, so that a busy day does not reduce the number of copies for months. */
-  private Instant usedUntil(Branch branch, Instant now) {
+  private Instant allowanceUsedUntil(Branch remoteSite, Instant now) {
     Instant until =
-        Collections.max(List.of(now, allowanceUsedUntil.getOrDefault(branch.id(), now)));
-    return Collections.min(List.of(until, now.plus(BURST.multipliedBy(2))));
+        Collections.max(List.of(now, allowanceUsedUntil.getOrDefault(remoteSite.id(), now)));
+    return Collections.min(List.of(until, now.plus(BURST_ALLOWANCE.multipliedBy(2))));
   }
 }

@@ -40,7 +40,7 @@ record BackupRoundResult(
    * The age at which a backup counts as outdated. It is long enough for a machine to be off over a
    * weekend.
    */
-  private static final Duration OLD = Duration.ofDays(3);
+  private static final Duration MAX_BACKUP_AGE = Duration.ofDays(3);
 
   /** The state before the first backup round has run. */
   static final BackupRoundResult NONE = withoutKey(List.of());
@@ -62,14 +62,16 @@ record BackupRoundResult(
 
   List<BackupApi.BackupFileJson> files() {
     return Stream.concat(
-            own.stream().map(one -> file(one, true)),
+            own.stream().map(stored -> toFileJson(stored, true)),
             regions.stream()
                 .flatMap(
-                    region -> region.stored().stream().map(one -> file(one, region.uses(one)))))
+                    region ->
+                        region.stored().stream()
+                            .map(stored -> toFileJson(stored, region.uses(stored)))))
         .toList();
   }
 
-  private static BackupApi.BackupFileJson file(StoredBackup stored, boolean inUse) {
+  private static BackupApi.BackupFileJson toFileJson(StoredBackup stored, boolean inUse) {
     SealedBackup backup = stored.backup();
     return new BackupApi.BackupFileJson(
         backup.id(),
@@ -91,153 +93,160 @@ record BackupRoundResult(
    * Returns the backup status of the head office, followed by that of each region. Problems are
    * returned as they are; it is the caller that shows a recent one as {@code PENDING}.
    */
-  List<MachineBackupJson> machines(BackupClockReadings time) {
-    MachineBackupJson headOffice = headOffice(time);
+  List<MachineBackupJson> machines(BackupClockReadings clock) {
+    MachineBackupJson headOffice = headOfficeStatus(clock);
     return Stream.concat(
             Stream.of(headOffice),
             regions.stream()
                 .filter(region -> region.ringId().isPresent())
-                .map(region -> region(region, headOffice, time)))
+                .map(region -> regionStatus(region, headOffice, clock)))
         .toList();
   }
 
   /** Whether the next rounds should correct this state by themselves. */
-  static boolean lags(MachineBackupJson machine) {
+  static boolean isLagging(MachineBackupJson machine) {
     return machine.state().is(BackupState.OUTDATED) || machine.state().is(BackupState.UNSENT);
   }
 
   private record MachineStatus(
-      Optional<RegionId> region, Optional<StoredBackup> last, List<String> keptAt) {
-    MachineBackupJson in(BackupState state, String reason) {
+      Optional<RegionId> region, Optional<StoredBackup> last, List<String> storedLocations) {
+    MachineBackupJson toJson(BackupState state, String reason) {
       return new MachineBackupJson(
           region,
           OpenEnum.of(state),
           last.map(StoredBackup::storedAt),
-          last.map(one -> one.file().toString()),
-          keptAt,
+          last.map(stored -> stored.file().toString()),
+          storedLocations,
           reason.isEmpty() ? Optional.empty() : Optional.of(reason));
     }
 
-    Optional<String> whyOutdated(boolean hasAllChanges, BackupClockReadings time) {
+    Optional<String> whyOutdated(boolean hasAllChanges, BackupClockReadings clock) {
       if (last.isEmpty()) {
         return Optional.of("there is no backup yet");
       }
-      if (time.isOlder(last.get().storedAt(), OLD)) {
-        return Optional.of("the last backup is more than %d days old".formatted(OLD.toDays()));
+      if (clock.isOlderThan(last.get().storedAt(), MAX_BACKUP_AGE)) {
+        return Optional.of(
+            "the last backup is more than %d days old".formatted(MAX_BACKUP_AGE.toDays()));
       }
       return hasAllChanges ? Optional.empty() : Optional.of("the last changes are not saved yet");
     }
   }
 
-  private MachineBackupJson headOffice(BackupClockReadings time) {
+  private MachineBackupJson headOfficeStatus(BackupClockReadings clock) {
     Optional<StoredBackup> last = own.stream().findFirst();
-    MachineStatus row =
-        new MachineStatus(Optional.empty(), last, last.map(this::holders).orElse(List.of()));
-    Optional<String> failed =
-        failure.or(() -> copied().flatMap(BackupDirectoryMirror.Result::failure));
-    if (failed.isPresent()) {
-      return row.in(BackupState.FAILED, failed.get());
+    MachineStatus status =
+        new MachineStatus(
+            Optional.empty(), last, last.map(this::storedLocations).orElse(List.of()));
+    Optional<String> failureReason =
+        failure.or(() -> newestMirrorResult().flatMap(BackupDirectoryMirror.Result::failure));
+    if (failureReason.isPresent()) {
+      return status.toJson(BackupState.FAILED, failureReason.get());
     }
     if (recovery.isEmpty()) {
-      return row.in(BackupState.OFF, "the cluster has no recovery key");
+      return status.toJson(BackupState.OFF, "the cluster has no recovery key");
     }
-    return row.whyOutdated(isCurrent, time)
-        .map(why -> row.in(BackupState.OUTDATED, why))
-        .orElseGet(() -> byHolders(row));
+    return status
+        .whyOutdated(isCurrent, clock)
+        .map(reason -> status.toJson(BackupState.OUTDATED, reason))
+        .orElseGet(() -> statusFromLocations(status));
   }
 
-  private MachineBackupJson byHolders(MachineStatus row) {
+  private MachineBackupJson statusFromLocations(MachineStatus status) {
     if (awaitsDirectory()) {
-      return row.in(BackupState.UNSENT, "it is not in %s yet".formatted(copy.get().directory()));
+      return status.toJson(
+          BackupState.UNSENT, "it is not in %s yet".formatted(copy.get().directory()));
     }
     // An oversized backup is UNSENT even if a remote site has an older backup of the same state,
     // because the site's copy will never be refreshed.
-    if (excess.isPresent() && branches().findAny().isPresent()) {
-      return row.in(
+    if (excess.isPresent() && remoteSites().findAny().isPresent()) {
+      return status.toJson(
           BackupState.UNSENT,
           "it is too large for the branches, so set coordinator.backup-directory, or reduce its"
               + " largest part: "
               + excess.get());
     }
-    if (!row.keptAt().isEmpty()) {
-      return row.in(BackupState.SAFE, "");
+    if (!status.storedLocations().isEmpty()) {
+      return status.toJson(BackupState.SAFE, "");
     }
-    if (branches().findAny().isEmpty()) {
-      return row.in(BackupState.LOCAL, "the cluster has only one machine");
+    if (remoteSites().findAny().isEmpty()) {
+      return status.toJson(BackupState.LOCAL, "the cluster has only one machine");
     }
-    return row.in(BackupState.UNSENT, "no branch has received it yet");
+    return status.toJson(BackupState.UNSENT, "no branch has received it yet");
   }
 
   /**
    * Whether the newest backup only needs to be sent to a remote site: the backup is not too large
    * to send, and no copy to the user's backup directory is pending.
    */
-  boolean isReadyForBranches() {
+  boolean isReadyForRemoteSites() {
     return !awaitsDirectory() && excess.isEmpty();
   }
 
-  long bytesForBranches() {
-    return own.isEmpty() || hasDirectory() || branches().findAny().isEmpty()
+  long bytesForRemoteSites() {
+    return own.isEmpty() || hasExternalDirectory() || remoteSites().findAny().isEmpty()
         ? 0
         : own.get(0).backup().size();
   }
 
-  boolean hasNoOtherPlace() {
-    return !own.isEmpty() && !hasDirectory() && branches().findAny().isEmpty();
+  boolean lacksOffMachineStorage() {
+    return !own.isEmpty() && !hasExternalDirectory() && remoteSites().findAny().isEmpty();
   }
 
-  private boolean hasDirectory() {
-    return copy.filter(BackupDirectoryMirror.Result::isElsewhere).isPresent();
+  private boolean hasExternalDirectory() {
+    return copy.filter(BackupDirectoryMirror.Result::isOnOtherDevice).isPresent();
   }
 
   private boolean awaitsDirectory() {
-    return copy.isPresent() && copied().isEmpty();
+    return copy.isPresent() && newestMirrorResult().isEmpty();
   }
 
   /** The result of copying the newest backup to the user's backup directory. */
-  private Optional<BackupDirectoryMirror.Result> copied() {
+  private Optional<BackupDirectoryMirror.Result> newestMirrorResult() {
     return copy.filter(result -> result.backupId().equals(own.get(0).backup().id()));
   }
 
-  private Stream<RegionBackupStatus> branches() {
+  private Stream<RegionBackupStatus> remoteSites() {
     return regions.stream().filter(region -> !region.isLocal() && region.report().isPresent());
   }
 
-  private List<String> holders(StoredBackup last) {
+  private List<String> storedLocations(StoredBackup last) {
     return Stream.concat(
-            copied()
-                .filter(BackupDirectoryMirror.Result::isElsewhere)
+            newestMirrorResult()
+                .filter(BackupDirectoryMirror.Result::isOnOtherDevice)
                 .map(result -> result.directory().toString())
                 .stream(),
-            branches()
-                .filter(region -> region.holding(last).isPresent())
+            remoteSites()
+                .filter(region -> region.matchingHeldBackup(last).isPresent())
                 .map(region -> region.id().value()))
         .toList();
   }
 
-  private MachineBackupJson region(
-      RegionBackupStatus region, MachineBackupJson headOffice, BackupClockReadings time) {
+  private MachineBackupJson regionStatus(
+      RegionBackupStatus region, MachineBackupJson headOffice, BackupClockReadings clock) {
     // If the region runs on the head office's machine, its key ring reaches other machines only
     // inside the head office's backup.
-    boolean isInside = region.isLocal() || region.report().isEmpty();
-    List<String> places = isInside ? headOffice.keptAt() : List.of(MachineBackupJson.HEAD_OFFICE);
-    MachineStatus row =
+    boolean isInHeadOfficeBackup = region.isLocal() || region.report().isEmpty();
+    List<String> locations =
+        isInHeadOfficeBackup ? headOffice.keptAt() : List.of(MachineBackupJson.HEAD_OFFICE);
+    MachineStatus status =
         new MachineStatus(
             Optional.of(region.id()),
-            region.last(),
-            region.last().isEmpty() || (isInside && !isCurrent) ? List.of() : places);
+            region.latestBackup(),
+            region.latestBackup().isEmpty() || (isInHeadOfficeBackup && !isCurrent)
+                ? List.of()
+                : locations);
     if (recovery.isEmpty()) {
-      return row.in(BackupState.OFF, headOffice.reason().orElse(""));
+      return status.toJson(BackupState.OFF, headOffice.reason().orElse(""));
     }
-    if (region.refuses(recovery.get().keys())) {
-      return row.in(
+    if (region.pinsUnknownKey(recovery.get().keys())) {
+      return status.toJson(
           BackupState.OTHER_KEY,
           "it has pinned the recovery key %s, but the head office has %s"
               .formatted(
                   region.report().flatMap(BackupsChecked::recoveryKey).orElseThrow(),
                   recovery.get().keys().current().fingerprint()));
     }
-    Optional<String> failed =
+    Optional<String> failureReason =
         region
             .failure()
             .or(
@@ -245,21 +254,22 @@ record BackupRoundResult(
                     region
                         .report()
                         .flatMap(BackupsChecked::failure)
-                        .map(why -> why.by(region.id())));
-    if (failed.isPresent()) {
-      return row.in(BackupState.FAILED, failed.get());
+                        .map(reason -> reason.attributedTo(region.id())));
+    if (failureReason.isPresent()) {
+      return status.toJson(BackupState.FAILED, failureReason.get());
     }
-    Optional<String> outdated = row.whyOutdated(region.isSaved(recovery.get().keys()), time);
-    if (outdated.isPresent()) {
-      return row.in(
+    Optional<String> outdatedReason =
+        status.whyOutdated(region.isSaved(recovery.get().keys()), clock);
+    if (outdatedReason.isPresent()) {
+      return status.toJson(
           BackupState.OUTDATED,
-          outdated.get() + (region.isOnline() ? "" : ", and the site is offline"));
+          outdatedReason.get() + (region.isOnline() ? "" : ", and the site is offline"));
     }
-    if (!row.keptAt().isEmpty()) {
-      return row.in(BackupState.SAFE, "");
+    if (!status.storedLocations().isEmpty()) {
+      return status.toJson(BackupState.SAFE, "");
     }
     return headOffice.state().is(BackupState.LOCAL)
-        ? row.in(BackupState.LOCAL, headOffice.reason().orElse(""))
-        : row.in(BackupState.UNSENT, "it leaves with the head office's backup");
+        ? status.toJson(BackupState.LOCAL, headOffice.reason().orElse(""))
+        : status.toJson(BackupState.UNSENT, "it leaves with the head office's backup");
   }
 }

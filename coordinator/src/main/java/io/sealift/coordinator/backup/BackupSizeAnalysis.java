@@ -21,17 +21,19 @@ final class BackupSizeAnalysis {
    * Describes the group of journal records that takes the most bytes, such as {@code the jobs of
    * account acme}. Reads all entities.
    */
-  static String heaviest(Collection<Entity> entities) {
-    Map<String, Long> bytes = new TreeMap<>();
+  static String largestGroup(Collection<Entity> entities) {
+    Map<String, Long> bytesByGroup = new TreeMap<>();
     entities.forEach(
-        entity -> bytes.merge(party(entity), (long) JournalCodec.encode(entity).length, Long::sum));
-    return bytes.entrySet().stream()
+        entity ->
+            bytesByGroup.merge(
+                groupOf(entity), (long) JournalCodec.encode(entity).length, Long::sum));
+    return bytesByGroup.entrySet().stream()
         .max(Map.Entry.comparingByValue())
         .map(Map.Entry::getKey)
         .orElse("the settings");
   }
 
-  private static String party(Entity entity) {
+  private static String groupOf(Entity entity) {
     if (entity instanceof FollowingHost host) {
       return "the host reports of account %s in %s"
           .formatted(host.account(), host.report().region());

@@ -33,8 +33,8 @@ import java.util.stream.Stream;
  * backups.
  */
 public final class BackupTriggers {
-  /** The length of each half of a {@linkplain #state state hash}, in hexadecimal digits. */
-  private static final int HALF = 16;
+  /** The length of each half of a {@linkplain #stateHash state hash}, in hexadecimal digits. */
+  private static final int HALF_HASH_DIGITS = 16;
 
   private BackupTriggers() {}
 
@@ -42,7 +42,7 @@ public final class BackupTriggers {
    * Returns the entities that trigger a backup when they change. Only collects references, because
    * it runs under the lock of the cluster's state.
    */
-  public static List<Entity> entities(ClusterState state) {
+  public static List<Entity> triggerEntities(ClusterState state) {
     return Stream.<Collection<? extends Entity>>of(
             state.all(Account.class, Account.KIND),
             state.all(Share.class, Share.KIND),
@@ -65,49 +65,52 @@ public final class BackupTriggers {
    * <p>The first half of the hash leaves out the routine changes of releases. Sites report the hash
    * of their backup, so it shows whether a site lacks more than releases, even after a restart.
    *
-   * @param request changes each time that an administrator asks for a backup
+   * @param requestId changes each time that an administrator asks for a backup
    */
-  public static String state(
+  public static String stateHash(
       List<Entity> entities,
       Map<String, BackupContents> parts,
       List<RegionBackupStatus> regions,
       PublicRecoveryKey key,
-      byte[] request)
+      byte[] requestId)
       throws IOException {
-    ObjectWriter json = StrictJson.mapper().writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
+    ObjectWriter jsonWriter =
+        StrictJson.mapper().writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
     MessageDigest digest = Hashes.newSha256();
-    digest.update(json.writeValueAsBytes(parts));
-    digest.update(request);
+    digest.update(jsonWriter.writeValueAsBytes(parts));
+    digest.update(requestId);
     for (Entity entity : entities) {
       for (Object part : urgentParts(entity)) {
-        digest.update(json.writeValueAsBytes(part));
+        digest.update(jsonWriter.writeValueAsBytes(part));
       }
     }
     for (RegionBackupStatus region : regions) {
       // Trigger a backup when a region's key ring backup switches to the new recovery key, because
       // the old recovery key may be lost.
-      digest.update(json.writeValueAsBytes(region.last().map(last -> last.backup().isFor(key))));
+      digest.update(
+          jsonWriter.writeValueAsBytes(
+              region.latestBackup().map(last -> last.backup().isFor(key))));
       // Trigger a backup at each change of a key ring on the head office's machine, because only
       // the head office's backup carries that ring to other machines.
       digest.update(
-          json.writeValueAsBytes(
+          jsonWriter.writeValueAsBytes(
               region
-                  .last()
+                  .latestBackup()
                   .map(last -> last.backup().label())
                   .map(label -> region.isLocal() ? label.state() : label.series())));
     }
-    byte[] urgent = digest.digest();
-    digest.update(urgent);
+    byte[] urgentHash = digest.digest();
+    digest.update(urgentHash);
     for (Entity entity : entities) {
-      digest.update(json.writeValueAsBytes(decided(entity)));
+      digest.update(jsonWriter.writeValueAsBytes(withoutProgress(entity)));
     }
-    return Hashes.shortName(urgent).substring(0, HALF)
-        + Hashes.shortName(digest.digest()).substring(HALF);
+    return Hashes.shortSha256Hex(urgentHash).substring(0, HALF_HASH_DIGITS)
+        + Hashes.shortSha256Hex(digest.digest()).substring(HALF_HASH_DIGITS);
   }
 
-  /** Whether two {@linkplain #state state hashes} differ in more than routine releases. */
+  /** Whether two {@linkplain #stateHash state hashes} differ in more than routine releases. */
   static boolean differUrgently(String state, String other) {
-    return !state.regionMatches(0, other, 0, HALF);
+    return !state.regionMatches(0, other, 0, HALF_HASH_DIGITS);
   }
 
   /**
@@ -123,14 +126,14 @@ public final class BackupTriggers {
           ? List.of()
           : List.of(name.id(), name.rule(), name.withdrawn());
     }
-    return List.of(decided(entity));
+    return List.of(withoutProgress(entity));
   }
 
   /**
    * Returns the entity without its progress-tracking fields, so that changes to those fields do not
    * trigger a backup.
    */
-  private static Object decided(Entity entity) {
+  private static Object withoutProgress(Entity entity) {
     if (entity instanceof Version version) {
       return version
           .withStatus(
@@ -139,6 +142,6 @@ public final class BackupTriggers {
           .withExpiredAt(Map.of())
           .withCreatedAt(Optional.empty());
     }
-    return entity instanceof Webhook hook ? hook.webhookId() : entity;
+    return entity instanceof Webhook webhook ? webhook.webhookId() : entity;
   }
 }

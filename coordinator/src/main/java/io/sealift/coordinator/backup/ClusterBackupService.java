@@ -48,18 +48,21 @@ import java.util.stream.Stream;
  */
 public final class ClusterBackupService implements AutoCloseable {
 
-  private static final Duration STEP = Duration.ofMillis(500);
+  private static final Duration TICK_INTERVAL = Duration.ofMillis(500);
 
-  /** While nothing changes, the backups are checked once per this many {@link #STEP} intervals. */
-  private static final int QUIET_STEPS = 10;
+  /**
+   * While nothing changes, the backups are checked once per this many {@link #TICK_INTERVAL}
+   * intervals.
+   */
+  private static final int IDLE_TICKS_PER_ROUND = 10;
 
   /** The grace period before an outdated or unsent backup is reported as a problem. */
-  private static final Duration PATIENCE = Duration.ofMinutes(30);
+  private static final Duration LAG_GRACE_PERIOD = Duration.ofMinutes(30);
 
   /** How long a manually requested backup waits for the sites' key ring backups. */
-  private static final Duration RING_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration KEY_RING_TIMEOUT = Duration.ofSeconds(15);
 
-  private static final int REMEMBERED_BOOTS = 100;
+  private static final int MAX_BOOT_IDS = 100;
 
   /**
    * The channel for backup messages to the sites.
@@ -72,55 +75,55 @@ public final class ClusterBackupService implements AutoCloseable {
       Predicate<RegionId> online,
       BiConsumer<RegionId, ViewMessage> sender) {}
 
-  private final CoordinatorDataDirectory files;
-  private final ClusterStateReplica view;
+  private final CoordinatorDataDirectory dataDirectory;
+  private final ClusterStateReplica replica;
   private final RoleRuntime runtime;
-  private final InstantSource steady;
-  private final HeadOfficeBackupScheduler own;
-  private final Optional<BackupDirectoryMirror> copy;
-  private final Worker thread;
-  private final Map<Region, SiteBackupSynchronizer> exchanges = new ConcurrentHashMap<>();
-  private final Map<String, Instant> lagsSince = new ConcurrentHashMap<>();
-  private final AtomicBoolean hasNews = new AtomicBoolean();
-  private final AtomicLong requested = new AtomicLong();
-  private volatile BackupRoundResult facts = BackupRoundResult.NONE;
-  private volatile long finished;
-  private volatile Instant roundBegunAt = Instant.MAX;
+  private final InstantSource monotonicClock;
+  private final HeadOfficeBackupScheduler scheduler;
+  private final Optional<BackupDirectoryMirror> mirror;
+  private final Worker worker;
+  private final Map<Region, SiteBackupSynchronizer> synchronizers = new ConcurrentHashMap<>();
+  private final Map<String, Instant> laggingSince = new ConcurrentHashMap<>();
+  private final AtomicBoolean hasChanges = new AtomicBoolean();
+  private final AtomicLong requestCount = new AtomicLong();
+  private volatile BackupRoundResult result = BackupRoundResult.NONE;
+  private volatile long finishedRequest;
+  private volatile Instant roundStartedAt = Instant.MAX;
 
   // The following fields are confined to the background thread that calls runRound.
   private final BackupRotation rotation = new BackupRotation();
-  private long begun;
-  private Instant begunAt = Instant.MIN;
-  private Set<String> ownBoots = Set.of();
-  private long steps;
+  private long startedRequest;
+  private Instant requestStartedAt = Instant.MIN;
+  private Set<String> localBootIds = Set.of();
+  private long ticks;
 
   /**
    * Creates the service without starting it. {@code directory} gets a copy of each backup of the
    * head office.
    */
   public ClusterBackupService(
-      CoordinatorDataDirectory files,
+      CoordinatorDataDirectory dataDirectory,
       Optional<Path> directory,
       BackupSource source,
-      ClusterStateReplica view,
+      ClusterStateReplica replica,
       RoleRuntime runtime) {
-    this.files = files;
-    this.view = view;
+    this.dataDirectory = dataDirectory;
+    this.replica = replica;
     this.runtime = runtime;
-    this.steady = runtime.monotonic();
-    this.thread = runtime.worker("backups");
-    this.own = new HeadOfficeBackupScheduler(files, source, view, steady);
-    this.copy = directory.map(path -> new BackupDirectoryMirror(path, runtime));
+    this.monotonicClock = runtime.monotonic();
+    this.worker = runtime.worker("backups");
+    this.scheduler = new HeadOfficeBackupScheduler(dataDirectory, source, replica, monotonicClock);
+    this.mirror = directory.map(path -> new BackupDirectoryMirror(path, runtime));
   }
 
   public void start(SiteChannel sites) {
-    thread.repeat(
+    worker.repeat(
         Duration.ZERO,
-        STEP,
+        TICK_INTERVAL,
         () -> {
-          if (steps++ % QUIET_STEPS == 0
-              || hasNews.getAndSet(false)
-              || finished < requested.get()) {
+          if (ticks++ % IDLE_TICKS_PER_ROUND == 0
+              || hasChanges.getAndSet(false)
+              || finishedRequest < requestCount.get()) {
             runRound(sites);
           }
         });
@@ -130,20 +133,22 @@ public final class ClusterBackupService implements AutoCloseable {
   public void onAgentMessage(AgentMessage message) {
     if (message instanceof AgentMessage.BackupsChecked
         || message instanceof AgentMessage.KeyRingSaved) {
-      view.read(state -> Region.active(state, message.region()))
-          .ifPresent(region -> exchange(region).onAgentMessage(message));
-      hasNews.set(true);
+      replica
+          .read(state -> Region.active(state, message.region()))
+          .ifPresent(region -> synchronizerFor(region).onAgentMessage(message));
+      hasChanges.set(true);
     }
   }
 
   /** Returns the object that exchanges backups with the region's current machine, or creates it. */
-  private SiteBackupSynchronizer exchange(Region region) {
-    return exchanges.computeIfAbsent(region, any -> new SiteBackupSynchronizer(region, files));
+  private SiteBackupSynchronizer synchronizerFor(Region region) {
+    return synchronizers.computeIfAbsent(
+        region, ignored -> new SiteBackupSynchronizer(region, dataDirectory));
   }
 
   /** Asks for new backups of all machines, and returns at once. */
-  public void request() {
-    requested.incrementAndGet();
+  public void requestBackup() {
+    requestCount.incrementAndGet();
   }
 
   /**
@@ -151,211 +156,216 @@ public final class ClusterBackupService implements AutoCloseable {
    * used, and always from the same thread.
    */
   public void runRound(SiteChannel sites) throws InterruptedException {
-    BackupClockReadings time = time();
-    roundBegunAt = time.steady();
-    boolean isForced = begun == finished && begun < requested.get();
+    BackupClockReadings clock = readClocks();
+    roundStartedAt = clock.monotonic();
+    boolean isForced = startedRequest == finishedRequest && startedRequest < requestCount.get();
     if (isForced) {
-      begun = requested.get();
-      begunAt = time.steady();
+      startedRequest = requestCount.get();
+      requestStartedAt = clock.monotonic();
     }
     try {
-      Optional<String> incomplete = view.incomplete();
+      Optional<String> incomplete = replica.incomplete();
       if (incomplete.isPresent()) {
         // Make no backup while journal records are unreadable, because it could lack a key ring.
-        end(facts.failed(incomplete.get()), time, true);
+        finishRound(result.failed(incomplete.get()), clock, true);
         return;
       }
-      Optional<PublicRecoveryKeyFile> recovery = PublicRecoveryKeyFile.read(files);
-      Map<SiteBackupSynchronizer, RegionBackupStatus> regions = receive(sites, time);
+      Optional<PublicRecoveryKeyFile> recovery = PublicRecoveryKeyFile.read(dataDirectory);
+      Map<SiteBackupSynchronizer, RegionBackupStatus> regions = updateRegions(sites, clock);
       if (recovery.isEmpty()) {
-        end(BackupRoundResult.withoutKey(List.copyOf(regions.values())), time, true);
+        finishRound(BackupRoundResult.withoutKey(List.copyOf(regions.values())), clock, true);
         return;
       }
       regions.forEach(
-          (exchange, region) ->
-              exchange
-                  .request(region, recovery.get().keys(), isForced, time)
+          (synchronizer, region) ->
+              synchronizer
+                  .requestIfDue(region, recovery.get().keys(), isForced, clock)
                   .ifPresent(message -> sites.sender().accept(region.id(), message)));
-      saveAndSend(recovery.get(), regions, sites, time);
+      saveAndSend(recovery.get(), regions, sites, clock);
     } catch (IOException e) {
-      end(facts.failed(Directories.reason(e)), time, true);
+      finishRound(result.failed(Directories.reason(e)), clock, true);
     } finally {
-      roundBegunAt = Instant.MAX;
+      roundStartedAt = Instant.MAX;
     }
   }
 
-  private Map<SiteBackupSynchronizer, RegionBackupStatus> receive(
-      SiteChannel sites, BackupClockReadings time) throws IOException {
+  private Map<SiteBackupSynchronizer, RegionBackupStatus> updateRegions(
+      SiteChannel sites, BackupClockReadings clock) throws IOException {
     List<Region> active =
-        view.read(
+        replica.read(
             state ->
                 state.all(Region.class, Region.KIND).stream()
-                    .filter(one -> !one.isRemoved())
+                    .filter(region -> !region.isRemoved())
                     .toList());
-    exchanges.keySet().retainAll(active);
+    synchronizers.keySet().retainAll(active);
     Map<SiteBackupSynchronizer, RegionBackupStatus> regions = new LinkedHashMap<>();
     for (Region region : active) {
       RegionId id = region.region();
-      SiteBackupSynchronizer exchange = exchange(region);
+      SiteBackupSynchronizer synchronizer = synchronizerFor(region);
       regions.put(
-          exchange,
-          exchange.update(
-              view.read(state -> KeyRingRecord.of(state, id)).ringId(),
-              view.read(state -> BackupSigners.of(state, id)),
-              ownBoots(),
+          synchronizer,
+          synchronizer.update(
+              replica.read(state -> KeyRingRecord.of(state, id)).ringId(),
+              replica.read(state -> BackupSigners.of(state, id)),
+              localBootIds(),
               sites.online().test(id),
-              time));
+              clock));
     }
     return regions;
   }
 
   /** Returns this machine's recent boot ids. An agent that reports one runs on this machine. */
-  private Set<String> ownBoots() throws IOException {
-    if (ownBoots.isEmpty()) {
-      Path file = files.backups().resolve("boot-ids");
-      List<String> earlier =
+  private Set<String> localBootIds() throws IOException {
+    if (localBootIds.isEmpty()) {
+      Path file = dataDirectory.backups().resolve("boot-ids");
+      List<String> savedBootIds =
           Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
-      List<String> all =
-          Stream.concat(Stream.of(runtime.bootId()), earlier.stream())
+      List<String> bootIds =
+          Stream.concat(Stream.of(runtime.bootId()), savedBootIds.stream())
               .distinct()
-              .limit(REMEMBERED_BOOTS)
+              .limit(MAX_BOOT_IDS)
               .toList();
-      if (!all.equals(earlier)) {
+      if (!bootIds.equals(savedBootIds)) {
         try {
-          Directories.createMissingPrivate(files.backups());
-          AtomicFile.writePrivate(file, String.join("\n", all));
+          Directories.createMissingPrivate(dataDirectory.backups());
+          AtomicFile.writePrivate(file, String.join("\n", bootIds));
         } catch (IOException e) {
           // Ignore the failure, so that old backups are still deleted when the disk is full. The
           // next call tries to write the file again.
-          return Set.copyOf(all);
+          return Set.copyOf(bootIds);
         }
       }
-      ownBoots = Set.copyOf(all);
+      localBootIds = Set.copyOf(bootIds);
     }
-    return ownBoots;
+    return localBootIds;
   }
 
   private void saveAndSend(
       PublicRecoveryKeyFile recovery,
-      Map<SiteBackupSynchronizer, RegionBackupStatus> exchanged,
+      Map<SiteBackupSynchronizer, RegionBackupStatus> statusBySynchronizer,
       SiteChannel sites,
-      BackupClockReadings time)
+      BackupClockReadings clock)
       throws IOException, InterruptedException {
-    List<RegionBackupStatus> regions = List.copyOf(exchanged.values());
+    List<RegionBackupStatus> regions = List.copyOf(statusBySynchronizer.values());
     boolean isForced =
-        finished < begun
-            && (exchanged.keySet().stream().noneMatch(SiteBackupSynchronizer::isAsked)
-                || begunAt.plus(RING_TIMEOUT).isBefore(time.steady()));
-    own.update(recovery, regions, isForced, sites.owner().getAsBoolean(), time);
+        finishedRequest < startedRequest
+            && (statusBySynchronizer.keySet().stream()
+                    .noneMatch(SiteBackupSynchronizer::isRequestPending)
+                || requestStartedAt.plus(KEY_RING_TIMEOUT).isBefore(clock.monotonic()));
+    scheduler.update(recovery, regions, isForced, sites.owner().getAsBoolean(), clock);
     PublicRecoveryKey key = recovery.keys().current();
-    List<StoredBackup> stored = own.list(key);
+    List<StoredBackup> stored = scheduler.list(key);
     // Send nothing before a restore is confirmed, because the sites may hold newer backups.
-    boolean isConfirmed = view.read(Restore::of).map(Restore::confirmed).orElse(true);
+    boolean isConfirmed = replica.read(Restore::of).map(Restore::confirmed).orElse(true);
     boolean maySend = isConfirmed && sites.owner().getAsBoolean();
-    Set<RegionId> recipients = maySend ? rotation.recipients(stored, regions, key, time) : Set.of();
-    for (Map.Entry<SiteBackupSynchronizer, RegionBackupStatus> site : exchanged.entrySet()) {
+    Set<RegionId> recipients =
+        maySend ? rotation.recipients(stored, regions, key, clock) : Set.of();
+    for (Map.Entry<SiteBackupSynchronizer, RegionBackupStatus> site :
+        statusBySynchronizer.entrySet()) {
       RegionBackupStatus region = site.getValue();
       if (region.isOnline()) {
         site.getKey()
-            .nextPiece(region, recipients.contains(region.id()) ? stored : List.of(), time)
+            .nextPiece(region, recipients.contains(region.id()) ? stored : List.of(), clock)
             .ifPresent(piece -> sites.sender().accept(region.id(), piece));
       }
     }
-    joinKeyRings().expire(time.now());
-    Optional<BackupDirectoryMirror.Result> copied =
+    joinKeyRings().expire(clock.now());
+    Optional<BackupDirectoryMirror.Result> mirrorResult =
         isConfirmed && !stored.isEmpty()
-            ? copy.map(directory -> directory.update(stored.get(0), time))
+            ? mirror.map(directoryMirror -> directoryMirror.update(stored.get(0), clock))
             : Optional.empty();
-    end(
+    finishRound(
         new BackupRoundResult(
             Optional.of(recovery),
             stored,
-            own.isCurrent(),
-            own.failure(),
-            copied,
-            copied.filter(BackupDirectoryMirror.Result::isElsewhere).isPresent()
+            scheduler.isCurrent(),
+            scheduler.failure(),
+            mirrorResult,
+            mirrorResult.filter(BackupDirectoryMirror.Result::isOnOtherDevice).isPresent()
                 ? Optional.empty()
-                : own.excess(stored),
+                : scheduler.oversizeCause(stored),
             regions),
-        time,
+        clock,
         isForced);
   }
 
-  private void end(BackupRoundResult found, BackupClockReadings time, boolean answersRequest) {
+  private void finishRound(
+      BackupRoundResult roundResult, BackupClockReadings clock, boolean completesRequest) {
     List<String> lagging =
-        found.machines(time).stream()
-            .filter(BackupRoundResult::lags)
+        roundResult.machines(clock).stream()
+            .filter(BackupRoundResult::isLagging)
             .map(MachineBackupJson::machine)
             .toList();
-    lagging.forEach(machine -> lagsSince.putIfAbsent(machine, time.steady()));
-    facts = found;
-    lagsSince.keySet().retainAll(lagging);
-    if (answersRequest) {
-      finished = begun;
+    lagging.forEach(machine -> laggingSince.putIfAbsent(machine, clock.monotonic()));
+    result = roundResult;
+    laggingSince.keySet().retainAll(lagging);
+    if (completesRequest) {
+      finishedRequest = startedRequest;
     }
   }
 
-  private BackupClockReadings time() {
+  private BackupClockReadings readClocks() {
     Instant now = runtime.instant();
-    Instant confirmed = view.read(state -> ClockReading.confirmed(state, now));
+    Instant confirmed = replica.read(state -> ClockReading.confirmed(state, now));
     return new BackupClockReadings(
-        now, steady.instant(), confirmed.isBefore(now) ? confirmed : now);
+        now, monotonicClock.instant(), confirmed.isBefore(now) ? confirmed : now);
   }
 
   /** Returns each machine's cached backup status. It is empty until the first backup check. */
   public BackupApi.BackupsJson status() {
-    boolean isRunning = finished < requested.get();
-    BackupClockReadings time = time();
-    boolean hangs = roundBegunAt.isBefore(time.steady().minus(PATIENCE));
-    BackupRoundResult last = hangs ? facts.failed("its disk or Kafka does not answer") : facts;
+    boolean isRunning = finishedRequest < requestCount.get();
+    BackupClockReadings clock = readClocks();
+    boolean isHung = roundStartedAt.isBefore(clock.monotonic().minus(LAG_GRACE_PERIOD));
+    BackupRoundResult lastResult =
+        isHung ? result.failed("its disk or Kafka does not answer") : result;
     List<MachineBackupJson> machines =
-        last.equals(BackupRoundResult.NONE)
+        lastResult.equals(BackupRoundResult.NONE)
             ? List.of()
-            : last.machines(time).stream()
-                .map(machine -> isPending(machine, time) ? machine.pending() : machine)
+            : lastResult.machines(clock).stream()
+                .map(machine -> isPending(machine, clock) ? machine.pending() : machine)
                 .toList();
     return new BackupApi.BackupsJson(
-        last.recovery().map(file -> file.keys().current().fingerprint()),
-        last.recovery().flatMap(PublicRecoveryKeyFile::checkedAt),
+        lastResult.recovery().map(file -> file.keys().current().fingerprint()),
+        lastResult.recovery().flatMap(PublicRecoveryKeyFile::checkedAt),
         isRunning,
         machines);
   }
 
-  private boolean isPending(MachineBackupJson machine, BackupClockReadings time) {
-    return BackupRoundResult.lags(machine)
-        && lagsSince
+  private boolean isPending(MachineBackupJson machine, BackupClockReadings clock) {
+    return BackupRoundResult.isLagging(machine)
+        && laggingSince
             .getOrDefault(machine.machine(), Instant.MIN)
-            .plus(PATIENCE)
-            .isAfter(time.steady());
+            .plus(LAG_GRACE_PERIOD)
+            .isAfter(clock.monotonic());
   }
 
   /** Whether the region's agent runs on this coordinator's machine, as of its last report. */
   public boolean isLocal(RegionId region) {
-    return facts.regions().stream().anyMatch(one -> one.id().equals(region) && one.isLocal());
+    return result.regions().stream().anyMatch(one -> one.id().equals(region) && one.isLocal());
   }
 
   /** Whether backups exist, but neither a branch nor a directory can take them off this machine. */
-  public boolean hasNoOtherPlace() {
-    return facts.hasNoOtherPlace();
+  public boolean lacksOffMachineStorage() {
+    return result.lacksOffMachineStorage();
   }
 
   /** Whether the head office's newest backup only needs to be sent to a remote site. */
-  public boolean isReadyForBranches() {
-    return facts.isReadyForBranches();
+  public boolean isReadyForRemoteSites() {
+    return result.isReadyForRemoteSites();
   }
 
   /** The size in bytes of the newest backup, or 0 if it does not depend on the branches. */
-  public long bytesForBranches() {
-    return facts.bytesForBranches();
+  public long bytesForRemoteSites() {
+    return result.bytesForRemoteSites();
   }
 
   /** The backup files that the last periodic check found. */
   public List<BackupApi.BackupFileJson> files() {
-    return facts.files();
+    return result.files();
   }
 
   public Optional<SealedBackup> find(String backupId) {
-    return facts.find(backupId);
+    return result.find(backupId);
   }
 
   /**
@@ -365,7 +375,7 @@ public final class ClusterBackupService implements AutoCloseable {
    */
   public Optional<PublicRecoveryKeyFile> recovery() {
     try {
-      return PublicRecoveryKeyFile.read(files);
+      return PublicRecoveryKeyFile.read(dataDirectory);
     } catch (IOException e) {
       throw RefusedException.conflict("recoveryKey", Directories.reason(e));
     }
@@ -380,21 +390,21 @@ public final class ClusterBackupService implements AutoCloseable {
       Function<Optional<PublicRecoveryKeyFile>, PublicRecoveryKeyFile> change) {
     try {
       PublicRecoveryKeyFile changed = change.apply(recovery());
-      changed.write(files);
-      end(facts.withRecovery(Optional.of(changed)), time(), false);
-      hasNews.set(true);
+      changed.write(dataDirectory);
+      finishRound(result.withRecovery(Optional.of(changed)), readClocks(), false);
+      hasChanges.set(true);
     } catch (IOException e) {
       throw RefusedException.conflict("recoveryKey", Directories.reason(e));
     }
   }
 
   public JoinKeyRingStore joinKeyRings() {
-    return new JoinKeyRingStore(files.backups().resolve("joining"));
+    return new JoinKeyRingStore(dataDirectory.backups().resolve("joining"));
   }
 
   @Override
   public void close() {
-    thread.close();
-    copy.ifPresent(BackupDirectoryMirror::close);
+    worker.close();
+    mirror.ifPresent(BackupDirectoryMirror::close);
   }
 }

@@ -35,7 +35,7 @@ public final class CompactingBackupWriter {
   private final Map<String, ProducerRecord<String, byte[]>> buffer = new LinkedHashMap<>();
 
   /** A Bloom filter of the keys in the file. A false positive only adds a needless tombstone. */
-  private final BitSet written = new BitSet();
+  private final BitSet writtenKeys = new BitSet();
 
   private long bufferedBytes;
 
@@ -65,7 +65,7 @@ public final class CompactingBackupWriter {
       buffer.put(key, copy);
       bufferedBytes += value.length;
       flushDownTo(BUFFER_BYTES);
-    } else if (written.get(filterBit(key))) {
+    } else if (writtenKeys.get(filterBit(key))) {
       writer.write(key, null, headers);
     }
   }
@@ -76,7 +76,7 @@ public final class CompactingBackupWriter {
     try {
       return !fence.accepts(
           JournalCodec.generation(headers),
-          key.equals(EngineClaim.KEY) ? JournalCodec.decodeToShow(value) : Optional.empty());
+          key.equals(EngineClaim.KEY) ? JournalCodec.decodeLeniently(value) : Optional.empty());
     } catch (MessageFormatException e) {
       throw new IOException("cannot read journal record %s: %s".formatted(key, e.getMessage()), e);
     }
@@ -90,7 +90,7 @@ public final class CompactingBackupWriter {
       oldestFirst.remove();
       bufferedBytes -= record.value().length;
       writer.write(record.key(), record.value(), record.headers());
-      written.set(filterBit(record.key()));
+      writtenKeys.set(filterBit(record.key()));
     }
   }
 

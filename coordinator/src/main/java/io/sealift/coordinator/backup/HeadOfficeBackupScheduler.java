@@ -37,7 +37,7 @@ final class HeadOfficeBackupScheduler {
   private static final Logger LOGGER = LoggerFactory.getLogger(HeadOfficeBackupScheduler.class);
 
   /** The debounce delay after a change, so that several commands in a row share one backup. */
-  private static final Duration DELAY = Duration.ofSeconds(10);
+  private static final Duration DEBOUNCE_DELAY = Duration.ofSeconds(10);
 
   /**
    * The delay between a change and its backup on a standby coordinator. It is long, because the
@@ -51,38 +51,38 @@ final class HeadOfficeBackupScheduler {
    */
   private static final int PAUSE_FACTOR = 20;
 
-  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(20);
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(20);
 
   private final BackupDirectory directory;
   private final Path requestFile;
   private final BackupSource source;
-  private final ClusterStateReplica view;
-  private final InstantSource steady;
-  private final RetryTimer attempts = new RetryTimer("head office");
+  private final ClusterStateReplica replica;
+  private final InstantSource monotonicClock;
+  private final RetryTimer retryTimer = new RetryTimer("head office");
   private Optional<Instant> dueSince = Optional.empty();
   private Optional<String> failure = Optional.empty();
   private Instant pausedUntil = Instant.MIN;
-  private String savedState = "";
+  private String savedStateHash = "";
   private boolean isCurrent;
-  private String weighedId = "";
-  private String heaviest = "";
+  private String analyzedBackupId = "";
+  private String largestGroup = "";
 
   HeadOfficeBackupScheduler(
-      CoordinatorDataDirectory files,
+      CoordinatorDataDirectory dataDirectory,
       BackupSource source,
-      ClusterStateReplica view,
-      InstantSource steady) {
-    this.directory = new BackupDirectory(files.backupsOfHeadOffice());
-    this.requestFile = files.backups().resolve("last-request");
+      ClusterStateReplica replica,
+      InstantSource monotonicClock) {
+    this.directory = new BackupDirectory(dataDirectory.backupsOfHeadOffice());
+    this.requestFile = dataDirectory.backups().resolve("last-request");
     this.source = source;
-    this.view = view;
-    this.steady = steady;
+    this.replica = replica;
+    this.monotonicClock = monotonicClock;
   }
 
   /** Returns the backups for this recovery key, the newest first. */
   List<StoredBackup> list(PublicRecoveryKey key) throws IOException {
     return directory.list().stream()
-        .filter(one -> one.backup().signer().equals(key.headOffice()))
+        .filter(candidate -> candidate.backup().signer().equals(key.headOffice()))
         .toList();
   }
 
@@ -101,15 +101,16 @@ final class HeadOfficeBackupScheduler {
    *
    * @param stored the head office's backups, the newest first
    */
-  Optional<String> excess(List<StoredBackup> stored) {
-    if (stored.isEmpty() || stored.get(0).backup().size() <= ViewMessage.BackupPiece.MAX_SIZE) {
+  Optional<String> oversizeCause(List<StoredBackup> stored) {
+    if (stored.isEmpty()
+        || stored.get(0).backup().size() <= ViewMessage.BackupPiece.MAX_BACKUP_BYTES) {
       return Optional.empty();
     }
-    if (!stored.get(0).backup().id().equals(weighedId)) {
-      weighedId = stored.get(0).backup().id();
-      heaviest = BackupSizeAnalysis.heaviest(view.read(ClusterState::unorderedEntities));
+    if (!stored.get(0).backup().id().equals(analyzedBackupId)) {
+      analyzedBackupId = stored.get(0).backup().id();
+      largestGroup = BackupSizeAnalysis.largestGroup(replica.read(ClusterState::unorderedEntities));
     }
-    return Optional.of(heaviest);
+    return Optional.of(largestGroup);
   }
 
   /**
@@ -125,34 +126,37 @@ final class HeadOfficeBackupScheduler {
       List<RegionBackupStatus> regions,
       boolean isForced,
       boolean isOwner,
-      BackupClockReadings time)
+      BackupClockReadings clock)
       throws InterruptedException {
     try {
       Map<String, BackupContents> parts = source.parts();
-      String state =
-          BackupTriggers.state(
-              view.read(BackupTriggers::entities),
+      String stateHash =
+          BackupTriggers.stateHash(
+              replica.read(BackupTriggers::triggerEntities),
               parts,
               regions,
               recovery.keys().current(),
-              lastRequest(isForced));
+              lastRequestId(isForced));
       List<StoredBackup> stored = list(recovery.keys().current());
       // Coordinators with different settings compute different state hashes. If only the newest
       // backup counted as current, two that share a directory would supersede each other's backups
       // endlessly. So after saving this state, also accept the second newest.
-      Optional<StoredBackup> last =
+      Optional<StoredBackup> currentBackup =
           stored.stream()
-              .limit(state.equals(savedState) ? 2 : 1)
-              .filter(one -> one.backup().label().state().equals(state))
+              .limit(stateHash.equals(savedStateHash) ? 2 : 1)
+              .filter(candidate -> candidate.backup().label().state().equals(stateHash))
               .findFirst();
-      isCurrent = last.isPresent();
+      isCurrent = currentBackup.isPresent();
       if (!isForced
           && failure.isEmpty()
-          && last.filter(one -> !time.isOlder(one.storedAt(), BackupClockReadings.DAILY))
+          && currentBackup
+              .filter(
+                  candidate ->
+                      !clock.isOlderThan(candidate.storedAt(), BackupClockReadings.BACKUP_INTERVAL))
               .isPresent()) {
         dueSince = Optional.empty();
-      } else if (isForced || hasWaited(isOwner, state, time.steady())) {
-        write(recovery, parts, regions, state, time);
+      } else if (isForced || hasDelayElapsed(isOwner, stateHash, clock.monotonic())) {
+        write(recovery, parts, regions, stateHash, clock);
       }
     } catch (IOException e) {
       Optional<String> reason = Optional.of(Directories.reason(e));
@@ -169,28 +173,28 @@ final class HeadOfficeBackupScheduler {
    *
    * @param isNew whether to generate and save a new id first
    */
-  private byte[] lastRequest(boolean isNew) throws IOException {
+  private byte[] lastRequestId(boolean isNew) throws IOException {
     if (isNew) {
       StateFile.shared(requestFile, UUID.class).write(UUID.randomUUID());
     }
     return Files.exists(requestFile) ? Files.readAllBytes(requestFile) : new byte[0];
   }
 
-  private boolean hasWaited(boolean isOwner, String state, Instant now) {
+  private boolean hasDelayElapsed(boolean isOwner, String stateHash, Instant now) {
     dueSince = dueSince.or(() -> Optional.of(now));
-    return !now.isBefore(dueSince.orElseThrow().plus(isOwner ? DELAY : STANDBY_DELAY))
+    return !now.isBefore(dueSince.orElseThrow().plus(isOwner ? DEBOUNCE_DELAY : STANDBY_DELAY))
         && !now.isBefore(pausedUntil)
         // Make no backup before a restore is confirmed, because existing backups may be newer.
-        && view.read(Restore::of).map(Restore::confirmed).orElse(true)
-        && attempts.isDue(state, now);
+        && replica.read(Restore::of).map(Restore::confirmed).orElse(true)
+        && retryTimer.isDue(stateHash, now);
   }
 
   private void write(
       PublicRecoveryKeyFile recovery,
       Map<String, BackupContents> parts,
       List<RegionBackupStatus> regions,
-      String state,
-      BackupClockReadings time)
+      String stateHash,
+      BackupClockReadings clock)
       throws IOException, InterruptedException {
     // Keep the backups that sites are still receiving, or a slow site might never get a whole one.
     List<String> inTransit =
@@ -199,34 +203,36 @@ final class HeadOfficeBackupScheduler {
             .flatMap(
                 region -> region.report().flatMap(AgentMessage.BackupsChecked::receiving).stream())
             .toList();
-    Map<String, BackupContents> all = new HashMap<>(parts);
-    all.putAll(KeyRingBackupBundler.of(regions, view.read(HeadOfficeBackupScheduler::cluster)));
-    SealedBackup.Content content = source.withJournal(all);
+    Map<String, BackupContents> allParts = new HashMap<>(parts);
+    allParts.putAll(
+        KeyRingBackupBundler.of(regions, replica.read(HeadOfficeBackupScheduler::clusterId)));
+    SealedBackup.Content content = source.withJournal(allParts);
     var label =
         new SealedBackup.Label(
             Optional.empty(),
-            view.read(HeadOfficeBackupScheduler::series),
-            state,
-            time.now().truncatedTo(ChronoUnit.SECONDS));
+            replica.read(HeadOfficeBackupScheduler::series),
+            stateHash,
+            clock.now().truncatedTo(ChronoUnit.SECONDS));
     directory.pruneAround(
-        time.certain(),
+        clock.lowerBound(),
         inTransit,
         () ->
             directory.write(
                 file ->
                     SealedBackup.write(
                         file, label, recovery.keys().current(), recovery.signer(), content),
-                time.now()));
-    Duration pause = Duration.between(time.steady(), steady.instant()).multipliedBy(PAUSE_FACTOR);
-    pausedUntil = time.steady().plus(Collections.min(List.of(pause, LONGEST_PAUSE)));
-    savedState = state;
+                clock.now()));
+    Duration pause =
+        Duration.between(clock.monotonic(), monotonicClock.instant()).multipliedBy(PAUSE_FACTOR);
+    pausedUntil = clock.monotonic().plus(Collections.min(List.of(pause, MAX_PAUSE)));
+    savedStateHash = stateHash;
     isCurrent = true;
     failure = Optional.empty();
     dueSince = Optional.empty();
-    attempts.reset();
+    retryTimer.reset();
   }
 
-  private static Optional<ClusterId> cluster(ClusterState state) {
+  private static Optional<ClusterId> clusterId(ClusterState state) {
     return state.all(RegionStore.class, RegionStore.KIND).stream()
         .map(RegionStore::clusterId)
         .findFirst();

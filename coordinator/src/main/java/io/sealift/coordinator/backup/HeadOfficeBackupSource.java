@@ -22,7 +22,7 @@ import java.util.Optional;
  * their keys.
  */
 public record HeadOfficeBackupSource(
-    CoordinatorDataDirectory files, JournalTopicClient journal, MachineFiles machine)
+    CoordinatorDataDirectory dataDirectory, JournalTopicClient journal, MachineFiles machineFiles)
     implements BackupSource {
   /**
    * The name of the backup's section with the coordinator's own files, such as {@code secrets.key}.
@@ -42,40 +42,43 @@ public record HeadOfficeBackupSource(
 
   @Override
   public Map<String, BackupContents> parts() throws IOException {
-    Map<String, byte[]> own = new HashMap<>();
-    own.put(SECRETS, Files.readAllBytes(files.secrets()));
+    Map<String, byte[]> coordinatorFiles = new HashMap<>();
+    coordinatorFiles.put(SECRETS, Files.readAllBytes(dataDirectory.secretsFile()));
     // Omit checkedAt, so that testing the recovery key does not trigger a new backup. A restore
     // sets the field again.
-    PublicRecoveryKeyFile.read(files)
+    PublicRecoveryKeyFile.read(dataDirectory)
         .ifPresent(
             recovery ->
-                own.put(RECOVERY, StrictJson.bytes(recovery.withCheckedAt(Optional.empty()))));
-    if (Files.exists(files.administrator())) {
-      own.put(ADMINISTRATOR, Files.readAllBytes(files.administrator()));
+                coordinatorFiles.put(
+                    RECOVERY, StrictJson.bytes(recovery.withCheckedAt(Optional.empty()))));
+    if (Files.exists(dataDirectory.administratorFile())) {
+      coordinatorFiles.put(ADMINISTRATOR, Files.readAllBytes(dataDirectory.administratorFile()));
     }
-    Map<String, BackupContents> parts = new HashMap<>(machine.read());
-    parts.put(PART, new BackupContents(own));
+    Map<String, BackupContents> parts = new HashMap<>(machineFiles.read());
+    parts.put(PART, new BackupContents(coordinatorFiles));
     return parts;
   }
 
   @Override
   public SealedBackup.Content withJournal(Map<String, BackupContents> parts)
       throws IOException, InterruptedException {
-    EngineGeneration seen = JournalHighWaterMark.open(files.journalMark()).newest();
+    EngineGeneration newestGeneration =
+        JournalHighWaterMark.open(dataDirectory.journalMark()).newest();
     JournalTopicClient.OffsetRange extent =
         journal
-            .extent()
-            .filter(found -> found.first() == 0)
+            .offsetRange()
+            .filter(range -> range.first() == 0)
             .orElseThrow(() -> new IOException("the journal is missing or has lost records"));
-    BackupContents own = Objects.requireNonNull(parts.get(PART));
-    SecretSealer secrets = SecretSealer.of(files.secrets(), keysIn(own.text(SECRETS)));
-    Map<String, byte[]> withExtent = new HashMap<>(own.files());
+    BackupContents coordinatorPart = Objects.requireNonNull(parts.get(PART));
+    SecretSealer sealer =
+        SecretSealer.of(dataDirectory.secretsFile(), keysIn(coordinatorPart.text(SECRETS)));
+    Map<String, byte[]> withExtent = new HashMap<>(coordinatorPart.files());
     withExtent.put(EXTENT, StrictJson.bytes(extent));
-    Map<String, BackupContents> all = new HashMap<>(parts);
-    all.put(PART, new BackupContents(withExtent));
-    return plain ->
-        new HeadOfficeBackupParts(all)
-            .writeTo(plain, output -> journal.backUp(output, seen, secrets));
+    Map<String, BackupContents> allParts = new HashMap<>(parts);
+    allParts.put(PART, new BackupContents(withExtent));
+    return plaintext ->
+        new HeadOfficeBackupParts(allParts)
+            .writeTo(plaintext, output -> journal.backUp(output, newestGeneration, sealer));
   }
 
   /**

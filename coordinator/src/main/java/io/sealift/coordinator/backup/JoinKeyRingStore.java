@@ -22,7 +22,7 @@ public record JoinKeyRingStore(Path directory) {
    * How long a key ring is kept: the join token's validity of one hour, plus time to repeat an
    * interrupted join.
    */
-  private static final Duration KEPT = Duration.ofHours(2);
+  private static final Duration RETENTION = Duration.ofHours(2);
 
   /**
    * Stores an encrypted key ring for the machine that redeems this token.
@@ -51,7 +51,7 @@ public record JoinKeyRingStore(Path directory) {
 
   void expire(Instant now) throws IOException {
     for (Path file : Directories.list(directory)) {
-      if (Instant.ofEpochMilli(file.toFile().lastModified()).plus(KEPT).isBefore(now)) {
+      if (Instant.ofEpochMilli(file.toFile().lastModified()).plus(RETENTION).isBefore(now)) {
         Files.deleteIfExists(file);
       }
     }

@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * must not rely on the records until the read has finished.
  */
 final class JournalBackupReader {
-  private final DigestInputStream digested;
+  private final DigestInputStream digestStream;
   private final DataInputStream in;
-  private long records;
+  private long recordCount;
 
   private JournalBackupReader(InputStream file) {
-    this.digested =
+    this.digestStream =
         new DigestInputStream(new BufferedInputStream(file, 1 << 16), Hashes.newSha256());
-    this.in = new DataInputStream(digested);
+    this.in = new DataInputStream(digestStream);
   }
 
   /**
@@ -62,28 +62,28 @@ final class JournalBackupReader {
         kind != JournalBackupFormat.END;
         kind = in.readUnsignedByte()) {
       require(kind == JournalBackupFormat.RECORD || kind == JournalBackupFormat.TOMBSTONE);
-      String key = text();
-      byte @Nullable [] value = kind == JournalBackupFormat.RECORD ? bytes() : null;
+      String key = readString();
+      byte @Nullable [] value = kind == JournalBackupFormat.RECORD ? readBytes() : null;
       ProducerRecord<String, byte @Nullable []> record =
           new ProducerRecord<>(Topics.JOURNAL, 0, key, value);
-      for (int left = in.readUnsignedByte(); left > 0; left--) {
-        record.headers().add(text(), bytes());
+      for (int remainingHeaders = in.readUnsignedByte(); remainingHeaders > 0; remainingHeaders--) {
+        record.headers().add(readString(), readBytes());
       }
       sink.accept(record);
-      records++;
+      recordCount++;
     }
-    require(in.readLong() == records);
-    byte[] digest = digested.getMessageDigest().digest();
+    require(in.readLong() == recordCount);
+    byte[] digest = digestStream.getMessageDigest().digest();
     require(Arrays.equals(in.readNBytes(digest.length), digest));
     require(in.read() < 0);
-    return records;
+    return recordCount;
   }
 
-  private String text() throws IOException {
-    return new String(bytes(), UTF_8);
+  private String readString() throws IOException {
+    return new String(readBytes(), UTF_8);
   }
 
-  private byte[] bytes() throws IOException {
+  private byte[] readBytes() throws IOException {
     int length = in.readInt();
     require(length >= 0 && length <= KafkaSettings.MAX_RECORD_BYTES);
     byte[] bytes = in.readNBytes(length);
@@ -92,8 +92,8 @@ final class JournalBackupReader {
   }
 
   // Truncated and altered files get the same error message, because the remedy is the same.
-  private static void require(boolean sound) throws EOFException {
-    if (!sound) {
+  private static void require(boolean isValid) throws EOFException {
+    if (!isValid) {
       throw new EOFException("not as it was written");
     }
   }

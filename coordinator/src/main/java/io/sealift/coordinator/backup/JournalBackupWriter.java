@@ -14,36 +14,36 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes records to a backup file. Confined to one thread. */
 public final class JournalBackupWriter {
-  private final DigestOutputStream digested;
+  private final DigestOutputStream digestStream;
   private final DataOutputStream out;
-  private long records;
+  private long recordCount;
 
   public JournalBackupWriter(OutputStream file) throws IOException {
-    this.digested = new DigestOutputStream(file, Hashes.newSha256());
-    this.out = new DataOutputStream(new BufferedOutputStream(digested, 1 << 16));
+    this.digestStream = new DigestOutputStream(file, Hashes.newSha256());
+    this.out = new DataOutputStream(new BufferedOutputStream(digestStream, 1 << 16));
     out.writeInt(JournalBackupFormat.MAGIC);
     out.writeByte(JournalBackupFormat.VERSION);
   }
 
   void write(String key, byte @Nullable [] value, Headers headers) throws IOException {
     out.writeByte(value == null ? JournalBackupFormat.TOMBSTONE : JournalBackupFormat.RECORD);
-    bytes(key.getBytes(UTF_8));
+    writeBytes(key.getBytes(UTF_8));
     if (value != null) {
-      bytes(value);
+      writeBytes(value);
     }
-    Header[] all = headers.toArray();
-    if (all.length > JournalBackupFormat.MAX_HEADERS) {
-      throw new IOException("a record of the journal has %d headers".formatted(all.length));
+    Header[] headerArray = headers.toArray();
+    if (headerArray.length > JournalBackupFormat.MAX_HEADERS) {
+      throw new IOException("a record of the journal has %d headers".formatted(headerArray.length));
     }
-    out.writeByte(all.length);
-    for (Header header : all) {
-      bytes(header.key().getBytes(UTF_8));
-      bytes(header.value());
+    out.writeByte(headerArray.length);
+    for (Header header : headerArray) {
+      writeBytes(header.key().getBytes(UTF_8));
+      writeBytes(header.value());
     }
-    records++;
+    recordCount++;
   }
 
-  private void bytes(byte[] bytes) throws IOException {
+  private void writeBytes(byte[] bytes) throws IOException {
     out.writeInt(bytes.length);
     out.write(bytes);
   }
@@ -54,10 +54,10 @@ public final class JournalBackupWriter {
    */
   long end() throws IOException {
     out.writeByte(JournalBackupFormat.END);
-    out.writeLong(records);
+    out.writeLong(recordCount);
     out.flush();
-    out.write(digested.getMessageDigest().digest());
+    out.write(digestStream.getMessageDigest().digest());
     out.flush();
-    return records;
+    return recordCount;
   }
 }

@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JournalRestore {
   // The longest transaction timeout that Kafka brokers allow by default.
-  private static final int TIMEOUT_MILLIS = (int) Duration.ofMinutes(15).toMillis();
+  private static final int TRANSACTION_TIMEOUT_MILLIS = (int) Duration.ofMinutes(15).toMillis();
 
   private final String name;
   private final Source source;
-  private final PostRestoreRecords mark = new PostRestoreRecords();
+  private final PostRestoreRecords restoreRecords = new PostRestoreRecords();
   private final JournalSummary summary;
 
   /**
@@ -56,7 +56,7 @@ public final class JournalRestore {
   public JournalRestore(String name, Source source) throws IOException {
     this.name = name;
     this.source = source;
-    this.summary = read(mark::read, record -> {});
+    this.summary = read(restoreRecords::read, record -> {});
     // Report unreadable records only after the file's checksum is verified. Otherwise damage would
     // be mistaken for data from another Sealift release.
     Optional<String> unreadable = summary.unreadable();
@@ -74,19 +74,19 @@ public final class JournalRestore {
   /**
    * Restores the backup's state to the journal atomically.
    *
-   * @param seen the newest generation that the coordinator of this machine has seen
+   * @param seenGeneration the newest generation that the coordinator of this machine has seen
    * @param administratorKey the only access key that works after the restore
    * @throws IOException if the journal is not empty, or Kafka refuses
    */
   public void writeTo(
       JournalTopicClient journal,
-      EngineGeneration seen,
+      EngineGeneration seenGeneration,
       Account.StoredAccessKey administratorKey,
       Instant now)
       throws IOException {
     Map<String, Object> properties =
         journal.kafka().settings().transactionalProducer(Topics.JOURNAL_TRANSACTIONAL_ID);
-    properties.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, TIMEOUT_MILLIS);
+    properties.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, TRANSACTION_TIMEOUT_MILLIS);
     try (var producer = journal.kafka().producer(properties)) {
       // Initialising also aborts any transaction left open by an interrupted restore.
       producer.initTransactions();
@@ -97,7 +97,7 @@ public final class JournalRestore {
       }
       producer.beginTransaction();
       copy(
-          seen,
+          seenGeneration,
           administratorKey,
           now,
           record -> {
@@ -106,33 +106,33 @@ public final class JournalRestore {
           });
       producer.commitTransaction();
     } catch (KafkaException e) {
-      throw journal.failure("restore", e);
+      throw journal.toIoException("restore", e);
     }
   }
 
   void copy(
-      EngineGeneration seen,
+      EngineGeneration seenGeneration,
       Account.StoredAccessKey administratorKey,
       Instant now,
-      Consumer<ProducerRecord<String, byte @Nullable []>> journal)
+      Consumer<ProducerRecord<String, byte @Nullable []>> sink)
       throws IOException {
-    read((key, entity) -> {}, journal);
+    read((key, entity) -> {}, sink);
     // Choose a generation above any that another coordinator may have seen, or that coordinator
     // would refuse the journal. The current epoch second is high enough, because generations grow
     // by less than one per second.
-    long highest = Math.max(summary.generation().number(), seen.number());
+    long maxGeneration = Math.max(summary.generation().number(), seenGeneration.number());
     EngineGeneration generation =
-        new EngineGeneration(Math.max(highest, now.getEpochSecond())).next();
+        new EngineGeneration(Math.max(maxGeneration, now.getEpochSecond())).next();
     Map<String, Optional<Entity>> records = new LinkedHashMap<>();
     records.put(EngineClaim.KEY, Optional.of(new EngineClaim(generation, "restore", now)));
-    records.putAll(mark.records(administratorKey, now));
+    records.putAll(restoreRecords.records(administratorKey, now));
     records.forEach(
         (key, entity) -> {
           ProducerRecord<String, byte @Nullable []> record =
               new ProducerRecord<>(
                   Topics.JOURNAL, 0, key, entity.map(JournalCodec::encode).orElse(null));
           record.headers().add(JournalCodec.GENERATION_HEADER, JournalCodec.encode(generation));
-          journal.accept(record);
+          sink.accept(record);
         });
   }
 
@@ -141,21 +141,21 @@ public final class JournalRestore {
    * fenced former owner of the engine, because they could look valid after Kafka's log compaction.
    */
   private JournalSummary read(
-      BiConsumer<String, Optional<Entity>> entities,
-      Consumer<ProducerRecord<String, byte @Nullable []>> records)
+      BiConsumer<String, Optional<Entity>> entitySink,
+      Consumer<ProducerRecord<String, byte @Nullable []>> recordSink)
       throws IOException {
-    JournalSummary read = new JournalSummary();
+    JournalSummary result = new JournalSummary();
     try (InputStream input = source.open()) {
       JournalBackupReader.read(
           name,
           input,
           record ->
-              read.read(
+              result.read(
                   record.key(),
                   record.value(),
                   record.headers(),
-                  entities.andThen((key, entity) -> records.accept(record))));
+                  entitySink.andThen((key, entity) -> recordSink.accept(record))));
     }
-    return read;
+    return result;
   }
 }

@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Facts about a journal or its backup, collected from its records. Confined to one thread. */
 public final class JournalSummary {
-  private final GenerationFence gate = new GenerationFence();
+  private final GenerationFence fence = new GenerationFence();
   private final Map<String, String> unreadable = new TreeMap<>();
 
   /**
    * The journal keys that had an unreadable record. Such a record stops a coordinator's replay,
    * even if a later record replaces it.
    */
-  private final Set<String> fatal = new HashSet<>();
+  private final Set<String> fatalKeys = new HashSet<>();
 
   private final Map<String, Account> accounts = new HashMap<>();
   private final Map<String, Region> regions = new TreeMap<>();
@@ -40,22 +40,22 @@ public final class JournalSummary {
   JournalSummary() {}
 
   /**
-   * Adds the next journal record to the summary, and passes it to the {@code valid} callback. Skips
-   * records of an outdated engine generation, as coordinators do.
+   * Adds the next journal record to the summary, and passes it to the {@code onValidRecord}
+   * callback. Skips records of an outdated engine generation, as coordinators do.
    */
   void read(
       String key,
       byte @Nullable [] value,
       Headers headers,
-      BiConsumer<String, Optional<Entity>> valid) {
+      BiConsumer<String, Optional<Entity>> onValidRecord) {
     Optional<Entity> entity = decode(key, value);
     try {
-      if (!gate.accepts(JournalCodec.generation(headers), entity)) {
+      if (!fence.accepts(JournalCodec.generation(headers), entity)) {
         return;
       }
     } catch (MessageFormatException e) {
       unreadable.put(key, String.valueOf(e.getMessage()));
-      fatal.add(key);
+      fatalKeys.add(key);
       return;
     }
     if (entity.orElse(null) instanceof Account account
@@ -71,11 +71,11 @@ public final class JournalSummary {
     } else {
       accounts.remove(key);
     }
-    valid.accept(key, entity);
+    onValidRecord.accept(key, entity);
   }
 
   private Optional<Entity> decode(String key, byte @Nullable [] value) {
-    if (!fatal.contains(key)) {
+    if (!fatalKeys.contains(key)) {
       unreadable.remove(key);
     }
     try {
@@ -85,9 +85,9 @@ public final class JournalSummary {
     }
     // Unknown fields and types are tolerated, because coordinators skip them too.
     try {
-      return JournalCodec.decodeToShow(value);
+      return JournalCodec.decodeLeniently(value);
     } catch (MessageFormatException e) {
-      fatal.add(key);
+      fatalKeys.add(key);
       return Optional.empty();
     }
   }
@@ -103,7 +103,7 @@ public final class JournalSummary {
   }
 
   public EngineGeneration generation() {
-    return gate.current();
+    return fence.current();
   }
 
   /**
@@ -126,7 +126,7 @@ public final class JournalSummary {
    * Whether these keys belong to this journal's cluster: they decrypt at least one access key
    * secret in the journal, or the journal has none.
    */
-  public boolean opensWith(SecretSealer secrets) {
-    return secrets.fits(accounts.values());
+  public boolean canDecryptWith(SecretSealer sealer) {
+    return sealer.matchesAccounts(accounts.values());
   }
 }

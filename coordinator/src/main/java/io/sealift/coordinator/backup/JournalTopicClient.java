@@ -37,16 +37,16 @@ import org.jspecify.annotations.Nullable;
  */
 public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
   private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
-  private static final Duration POLL = Duration.ofMillis(200);
-  private static final long TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
+  private static final long STALL_TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
 
   // A read of the journal that ends within this time cannot miss records through log compaction. It
   // is half of the topic's min.compaction.lag.ms.
-  private static final long FRESH_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final long MAX_SAFE_READ_NANOS = Duration.ofSeconds(30).toNanos();
 
   // How long to wait for stopped coordinators to leave their consumer group, which takes one
   // session timeout.
-  private static final Duration STOP_TIME = Duration.ofSeconds(10);
+  private static final Duration COORDINATOR_STOP_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * The offsets of the committed records.
@@ -57,7 +57,7 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
   public record OffsetRange(String topicId, long first, long end) {}
 
   private interface Sink {
-    void take(String key, byte @Nullable [] value, Headers headers) throws IOException;
+    void accept(String key, byte @Nullable [] value, Headers headers) throws IOException;
   }
 
   /**
@@ -65,15 +65,15 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
    *
    * @throws IOException if Kafka refuses or does not answer
    */
-  public Optional<OffsetRange> extent() throws IOException, InterruptedException {
+  public Optional<OffsetRange> offsetRange() throws IOException, InterruptedException {
     try (var consumer = kafka.consumer(kafka.settings().consumer())) {
       String id = kafka.topicId(Topics.JOURNAL);
       long first = consumer.beginningOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
-      return Optional.of(new OffsetRange(id, first, end(consumer)));
+      return Optional.of(new OffsetRange(id, first, endOffset(consumer)));
     } catch (UnknownTopicOrPartitionException e) {
       return Optional.empty();
     } catch (KafkaException e) {
-      throw failure("read", e);
+      throw toIoException("read", e);
     }
   }
 
@@ -81,30 +81,30 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
    * Writes a consistent point-in-time copy of the journal to {@code output}, while the cluster
    * keeps running.
    *
-   * @param mark the newest engine generation that a coordinator has seen; a journal with an older
-   *     one has lost records
-   * @param secrets the keys that the backup includes; they must decrypt the journal's access key
+   * @param minGeneration the newest engine generation that a coordinator has seen; a journal with
+   *     an older one has lost records
+   * @param sealer the keys that the backup includes; they must decrypt the journal's access key
    *     secrets
    * @return the number of records
    * @throws IOException also if the journal is empty or has lost records; the output is useless
    *     then
    */
-  public long backUp(OutputStream output, EngineGeneration mark, SecretSealer secrets)
+  public long backUp(OutputStream output, EngineGeneration minGeneration, SecretSealer sealer)
       throws IOException {
     CompactingBackupWriter writer = new CompactingBackupWriter(new JournalBackupWriter(output));
-    JournalSummary claims = new JournalSummary();
+    JournalSummary summary = new JournalSummary();
     read(
         (key, value, headers) -> {
           writer.write(key, value, headers);
           if (key.equals(EngineClaim.KEY) || key.startsWith(Account.KIND)) {
-            claims.read(key, value, headers, (valid, entity) -> {});
+            summary.read(key, value, headers, (validKey, entity) -> {});
           }
         });
-    if (claims.generation().equals(EngineGeneration.NONE)
-        || claims.generation().compareTo(mark) < 0) {
+    if (summary.generation().equals(EngineGeneration.NONE)
+        || summary.generation().compareTo(minGeneration) < 0) {
       throw new IOException("the journal is empty or has lost records: run sealift restore FILE");
     }
-    if (!claims.opensWith(secrets)) {
+    if (!summary.canDecryptWith(sealer)) {
       throw new IOException(
           "secrets.key cannot decrypt the journal's access keys: run sealift restore FILE");
     }
@@ -114,7 +114,7 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
   /** Reads the whole journal. The topic must exist and begin at offset 0. */
   public JournalSummary summary() throws IOException {
     JournalSummary summary = new JournalSummary();
-    read((key, value, headers) -> summary.read(key, value, headers, (valid, entity) -> {}));
+    read((key, value, headers) -> summary.read(key, value, headers, (validKey, entity) -> {}));
     return summary;
   }
 
@@ -124,9 +124,9 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
    */
   public boolean hasCoordinators() throws IOException, InterruptedException {
     try {
-      return !kafka.awaitEmptyGroup(Topics.ENGINE_GROUP, STOP_TIME);
+      return !kafka.awaitEmptyGroup(Topics.ENGINE_GROUP, COORDINATOR_STOP_TIMEOUT);
     } catch (KafkaException e) {
-      throw failure("restore", e);
+      throw toIoException("restore", e);
     }
   }
 
@@ -134,17 +134,18 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
    * Deletes the journal and creates an empty one. Also creates all missing topics and access rules,
    * as a new Kafka needs them. This needs the rights of a super user.
    *
-   * @param allowed those of {@code regions} that get their Kafka ACLs immediately
+   * @param regionsWithAcls those of {@code regions} that get their Kafka ACLs immediately
    */
-  public void recreate(Collection<RegionId> regions, Collection<RegionId> allowed, short replicas)
+  public void recreate(
+      Collection<RegionId> regions, Collection<RegionId> regionsWithAcls, short replicationFactor)
       throws IOException, InterruptedException {
     ClusterProvisioner provisioner = new ClusterProvisioner(kafka.settings());
     try {
       List<String> unused = provisioner.deleteJournal();
-      provisioner.provision(regions, Principals.agents(allowed), replicas);
+      provisioner.provision(regions, Principals.agents(regionsWithAcls), replicationFactor);
     } catch (IOException e) {
-      if (e.getCause() instanceof AuthorizationException refused) {
-        throw failure("create", refused);
+      if (e.getCause() instanceof AuthorizationException authorizationError) {
+        throw toIoException("create", authorizationError);
       }
       // Ignore a failure to create ACLs if the brokers have no authorizer.
       if (!(e.getCause() instanceof SecurityDisabledException)) {
@@ -153,14 +154,14 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
     }
   }
 
-  IOException failure(String verb, KafkaException cause) {
+  IOException toIoException(String verb, KafkaException cause) {
     // If Kafka has fenced the restore's producer, a coordinator is running. The earlier check can
     // miss a coordinator that had not connected yet.
     if (Stream.<Throwable>iterate(cause, Objects::nonNull, Throwable::getCause)
         .anyMatch(
-            found ->
-                found instanceof ProducerFencedException
-                    || found instanceof InvalidProducerEpochException)) {
+            throwable ->
+                throwable instanceof ProducerFencedException
+                    || throwable instanceof InvalidProducerEpochException)) {
       return new IOException(
           "a coordinator is running: stop all coordinators, and run this command again", cause);
     }
@@ -178,7 +179,7 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
     try (var consumer = kafka.consumer(kafka.settings().consumer())) {
       copy(consumer, sink);
     } catch (KafkaException e) {
-      throw failure("read", e);
+      throw toIoException("read", e);
     }
   }
 
@@ -188,34 +189,34 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
     // Compaction may remove a record one minute after a newer record with the same key was written.
     // If reading takes that long, the newer record may lie beyond the end offset. So keep reading
     // to the new end offset until one pass is fast enough.
-    long askedAt = runtime.nanoTime();
-    copyUntil(end(consumer), consumer, sink);
-    while (runtime.nanoTime() - askedAt > FRESH_NANOS) {
-      askedAt = runtime.nanoTime();
-      copyUntil(end(consumer), consumer, sink);
+    long passStartedAt = runtime.nanoTime();
+    copyUntil(endOffset(consumer), consumer, sink);
+    while (runtime.nanoTime() - passStartedAt > MAX_SAFE_READ_NANOS) {
+      passStartedAt = runtime.nanoTime();
+      copyUntil(endOffset(consumer), consumer, sink);
     }
   }
 
   /** Returns the journal's committed end offset, which never falls inside a transaction. */
-  private static long end(Consumer<String, byte[]> consumer) {
+  private static long endOffset(Consumer<String, byte[]> consumer) {
     return consumer.endOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
   }
 
   private void copyUntil(long end, Consumer<String, byte[]> consumer, Sink sink)
       throws IOException {
-    StalledFetchDetector fetches = new StalledFetchDetector();
-    long movedAt = runtime.nanoTime();
+    StalledFetchDetector stallDetector = new StalledFetchDetector();
+    long lastProgressAt = runtime.nanoTime();
     long position = consumer.position(JOURNAL);
     while (position < end) {
-      for (ConsumerRecord<String, byte[]> record : fetches.poll(consumer, POLL)) {
+      for (ConsumerRecord<String, byte[]> record : stallDetector.poll(consumer, POLL_TIMEOUT)) {
         if (record.offset() < end) {
-          sink.take(record.key(), record.value(), record.headers());
+          sink.accept(record.key(), record.value(), record.headers());
         }
       }
       if (consumer.position(JOURNAL) > position) {
-        movedAt = runtime.nanoTime();
+        lastProgressAt = runtime.nanoTime();
         position = consumer.position(JOURNAL);
-      } else if (runtime.nanoTime() - movedAt > TIMEOUT_NANOS) {
+      } else if (runtime.nanoTime() - lastProgressAt > STALL_TIMEOUT_NANOS) {
         throw new IOException("cannot read the journal: Kafka does not answer");
       }
     }

@@ -45,20 +45,22 @@ public final class KeyRingBackupBundler {
   static Map<String, BackupContents> of(
       List<RegionBackupStatus> regions, Optional<ClusterId> cluster) {
     Map<String, BackupContents> parts = new HashMap<>();
-    long left = MAX_BYTES;
+    long remainingBytes = MAX_BYTES;
     for (RegionBackupStatus region :
         regions.stream().sorted(Comparator.comparingLong(KeyRingBackupBundler::size)).toList()) {
-      left -= region.isLocal() ? 0 : size(region);
+      remainingBytes -= region.isLocal() ? 0 : size(region);
       Map<String, byte[]> files = new HashMap<>();
       cluster.ifPresent(id -> files.put(CLUSTER, id.value().getBytes(StandardCharsets.UTF_8)));
-      for (StoredBackup last :
-          region.isLocal() || left >= 0 ? region.lastOfEachRing() : List.<StoredBackup>of()) {
+      for (StoredBackup latest :
+          region.isLocal() || remainingBytes >= 0
+              ? region.lastOfEachRing()
+              : List.<StoredBackup>of()) {
         // Skip a damaged key ring backup rather than fail the head office's backup. The next backup
         // check reports it for its region.
-        String ring = last.backup().label().series();
+        String ringId = latest.backup().label().series();
         region
-            .readIntact(ring)
-            .ifPresent(file -> files.put(region.uses(last) ? CURRENT : ring, file));
+            .readIntact(ringId)
+            .ifPresent(file -> files.put(region.uses(latest) ? CURRENT : ringId, file));
       }
       parts.put(PREFIX + region.id(), new BackupContents(files));
     }
@@ -66,7 +68,7 @@ public final class KeyRingBackupBundler {
   }
 
   private static long size(RegionBackupStatus region) {
-    return region.lastOfEachRing().stream().mapToLong(last -> last.backup().size()).sum();
+    return region.lastOfEachRing().stream().mapToLong(latest -> latest.backup().size()).sum();
   }
 
   /**
@@ -74,11 +76,12 @@ public final class KeyRingBackupBundler {
    * except for rings that already have a backup there.
    */
   public static void restore(
-      HeadOfficeBackupParts saved, CoordinatorDataDirectory files, Instant now) throws IOException {
-    for (Map.Entry<String, BackupContents> part : saved.parts().entrySet()) {
+      HeadOfficeBackupParts parts, CoordinatorDataDirectory dataDirectory, Instant now)
+      throws IOException {
+    for (Map.Entry<String, BackupContents> part : parts.parts().entrySet()) {
       if (part.getKey().startsWith(PREFIX)) {
         RegionId region = new RegionId(part.getKey().substring(PREFIX.length()));
-        restore(part.getValue(), new BackupDirectory(files.backupsOf(region)), now);
+        restore(part.getValue(), new BackupDirectory(dataDirectory.backupsOf(region)), now);
       }
     }
   }
@@ -95,7 +98,7 @@ public final class KeyRingBackupBundler {
     for (SealedBackup backup : backups) {
       SealedBackup.Label label = backup.label();
       if (directory.list().stream()
-          .noneMatch(own -> own.backup().label().series().equals(label.series()))) {
+          .noneMatch(stored -> stored.backup().label().series().equals(label.series()))) {
         directory.add(
             backup,
             label.at().isAfter(Instant.EPOCH) && label.at().isBefore(now) ? label.at() : now);

@@ -21,20 +21,21 @@ public record PublicRecoveryKeyFile(
     RecoveryKeys keys, BackupSigner signer, Optional<Instant> checkedAt)
     implements PublicRecoveryKeyFileBuilder.With {
   public static PublicRecoveryKeyFile of(RecoveryKey key) {
-    return new PublicRecoveryKeyFile(RecoveryKeys.of(key), key.headOffice(), Optional.empty());
+    return new PublicRecoveryKeyFile(
+        RecoveryKeys.of(key), key.headOfficeSigner(), Optional.empty());
   }
 
   /**
    * Reads the file from the coordinator's data directory. Returns empty until the cluster has a
    * recovery key.
    */
-  public static Optional<PublicRecoveryKeyFile> read(CoordinatorDataDirectory files)
+  public static Optional<PublicRecoveryKeyFile> read(CoordinatorDataDirectory dataDirectory)
       throws IOException {
-    return StateFile.shared(files.recovery(), PublicRecoveryKeyFile.class).read();
+    return StateFile.shared(dataDirectory.recoveryFile(), PublicRecoveryKeyFile.class).read();
   }
 
   /** Saves the file. A running coordinator notices the change within seconds. */
-  public void write(CoordinatorDataDirectory files) throws IOException {
-    StateFile.shared(files.recovery(), PublicRecoveryKeyFile.class).update(this);
+  public void write(CoordinatorDataDirectory dataDirectory) throws IOException {
+    StateFile.shared(dataDirectory.recoveryFile(), PublicRecoveryKeyFile.class).update(this);
   }
 }

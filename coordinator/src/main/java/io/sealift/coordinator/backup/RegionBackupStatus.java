@@ -35,7 +35,7 @@ record RegionBackupStatus(
   }
 
   /** Returns the newest backup of the key ring that the region currently uses. */
-  Optional<StoredBackup> last() {
+  Optional<StoredBackup> latestBackup() {
     return stored.stream().filter(this::uses).findFirst();
   }
 
@@ -44,17 +44,17 @@ record RegionBackupStatus(
   }
 
   /** Reads the newest undamaged backup of the key ring with this id. */
-  Optional<byte[]> readIntact(String ring) {
+  Optional<byte[]> readIntact(String series) {
     return stored.stream()
-        .filter(one -> one.backup().label().series().equals(ring))
-        .flatMap(one -> directory.read(one).stream())
+        .filter(candidate -> candidate.backup().label().series().equals(series))
+        .flatMap(candidate -> directory.read(candidate).stream())
         .findFirst();
   }
 
   /** Whether the region's last key ring backup includes all changes that the site has reported. */
   boolean isSaved(RecoveryKeys keys) {
     Optional<String> state = report.flatMap(BackupsChecked::keyRing);
-    return last()
+    return latestBackup()
         .map(StoredBackup::backup)
         .filter(backup -> keys.all().stream().anyMatch(backup::isFor))
         .filter(backup -> state.map(backup.label().state()::equals).orElse(true))
@@ -73,10 +73,10 @@ record RegionBackupStatus(
    * Whether the site has pinned an unknown recovery key: neither the cluster's current key nor an
    * earlier one.
    */
-  boolean refuses(RecoveryKeys keys) {
+  boolean pinsUnknownKey(RecoveryKeys keys) {
     return report
         .flatMap(BackupsChecked::recoveryKey)
-        .filter(own -> !keys.includes(own))
+        .filter(pinnedKey -> !keys.includes(pinnedKey))
         .isPresent();
   }
 
@@ -84,19 +84,22 @@ record RegionBackupStatus(
    * Returns the head office backup stored at the site, according to its last report, if that backup
    * covers the same cluster state as {@code backup}.
    */
-  Optional<AgentMessage.HeldBackup> holding(StoredBackup backup) {
+  Optional<AgentMessage.HeldBackup> matchingHeldBackup(StoredBackup backup) {
     return report
         .flatMap(BackupsChecked::held)
         .filter(held -> held.state().equals(backup.backup().label().state()));
   }
 
   /** Empty if the region runs on the coordinator's machine, or has never reported. */
-  Optional<BackupRotation.Branch> asBranch(PublicRecoveryKey key) {
+  Optional<BackupRotation.Branch> asRemoteSite(PublicRecoveryKey key) {
     return report
-        .filter(any -> !isLocal)
+        .filter(ignored -> !isLocal)
         .map(
-            last ->
+            lastReport ->
                 new BackupRotation.Branch(
-                    id, last.held(), last.receiving().isPresent(), isOnline && pins(key)));
+                    id,
+                    lastReport.held(),
+                    lastReport.receiving().isPresent(),
+                    isOnline && pins(key)));
   }
 }

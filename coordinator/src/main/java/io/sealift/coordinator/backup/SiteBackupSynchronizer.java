@@ -45,26 +45,26 @@ final class SiteBackupSynchronizer {
   private final StateFile<SavedReport> reportFile;
   private final BackupDirectory directory;
 
-  private final SiteTokenBucket budget = SiteTokenBucket.ofBackups();
-  private final RetryTimer requests;
-  private final RetryTimer pieces;
-  private final AtomicReference<Optional<KeyRingSaved>> arrived =
+  private final SiteTokenBucket bucket = SiteTokenBucket.ofBackups();
+  private final RetryTimer requestTimer;
+  private final RetryTimer pieceTimer;
+  private final AtomicReference<Optional<KeyRingSaved>> receivedKeyRing =
       new AtomicReference<>(Optional.empty());
   private volatile Optional<BackupsChecked> report;
   private Optional<BackupsChecked> savedReport;
   private Optional<String> failure = Optional.empty();
 
-  private Optional<PublicRecoveryKey> askedFor = Optional.empty();
+  private Optional<PublicRecoveryKey> requestedForKey = Optional.empty();
   private Instant prunedAt = Instant.MIN;
 
-  SiteBackupSynchronizer(Region region, CoordinatorDataDirectory files) {
+  SiteBackupSynchronizer(Region region, CoordinatorDataDirectory dataDirectory) {
     this.region = region;
-    this.requests = new RetryTimer(region.region().value());
-    this.pieces = new RetryTimer(region.region().value());
+    this.requestTimer = new RetryTimer(region.region().value());
+    this.pieceTimer = new RetryTimer(region.region().value());
     this.reportFile =
         StateFile.shared(
-            files.backupsOf(region.region()).resolve("report.json"), SavedReport.class);
-    this.directory = new BackupDirectory(files.backupsOf(region.region()));
+            dataDirectory.backupsOf(region.region()).resolve("report.json"), SavedReport.class);
+    this.directory = new BackupDirectory(dataDirectory.backupsOf(region.region()));
 
     // A damaged file does no harm, because the site repeats its report.
     this.savedReport =
@@ -80,10 +80,10 @@ final class SiteBackupSynchronizer {
    * type is kept, so a flood cannot exhaust memory.
    */
   void onAgentMessage(AgentMessage message) {
-    if (message instanceof BackupsChecked checked) {
-      report = Optional.of(checked);
+    if (message instanceof BackupsChecked checkedReport) {
+      report = Optional.of(checkedReport);
     } else if (message instanceof KeyRingSaved saved) {
-      arrived.set(Optional.of(saved));
+      receivedKeyRing.set(Optional.of(saved));
     }
   }
 
@@ -91,42 +91,46 @@ final class SiteBackupSynchronizer {
    * Saves the key ring backup and the report that the site has sent since the last call, and
    * returns the state of the region's backups.
    *
-   * @param ownBoots this machine's recent boot ids; a site that reports one runs on this machine
+   * @param localBootIds this machine's recent boot ids; a site that reports one runs on this
+   *     machine
    */
   RegionBackupStatus update(
       Optional<KeyRingId> ringId,
       BackupSigners signers,
-      Set<String> ownBoots,
+      Set<String> localBootIds,
       boolean isOnline,
-      BackupClockReadings time) {
-    Optional<KeyRingSaved> saved = arrived.getAndSet(Optional.empty());
-    Optional<BackupsChecked> last = report;
+      BackupClockReadings clock) {
+    Optional<KeyRingSaved> saved = receivedKeyRing.getAndSet(Optional.empty());
+    Optional<BackupsChecked> lastReport = report;
     List<StoredBackup> stored = List.of();
     try {
       // Prune daily even if the site sends no new backup, so that old backups with destroyed keys
       // still expire.
-      if (prunedAt.plus(BackupClockReadings.DAILY).isBefore(time.steady())) {
-        prunedAt = time.steady();
-        directory.prune(time.certain());
+      if (prunedAt.plus(BackupClockReadings.BACKUP_INTERVAL).isBefore(clock.monotonic())) {
+        prunedAt = clock.monotonic();
+        directory.prune(clock.lowerBound());
       }
-      stored = signed(signers);
-      if (saved.isPresent() && isAsked() && store(saved.get(), ringId, signers, time)) {
-        stored = signed(signers);
+      stored = signedBackups(signers);
+      if (saved.isPresent() && isRequestPending() && store(saved.get(), ringId, signers, clock)) {
+        stored = signedBackups(signers);
       }
-      if (last.isPresent() && !last.equals(savedReport) && !stored.isEmpty()) {
-        reportFile.write(new SavedReport(region.principal(), last.get()));
-        savedReport = last;
+      if (lastReport.isPresent() && !lastReport.equals(savedReport) && !stored.isEmpty()) {
+        reportFile.write(new SavedReport(region.principal(), lastReport.get()));
+        savedReport = lastReport;
       }
     } catch (IOException e) {
       failure = Optional.of("the head office cannot keep it: " + Directories.reason(e));
     }
-    boolean isLocal = last.map(BackupsChecked::bootId).filter(ownBoots::contains).isPresent();
+    boolean isLocal =
+        lastReport.map(BackupsChecked::bootId).filter(localBootIds::contains).isPresent();
     return new RegionBackupStatus(
-        region.region(), ringId, directory, stored, last, isLocal, isOnline, failure);
+        region.region(), ringId, directory, stored, lastReport, isLocal, isOnline, failure);
   }
 
-  private List<StoredBackup> signed(BackupSigners signers) throws IOException {
-    return directory.list().stream().filter(one -> isSigned(one.backup(), signers)).toList();
+  private List<StoredBackup> signedBackups(BackupSigners signers) throws IOException {
+    return directory.list().stream()
+        .filter(candidate -> isSigned(candidate.backup(), signers))
+        .toList();
   }
 
   private static boolean isSigned(SealedBackup backup, BackupSigners signers) {
@@ -142,10 +146,10 @@ final class SiteBackupSynchronizer {
       KeyRingSaved saved,
       Optional<KeyRingId> ringId,
       BackupSigners signers,
-      BackupClockReadings time)
+      BackupClockReadings clock)
       throws IOException {
     SealedBackup backup = SealedBackup.decode("the received file", saved.file());
-    if (askedFor.filter(backup::isFor).isEmpty()
+    if (requestedForKey.filter(backup::isFor).isEmpty()
         || !report.flatMap(BackupsChecked::keyRing).equals(Optional.of(backup.label().state()))) {
       return false;
     }
@@ -153,9 +157,9 @@ final class SiteBackupSynchronizer {
         || !ringId.map(KeyRingId::value).equals(Optional.of(backup.label().series()))) {
       throw new IOException("the region's key ring has not signed it");
     }
-    directory.pruneAround(time.certain(), List.of(), () -> directory.add(backup, time.now()));
+    directory.pruneAround(clock.lowerBound(), List.of(), () -> directory.add(backup, clock.now()));
     failure = Optional.empty();
-    askedFor = Optional.empty();
+    requestedForKey = Optional.empty();
     return true;
   }
 
@@ -163,70 +167,74 @@ final class SiteBackupSynchronizer {
    * Returns a request for a backup of the key ring if one is due, or if an administrator wants one
    * now.
    */
-  Optional<ViewMessage> request(
-      RegionBackupStatus facts, RecoveryKeys keys, boolean isForced, BackupClockReadings time) {
-    Optional<String> state = facts.report().flatMap(BackupsChecked::keyRing);
-    if (!facts.isOnline() || state.isEmpty() || facts.ringId().isEmpty() || facts.refuses(keys)) {
-      askedFor = Optional.empty();
+  Optional<ViewMessage> requestIfDue(
+      RegionBackupStatus status, RecoveryKeys keys, boolean isForced, BackupClockReadings clock) {
+    Optional<String> state = status.report().flatMap(BackupsChecked::keyRing);
+    if (!status.isOnline()
+        || state.isEmpty()
+        || status.ringId().isEmpty()
+        || status.pinsUnknownKey(keys)) {
+      requestedForKey = Optional.empty();
       return Optional.empty();
     }
     boolean isFresh =
-        facts
-            .last()
+        status
+            .latestBackup()
             .filter(
                 last ->
                     last.backup().isFor(keys.current())
-                        && !time.isOlder(last.storedAt(), BackupClockReadings.DAILY))
+                        && !clock.isOlderThan(last.storedAt(), BackupClockReadings.BACKUP_INTERVAL))
             .isPresent();
     boolean hasFailed =
-        failure.isPresent() || facts.report().flatMap(BackupsChecked::failure).isPresent();
-    if (!isForced && isFresh && !hasFailed && facts.isSaved(keys) && facts.pins(keys.current())) {
-      requests.reset();
-    } else if (requests.isDue(List.of(state, keys), time.steady()) || isForced) {
+        failure.isPresent() || status.report().flatMap(BackupsChecked::failure).isPresent();
+    if (!isForced && isFresh && !hasFailed && status.isSaved(keys) && status.pins(keys.current())) {
+      requestTimer.reset();
+    } else if (requestTimer.isDue(List.of(state, keys), clock.monotonic()) || isForced) {
 
-      askedFor = Optional.of(keys.current());
+      requestedForKey = Optional.of(keys.current());
       return Optional.of(new ViewMessage.BackupWanted(keys));
     }
     return Optional.empty();
   }
 
   /** Whether a key ring backup was requested from the site and has not arrived yet. */
-  boolean isAsked() {
-    return askedFor.isPresent();
+  boolean isRequestPending() {
+    return requestedForKey.isPresent();
   }
 
   /**
    * Returns the next piece of the head office's backup, if one is due.
    *
-   * @param own the head office's backups that are encrypted to the current recovery key, the newest
-   *     first; empty if it is not this site's turn
+   * @param headOfficeBackups the head office's backups that are encrypted to the current recovery
+   *     key, the newest first; empty if it is not this site's turn
    */
   Optional<ViewMessage> nextPiece(
-      RegionBackupStatus facts, List<StoredBackup> own, BackupClockReadings time)
+      RegionBackupStatus status, List<StoredBackup> headOfficeBackups, BackupClockReadings clock)
       throws IOException {
-    if (own.isEmpty()) {
-      pieces.reset();
+    if (headOfficeBackups.isEmpty()) {
+      pieceTimer.reset();
       return Optional.empty();
     }
-    BackupsChecked site = facts.report().orElseThrow();
+    BackupsChecked siteReport = status.report().orElseThrow();
     // Finish sending a partly received backup before starting a newer one. Otherwise a slow site
     // might never get a complete backup.
     SealedBackup backup =
-        own.stream()
+        headOfficeBackups.stream()
             .map(StoredBackup::backup)
             .filter(
-                one ->
-                    site.receiving().equals(Optional.of(one.id()))
-                        && site.receivedBytes() < one.size())
+                candidate ->
+                    siteReport.receiving().equals(Optional.of(candidate.id()))
+                        && siteReport.receivedBytes() < candidate.size())
             .findFirst()
-            .orElse(own.get(0).backup());
-    int offset = site.receiving().equals(Optional.of(backup.id())) ? site.receivedBytes() : 0;
+            .orElse(headOfficeBackups.get(0).backup());
+    int offset =
+        siteReport.receiving().equals(Optional.of(backup.id())) ? siteReport.receivedBytes() : 0;
     long length = Math.min(PIECE_BYTES, backup.size() - offset);
     if (length > 0
-        && backup.size() <= ViewMessage.BackupPiece.MAX_SIZE
-        && pieces.isDue(List.of(backup.id(), offset), time.steady())
-        && budget.take(region.region().value(), length, time.steady().toEpochMilli())) {
-      String data = Base64.getEncoder().encodeToString(backup.piece(offset, PIECE_BYTES));
+        && backup.size() <= ViewMessage.BackupPiece.MAX_BACKUP_BYTES
+        && pieceTimer.isDue(List.of(backup.id(), offset), clock.monotonic())
+        && bucket.tryAcquire(region.region().value(), length, clock.monotonic().toEpochMilli())) {
+      String data = Base64.getEncoder().encodeToString(backup.readRange(offset, PIECE_BYTES));
       return Optional.of(
           new ViewMessage.BackupPiece(backup.id(), (int) backup.size(), offset, data));
     }

@@ -17,42 +17,44 @@ import java.util.TreeMap;
  * region can neither exhaust memory nor flood the certificate authority with renewals. Thread-safe.
  */
 final class AgentCertificates {
-  private static final Duration SILENCE = AgentMessage.RESTING_REPEAT.multipliedBy(2);
+  private static final Duration SILENCE_TIMEOUT =
+      AgentMessage.RESTING_REPEAT_INTERVAL.multipliedBy(2);
 
   record PresentedCertificate(
-      QualifiedAgentId agent, X509Certificate certificate, Instant heardAt) {}
+      QualifiedAgentId agent, X509Certificate certificate, Instant receivedAt) {}
 
-  private final Map<RegionId, PresentedCertificate> earliest = new TreeMap<>();
-  private final Map<RegionId, PresentedCertificate> waiting = new HashMap<>();
+  private final Map<RegionId, PresentedCertificate> earliestByRegion = new TreeMap<>();
+  private final Map<RegionId, PresentedCertificate> renewalCandidates = new HashMap<>();
 
-  synchronized void heard(PresentedCertificate held) {
-    earliest.merge(held.agent().region(), held, AgentCertificates::moreUrgent);
-    waiting.merge(held.agent().region(), held, AgentCertificates::moreUrgent);
+  synchronized void record(PresentedCertificate presented) {
+    earliestByRegion.merge(presented.agent().region(), presented, AgentCertificates::moreUrgent);
+    renewalCandidates.merge(presented.agent().region(), presented, AgentCertificates::moreUrgent);
   }
 
   private static PresentedCertificate moreUrgent(
-      PresentedCertificate old, PresentedCertificate fresh) {
+      PresentedCertificate existing, PresentedCertificate incoming) {
     boolean isOutdated =
-        old.agent().equals(fresh.agent()) || old.heardAt().plus(SILENCE).isBefore(fresh.heardAt());
+        existing.agent().equals(incoming.agent())
+            || existing.receivedAt().plus(SILENCE_TIMEOUT).isBefore(incoming.receivedAt());
     return isOutdated
-            || CertificateExpiry.of(fresh.certificate())
-                .isBefore(CertificateExpiry.of(old.certificate()))
-        ? fresh
-        : old;
+            || CertificateExpiry.of(incoming.certificate())
+                .isBefore(CertificateExpiry.of(existing.certificate()))
+        ? incoming
+        : existing;
   }
 
   /** Returns the earliest-expiring agent certificate of each region, including offline regions. */
   synchronized List<PresentedCertificate> earliest() {
-    return List.copyOf(earliest.values());
+    return List.copyOf(earliestByRegion.values());
   }
 
   /**
    * Removes and returns the candidates for renewal: for each region, the first certificate to
    * expire among those presented since the last call.
    */
-  synchronized List<PresentedCertificate> takeWaiting() {
-    List<PresentedCertificate> taken = List.copyOf(waiting.values());
-    waiting.clear();
-    return taken;
+  synchronized List<PresentedCertificate> takeRenewalCandidates() {
+    List<PresentedCertificate> candidates = List.copyOf(renewalCandidates.values());
+    renewalCandidates.clear();
+    return candidates;
   }
 }

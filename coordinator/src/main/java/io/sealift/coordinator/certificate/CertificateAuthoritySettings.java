@@ -87,8 +87,9 @@ public record CertificateAuthoritySettings(
   }
 
   /** The file with the coordinator's certificate and key, if the directory has it. */
-  public static Optional<Path> coordinatorIn(Path directory) {
-    Path file = directory.resolve(Principals.COORDINATOR).resolve(RoleCertificateFiles.BOTH);
+  public static Optional<Path> coordinatorCertificateIn(Path directory) {
+    Path file =
+        directory.resolve(Principals.COORDINATOR).resolve(RoleCertificateFiles.KEY_AND_CERTIFICATE);
     return Files.exists(file) ? Optional.of(file) : Optional.empty();
   }
 
@@ -98,14 +99,16 @@ public record CertificateAuthoritySettings(
         url -> {
           try {
             return new LoginString(
-                url.contains("://") ? url : "https://" + url, key, at(now).authorities());
+                url.contains("://") ? url : "https://" + url,
+                key,
+                openDirectory(now).authorities());
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }
         });
   }
 
-  public CertificateDirectory at(Instant now) {
+  public CertificateDirectory openDirectory(Instant now) {
     return new CertificateDirectory(directory, now, lifetime);
   }
 }

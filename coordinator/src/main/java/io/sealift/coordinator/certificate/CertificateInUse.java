@@ -11,15 +11,15 @@ public record CertificateInUse(Holder holder, CertificateJson json) {
     KAFKA_CLIENT("the coordinator for Kafka"),
     AGENT("an agent");
 
-    private final String words;
+    private final String displayName;
 
-    Holder(String words) {
-      this.words = words;
+    Holder(String displayName) {
+      this.displayName = displayName;
     }
 
     /** Returns how messages to users name this certificate holder, such as "the API". */
-    public String words() {
-      return words;
+    public String displayName() {
+      return displayName;
     }
   }
 }

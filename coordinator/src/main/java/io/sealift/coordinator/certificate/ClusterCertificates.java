@@ -48,8 +48,8 @@ import java.util.function.Supplier;
  * harmless. Thread-safe; runs a background thread.
  */
 public final class ClusterCertificates implements AutoCloseable {
-  private static final Duration SHORTEST_CHECK = Duration.ofSeconds(2);
-  private static final Duration LONGEST_CHECK = Duration.ofMinutes(1);
+  private static final Duration MIN_CHECK_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration MAX_CHECK_INTERVAL = Duration.ofMinutes(1);
   private static final int CHECKS_PER_LIFETIME = 30;
   private static final int RENEWAL_BYTES = 1 << 10;
 
@@ -66,27 +66,27 @@ public final class ClusterCertificates implements AutoCloseable {
   }
 
   private final Optional<CertificateAuthoritySettings> authority;
-  private final String kafka;
-  private final ClusterStateReplica view;
+  private final String kafkaAddress;
+  private final ClusterStateReplica replica;
   private final InstantSource clock;
-  private final AgentCertificates agents = new AgentCertificates();
+  private final AgentCertificates agentCertificates = new AgentCertificates();
   private final Map<Holder, Supplier<X509Certificate>> ownCertificates = new ConcurrentHashMap<>();
   private final Worker timer;
-  private final SiteTokenBucket renewals = SiteTokenBucket.ofChanges();
-  private final SiteTokenBucket faults = SiteTokenBucket.ofFaults();
-  private final CertificateExpiryLog warnings = new CertificateExpiryLog();
-  private volatile Optional<BrokerCertificateMonitor> brokers = Optional.empty();
+  private final SiteTokenBucket renewalLimiter = SiteTokenBucket.ofChanges();
+  private final SiteTokenBucket errorLogLimiter = SiteTokenBucket.ofFaults();
+  private final CertificateExpiryLog expiryLog = new CertificateExpiryLog();
+  private volatile Optional<BrokerCertificateMonitor> brokerMonitor = Optional.empty();
 
-  private volatile Supplier<Optional<String>> apiFiles = Optional::empty;
+  private volatile Supplier<Optional<String>> apiFilesProblem = Optional::empty;
 
   public ClusterCertificates(
       Optional<CertificateAuthoritySettings> authority,
-      String kafka,
-      ClusterStateReplica view,
+      String kafkaAddress,
+      ClusterStateReplica replica,
       RoleRuntime runtime) {
     this.authority = authority;
-    this.kafka = kafka;
-    this.view = view;
+    this.kafkaAddress = kafkaAddress;
+    this.replica = replica;
     this.clock = runtime;
     this.timer = runtime.worker("certificates");
   }
@@ -108,8 +108,8 @@ public final class ClusterCertificates implements AutoCloseable {
                 "this coordinator signs no certificates, because authority.directory is not set"));
   }
 
-  public String kafka() {
-    return kafka;
+  public String kafkaAddress() {
+    return kafkaAddress;
   }
 
   /**
@@ -119,14 +119,14 @@ public final class ClusterCertificates implements AutoCloseable {
    */
   public KafkaCredentials forProducer(AccountId account, String accessKeyId, String eventTopic) {
     Instant now = clock.instant();
-    CertificateDirectory directory = requireAuthority().at(now);
+    CertificateDirectory directory = requireAuthority().openDirectory(now);
     try {
       TlsCertificate issued =
           directory
               .authority()
               .issueForClient(Principals.producer(accessKeyId), now, PRODUCER_LIFETIME);
       return new KafkaCredentials(
-          kafka,
+          kafkaAddress,
           List.of(eventTopic, Topics.UNAUTHENTICATED),
           Topics.accountGroups(account),
           Pem.of(directory.authorities()),
@@ -148,20 +148,21 @@ public final class ClusterCertificates implements AutoCloseable {
     startRenewals();
     ReloadingCertificate.open(settings.clientCertificate(), clock.instant())
         .ifPresent(
-            own -> {
-              CertificateGauges.register(meters, "kafka-client", clock, own::expiresAt);
-              watch(Holder.KAFKA_CLIENT, own::current);
+            clientCertificate -> {
+              CertificateGauges.register(
+                  meters, "kafka-client", clock, clientCertificate::expiresAt);
+              watch(Holder.KAFKA_CLIENT, clientCertificate::current);
             });
-    brokers = Optional.of(BrokerCertificateMonitor.start(settings, meters, clock));
+    brokerMonitor = Optional.of(BrokerCertificateMonitor.start(settings, meters, clock));
   }
 
   public void watchApiFiles(Supplier<Optional<String>> problem) {
-    apiFiles = problem;
+    apiFilesProblem = problem;
   }
 
   /** Returns why the API's configured TLS certificate files are unusable, or empty if they work. */
   public Optional<String> apiProblem() {
-    return apiFiles.get();
+    return apiFilesProblem.get();
   }
 
   /** Adds a certificate that this coordinator presents to those that are monitored for expiry. */
@@ -175,20 +176,24 @@ public final class ClusterCertificates implements AutoCloseable {
    */
   private void startRenewals() throws IOException {
     if (authority.isPresent()) {
-      CertificateAuthoritySettings own = authority.get();
-      CertificateAuthority unused = own.at(clock.instant()).authority();
-      renewFiles(own);
-      Duration check =
-          Collections.min(List.of(LONGEST_CHECK, own.lifetime().dividedBy(CHECKS_PER_LIFETIME)));
-      timer.repeat(check, check, () -> renewFiles(own));
+      CertificateAuthoritySettings authoritySettings = authority.get();
+      CertificateAuthority unused = authoritySettings.openDirectory(clock.instant()).authority();
+      renewFiles(authoritySettings);
+      Duration checkInterval =
+          Collections.min(
+              List.of(
+                  MAX_CHECK_INTERVAL, authoritySettings.lifetime().dividedBy(CHECKS_PER_LIFETIME)));
+      timer.repeat(checkInterval, checkInterval, () -> renewFiles(authoritySettings));
     }
   }
 
   /** Starts the background tasks that renew the agents' certificates and log expiry warnings. */
   public void start(Sender sender) {
     authority.ifPresent(
-        own -> timer.repeat(SHORTEST_CHECK, SHORTEST_CHECK, () -> renewAgents(own, sender)));
-    timer.repeat(LONGEST_CHECK.dividedBy(2), LONGEST_CHECK, this::warn);
+        authority ->
+            timer.repeat(
+                MIN_CHECK_INTERVAL, MIN_CHECK_INTERVAL, () -> renewAgents(authority, sender)));
+    timer.repeat(MAX_CHECK_INTERVAL.dividedBy(2), MAX_CHECK_INTERVAL, this::logExpiryWarnings);
   }
 
   /**
@@ -199,14 +204,14 @@ public final class ClusterCertificates implements AutoCloseable {
     if (message instanceof AgentMessage.CertificateHeld held) {
       QualifiedAgentId agent = new QualifiedAgentId(held.region(), held.agentId());
       try {
-        agents.heard(
+        agentCertificates.record(
             new AgentCertificates.PresentedCertificate(
                 agent,
-                Pem.certificates(holder(agent), held.certificate()).get(0),
+                Pem.certificates(holderName(agent), held.certificate()).get(0),
                 clock.instant()));
       } catch (IOException e) {
-        if (faults.take(held.region().value(), 1, clock.millis())) {
-          CertificateExpiryLog.notRenewed(e);
+        if (errorLogLimiter.tryAcquire(held.region().value(), 1, clock.millis())) {
+          CertificateExpiryLog.logRenewalFailure(e);
         }
       }
     }
@@ -216,46 +221,55 @@ public final class ClusterCertificates implements AutoCloseable {
    * Whether the reporting agent's region exists, and the certificate's common name is that region's
    * current Kafka user.
    */
-  private boolean isOwn(AgentCertificates.PresentedCertificate held) {
-    return view.read(state -> Region.active(state, held.agent().region()))
+  private boolean belongsToRegion(AgentCertificates.PresentedCertificate presented) {
+    return replica
+        .read(state -> Region.active(state, presented.agent().region()))
         .filter(
-            region -> region.principal().equals(TlsCertificate.commonNameOf(held.certificate())))
+            region ->
+                region.principal().equals(TlsCertificate.commonNameOf(presented.certificate())))
         .isPresent();
   }
 
-  void renewAgents(CertificateAuthoritySettings own, Sender sender) throws InterruptedException {
-    for (AgentCertificates.PresentedCertificate held : agents.takeWaiting()) {
+  void renewAgents(CertificateAuthoritySettings authority, Sender sender)
+      throws InterruptedException {
+    for (AgentCertificates.PresentedCertificate presented :
+        agentCertificates.takeRenewalCandidates()) {
       try {
         Optional<X509Certificate> renewed =
-            isOwn(held) ? own.at(clock.instant()).renewed(held.certificate()) : Optional.empty();
+            belongsToRegion(presented)
+                ? authority.openDirectory(clock.instant()).renewIfDue(presented.certificate())
+                : Optional.empty();
         // Rate-limit renewals: every site downloads each one, and a site can ask endlessly.
         if (renewed.isPresent()
-            && renewals.take(held.agent().region().value(), RENEWAL_BYTES, clock.millis())) {
+            && renewalLimiter.tryAcquire(
+                presented.agent().region().value(), RENEWAL_BYTES, clock.millis())) {
           sender.send(
               new DirectiveMessage.CertificateRenewed(
-                  held.agent().region(), Pem.of(List.of(renewed.get()))));
+                  presented.agent().region(), Pem.of(List.of(renewed.get()))));
         }
       } catch (IOException e) {
-        CertificateExpiryLog.notRenewed(e);
+        CertificateExpiryLog.logRenewalFailure(e);
       }
     }
   }
 
-  private void renewFiles(CertificateAuthoritySettings own) {
+  private void renewFiles(CertificateAuthoritySettings authority) {
     try {
-      own.at(clock.instant()).renewAll();
+      authority.openDirectory(clock.instant()).renewAll();
     } catch (IOException e) {
-      CertificateExpiryLog.notRenewed(e);
+      CertificateExpiryLog.logRenewalFailure(e);
     }
   }
 
-  private void warn() {
+  private void logExpiryWarnings() {
     list().stream()
         .filter(CertificateJson::needsUser)
         .forEach(
-            found ->
-                warnings.warn(
-                    "the certificate of " + found.holder(), found.expiresAt(), clock.instant()));
+            certificate ->
+                expiryLog.warn(
+                    "the certificate of " + certificate.holder(),
+                    certificate.expiresAt(),
+                    clock.instant()));
   }
 
   /**
@@ -263,37 +277,45 @@ public final class ClusterCertificates implements AutoCloseable {
    * certificate to expire is included.
    */
   public List<CertificateJson> list() {
-    return watched().stream().map(CertificateInUse::json).toList();
+    return inUse().stream().map(CertificateInUse::json).toList();
   }
 
   /**
    * Returns the certificates in use, the earliest expiry first, each with the kind of process that
    * presents it.
    */
-  public List<CertificateInUse> watched() {
-    List<CertificateInUse> all = new ArrayList<>();
+  public List<CertificateInUse> inUse() {
+    List<CertificateInUse> certificates = new ArrayList<>();
     ownCertificates.forEach(
-        (holder, own) -> all.add(describe(holder, holder.words(), Optional.empty(), own.get())));
-    brokers
-        .map(BrokerCertificateMonitor::shown)
+        (holder, supplier) ->
+            certificates.add(
+                describe(holder, holder.displayName(), Optional.empty(), supplier.get())));
+    brokerMonitor
+        .map(BrokerCertificateMonitor::certificates)
         .orElse(Map.of())
-        .forEach((name, shown) -> all.add(describe(Holder.BROKER, name, Optional.empty(), shown)));
-    for (AgentCertificates.PresentedCertificate held : agents.earliest()) {
-      RegionId region = held.agent().region();
-      if (view.read(state -> state.regions().contains(region))) {
-        all.add(
-            describe(Holder.AGENT, holder(held.agent()), Optional.of(region), held.certificate()));
+        .forEach(
+            (name, certificate) ->
+                certificates.add(describe(Holder.BROKER, name, Optional.empty(), certificate)));
+    for (AgentCertificates.PresentedCertificate presented : agentCertificates.earliest()) {
+      RegionId region = presented.agent().region();
+      if (replica.read(state -> state.regions().contains(region))) {
+        certificates.add(
+            describe(
+                Holder.AGENT,
+                holderName(presented.agent()),
+                Optional.of(region),
+                presented.certificate()));
       }
     }
-    all.sort(
+    certificates.sort(
         Comparator.comparing(
             CertificateInUse::json,
             Comparator.comparing(CertificateJson::expiresAt)
                 .thenComparing(CertificateJson::holder)));
-    return all;
+    return certificates;
   }
 
-  private static String holder(QualifiedAgentId agent) {
+  private static String holderName(QualifiedAgentId agent) {
     return "agent %s of region %s".formatted(agent.agentId(), agent.region());
   }
 
@@ -301,10 +323,10 @@ public final class ClusterCertificates implements AutoCloseable {
       Holder holder, String name, Optional<RegionId> region, X509Certificate certificate) {
     Instant now = clock.instant();
     Optional<CertificateAuthoritySettings> renewer =
-        authority.filter(own -> renews(own.at(now), certificate));
-    Duration warning =
+        authority.filter(authority -> canRenew(authority.openDirectory(now), certificate));
+    Duration warningPeriod =
         renewer
-            .map(own -> own.lifetime().dividedBy(3))
+            .map(authority -> authority.lifetime().dividedBy(3))
             // For an externally renewed certificate, warn only in the last quarter of its lifetime,
             // because Certbot renews it when a third is left.
             .or(
@@ -314,21 +336,21 @@ public final class ClusterCertificates implements AutoCloseable {
                                 certificate.getNotBefore().toInstant(),
                                 CertificateExpiry.of(certificate))
                             .dividedBy(4)))
-            .filter(overdue -> overdue.compareTo(CertificateExpiry.WARNING) < 0)
-            .orElse(CertificateExpiry.WARNING);
-    Instant end = CertificateExpiry.of(certificate);
+            .filter(period -> period.compareTo(CertificateExpiry.WARNING_PERIOD) < 0)
+            .orElse(CertificateExpiry.WARNING_PERIOD);
+    Instant expiresAt = CertificateExpiry.of(certificate);
     return new CertificateInUse(
         holder,
         new CertificateJson(
             name,
             region,
-            end,
-            end.minus(warning),
+            expiresAt,
+            expiresAt.minus(warningPeriod),
             renewer.isPresent(),
-            end.isBefore(now.plus(warning))));
+            expiresAt.isBefore(now.plus(warningPeriod))));
   }
 
-  private static boolean renews(CertificateDirectory directory, X509Certificate certificate) {
+  private static boolean canRenew(CertificateDirectory directory, X509Certificate certificate) {
     try {
       return directory.hasIssued(certificate)
           && CertificateExpiry.of(certificate).isBefore(directory.authority().self().expiresAt());
@@ -340,6 +362,6 @@ public final class ClusterCertificates implements AutoCloseable {
   @Override
   public void close() {
     timer.close();
-    brokers.ifPresent(BrokerCertificateMonitor::close);
+    brokerMonitor.ifPresent(BrokerCertificateMonitor::close);
   }
 }

@@ -68,7 +68,7 @@ public sealed interface AccountCommand extends Command {
    */
   record SaveWebhook(Webhook webhook, List<Webhook.Event> done) implements AccountCommand {
     public Webhook appliedTo(Webhook stored) {
-      return webhook.withPending(stored.pending()).queue(webhook.pending(), done);
+      return webhook.withPending(stored.pending()).updateQueue(webhook.pending(), done);
     }
   }
 

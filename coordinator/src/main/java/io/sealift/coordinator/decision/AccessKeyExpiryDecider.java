@@ -20,25 +20,27 @@ import java.util.Optional;
 record AccessKeyExpiryDecider(DecisionContext context) implements Decider {
   void decide() {
     // A forward jump of the wall clock must not silence the objection of a pilot's host.
-    Instant time = Collections.min(List.of(now(), ClockReading.confirmed(state(), now())));
+    Instant confirmedNow = Collections.min(List.of(now(), ClockReading.confirmed(state(), now())));
     for (AccountId accountId : state().accessKeys().withExpiringKeys()) {
       Account account = state().account(accountId).orElseThrow();
       List<StoredAccessKey> keys = new ArrayList<>(account.accessKeys());
-      keys.replaceAll(key -> update(accountId, key, time));
+      keys.replaceAll(key -> updateExpiry(accountId, key, confirmedNow));
       changes().putIfChanged(account.withAccessKeys(keys));
     }
-    rights().failWithEndedAccessKeys(lifecycle());
+    permissions().failWithEndedAccessKeys(lifecycle());
   }
 
-  private StoredAccessKey update(AccountId account, StoredAccessKey key, Instant time) {
-    boolean hasExpired = key.expiresAt().filter(end -> !time.isBefore(end)).isPresent();
+  private StoredAccessKey updateExpiry(
+      AccountId account, StoredAccessKey key, Instant confirmedNow) {
+    boolean hasExpired =
+        key.expiresAt().filter(expiresAt -> !confirmedNow.isBefore(expiresAt)).isPresent();
     // A disabled key was either revoked already, or has passed its records to a successor.
     if (!key.enabled() || hasExpired == key.expired().isPresent()) {
       return key;
     }
     AccessKeyRecords records = new AccessKeyRecords(state(), account, key.id());
     // An expired key works again only if the clock was wrong, and has been set back.
-    apply(hasExpired ? records.expired() : records.reinstated());
+    apply(hasExpired ? records.expire() : records.reinstate());
     return key.withExpired(hasExpired ? Optional.of(true) : Optional.empty());
   }
 }

@@ -44,55 +44,56 @@ import java.util.Optional;
  * nothing, and are only counted in a metric.
  */
 record AgentReportDecider(DecisionContext context) implements Decider {
-  private static final int CORRUPT_TRIES = 3;
+  private static final int MAX_CORRUPT_ATTEMPTS = 3;
 
   void decide(ReportMessage message) {
     if (message instanceof ReportMessage.TargetPrepared prepared) {
-      prepared(prepared);
+      onTargetPrepared(prepared);
     } else if (message instanceof ReportMessage.SegmentSealed sealed) {
-      segmentSealed(sealed);
+      onSegmentSealed(sealed);
     } else if (message instanceof ReportMessage.TargetCommitted committed) {
-      committed(committed);
+      onTargetCommitted(committed);
     } else if (message instanceof ReportMessage.SnapshotsDeleted deleted) {
-      deleted(deleted);
+      onSnapshotsDeleted(deleted);
       task(deleted).ifPresent(task -> changes().remove(task.key()));
     } else if (message instanceof ReportMessage.SnapshotsVerified verified) {
-      checks().verified(verified, operation(verified));
+      integrityChecks().applyVerification(verified, runningOperation(verified));
     } else if (message instanceof ReportMessage.DamageSuspected suspected) {
-      checks().suspect(suspected.region(), suspected.snapshotId(), suspected.segment());
+      integrityChecks()
+          .checkSuspect(suspected.region(), suspected.snapshotId(), suspected.segment());
     } else if (message instanceof ReportMessage.KeyChanged changed) {
-      keyChanged(changed);
+      onKeyChanged(changed);
 
     } else if (message instanceof ReportMessage.ManifestPage page) {
-      new RebuildReportDecider(context).page(page, operation(page));
+      new RebuildReportDecider(context).onPage(page, runningOperation(page));
     } else if (message instanceof ReportMessage.ManifestsRead read) {
-      new RebuildReportDecider(context).read(read, operation(read));
+      new RebuildReportDecider(context).onManifestsRead(read, runningOperation(read));
     } else if (message instanceof ReportMessage.NumberSeen seen) {
-      new JournalLossDetector(context).numberSeen(seen);
+      new JournalLossDetector(context).recordHighestNumber(seen);
       // Sites before release 0.3.0 show no other entries of their views.
       new LostReleaseRestorer(context, seen.region())
-          .shown(new SignedImage(seen.entry(), seen.signature()));
+          .restoreFrom(new SignedImage(seen.entry(), seen.signature()));
     } else if (message instanceof ReportMessage.RevocationsSeen seen) {
       new LostRevocationRestorer(context, seen.region())
-          .shown(seen.revocations(), seen.outdated().orElse(false));
+          .restoreFrom(seen.revocations(), seen.outdated().orElse(false));
     } else if (message instanceof ReportMessage.ViewEntriesSeen seen) {
       seen.entries()
           .forEach(
               entry ->
                   new LostReleaseRestorer(context, seen.region())
-                      .shown(new SignedImage(entry.text(), entry.signature())));
+                      .restoreFrom(new SignedImage(entry.text(), entry.signature())));
     } else if (message instanceof ReportMessage.StoreInventory inventory) {
-      inventory(inventory);
+      onStoreInventory(inventory);
     } else if (message instanceof ReportMessage.AttemptFailed failed) {
-      failed(failed);
+      onFailureReport(failed);
     }
   }
 
-  private TaskRetryScheduler waits() {
+  private TaskRetryScheduler retryScheduler() {
     return new TaskRetryScheduler(context);
   }
 
-  private IntegrityCheckDecider checks() {
+  private IntegrityCheckDecider integrityChecks() {
     return new IntegrityCheckDecider(context);
   }
 
@@ -105,54 +106,57 @@ record AgentReportDecider(DecisionContext context) implements Decider {
     return state().target(id);
   }
 
-  private void prepared(ReportMessage.TargetPrepared report) {
+  private void onTargetPrepared(ReportMessage.TargetPrepared report) {
     Optional<TargetCopy> target = target(report);
-    List<SnapshotId> named = report.snapshots().stream().map(PreparedSnapshot::snapshotId).toList();
-    boolean counts =
+    List<SnapshotId> reportedIds =
+        report.snapshots().stream().map(PreparedSnapshot::snapshotId).toList();
+    boolean isCurrent =
         task(report).isPresent()
             && target.isPresent()
             && target.get().state() instanceof TargetState.Preflight
-            && target.get().snapshots().equals(named);
-    if (!counts) {
+            && target.get().snapshots().equals(reportedIds);
+    if (!isCurrent) {
       changes().countFenced();
       return;
     }
-    DeltaBaseSelector olderVersions = new DeltaBaseSelector(state());
-    for (int disk = 0; disk < named.size(); disk++) {
-      Snapshot snapshot = state().snapshot(named.get(disk)).orElseThrow();
+    DeltaBaseSelector baseSelector = new DeltaBaseSelector(state());
+    for (int disk = 0; disk < reportedIds.size(); disk++) {
+      Snapshot snapshot = state().snapshot(reportedIds.get(disk)).orElseThrow();
       Optional<SnapshotId> base =
           snapshot.base().isPresent()
               ? snapshot.base()
-              : olderVersions.ofCopy(target.get(), disk, snapshot);
+              : baseSelector.selectForCopy(target.get(), disk, snapshot);
       changes().put(snapshot.prepared(report.snapshots().get(disk)).withBase(base));
     }
     task(report).ifPresent(task -> changes().remove(task.key()));
     lifecycle().create(target.get());
   }
 
-  private void segmentSealed(ReportMessage.SegmentSealed report) {
-    Segment ref = new Segment(report.snapshotId(), report.receipt().segment());
-    Optional<TargetCopy> target = state().work().openTargetOf(report.snapshotId());
-    boolean known =
+  private void onSegmentSealed(ReportMessage.SegmentSealed report) {
+    Segment segment = new Segment(report.snapshotId(), report.receipt().segment());
+    Optional<TargetCopy> target = state().openWork().openTargetOf(report.snapshotId());
+    boolean isExpected =
         target.isPresent()
             && target.get().id().equals(new TargetId(report.head().jobId(), report.head().region()))
             && lifecycle().isPrepared(target.get())
             && !(target.get().state() instanceof TargetState.Committing)
-            && isWanted(target.get(), ref);
-    boolean first = state().find(SealedSegment.key(ref.snapshotId(), ref.segment())).isEmpty();
-    if (!known || !first) {
+            && isExpectedSegment(target.get(), segment);
+    boolean isFirstResult =
+        state().find(SealedSegment.key(segment.snapshotId(), segment.segment())).isEmpty();
+    if (!isExpected || !isFirstResult) {
       changes().countFenced();
       return;
     }
-    Optional<String> excess = excess(target.get(), report.receipt().storedBytes());
-    if (excess.isPresent()) {
-      lifecycle().fail(target.get(), FailureCode.QUOTA_EXCEEDED, excess.get());
+    Optional<String> quotaError = quotaError(target.get(), report.receipt().storedBytes());
+    if (quotaError.isPresent()) {
+      lifecycle().fail(target.get(), FailureCode.QUOTA_EXCEEDED, quotaError.get());
       return;
     }
-    changes().put(new SealedSegment(ref.snapshotId(), report.receipt(), report.transferredBytes()));
+    changes()
+        .put(new SealedSegment(segment.snapshotId(), report.receipt(), report.transferredBytes()));
     state()
-        .work()
-        .taskFor(ref)
+        .openWork()
+        .taskFor(segment)
         .flatMap(state()::task)
         .ifPresent(
             task -> {
@@ -167,15 +171,15 @@ record AgentReportDecider(DecisionContext context) implements Decider {
    * Repairs are exempt, because they add no data. Regions that await their comparison after a
    * restore are exempt, because their usage is unknown.
    */
-  private Optional<String> excess(TargetCopy target, long bytes) {
-    Optional<String> excess =
-        QuotaValidator.excess(state(), target.account(), target.region(), bytes);
-    if (excess.isEmpty()
+  private Optional<String> quotaError(TargetCopy target, long bytes) {
+    Optional<String> quotaError =
+        QuotaValidator.describeExcess(state(), target.account(), target.region(), bytes);
+    if (quotaError.isEmpty()
         || state().job(target.jobId()).orElseThrow().kind() == JobKind.REPAIR
         || Restore.awaitsComparison(state(), target.region())) {
       return Optional.empty();
     }
-    return excess;
+    return quotaError;
   }
 
   /**
@@ -191,35 +195,35 @@ record AgentReportDecider(DecisionContext context) implements Decider {
     }
   }
 
-  private boolean isWanted(TargetCopy target, Segment ref) {
-    Snapshot snapshot = state().snapshot(ref.snapshotId()).orElseThrow();
+  private boolean isExpectedSegment(TargetCopy target, Segment segment) {
+    Snapshot snapshot = state().snapshot(segment.snapshotId()).orElseThrow();
     if (target.imported()) {
-      return ref.segment() < snapshot.geometry().segmentCount();
+      return segment.segment() < snapshot.geometry().segmentCount();
     }
     return snapshot
         .source()
         .flatMap(source -> state().snapshot(source.snapshotId()))
         .flatMap(Snapshot::committed)
-        .filter(source -> source.hasData(ref.segment()))
+        .filter(source -> source.hasData(segment.segment()))
         .isPresent();
   }
 
-  private void committed(ReportMessage.TargetCommitted report) {
+  private void onTargetCommitted(ReportMessage.TargetCommitted report) {
     Optional<TargetCopy> target = target(report);
-    List<SnapshotId> named =
+    List<SnapshotId> reportedIds =
         report.snapshots().stream().map(CommittedSnapshot::snapshotId).toList();
     // Accept only a report of a current commit task. After a restore, a late report may belong to a
     // task from before the restore.
-    boolean counts =
+    boolean isCurrent =
         task(report).isPresent()
             && target.isPresent()
             && target.get().state() instanceof TargetState.Committing
-            && SnapshotCommitBatch.of(state(), target.get()).equals(named);
-    if (!counts) {
+            && SnapshotCommitBatch.of(state(), target.get()).equals(reportedIds);
+    if (!isCurrent) {
       changes().countFenced();
       return;
     }
-    if (!lifecycle().committed(target.get(), report.snapshots())) {
+    if (!lifecycle().recordCommit(target.get(), report.snapshots())) {
       lifecycle()
           .fail(
               target.get(),
@@ -233,27 +237,27 @@ record AgentReportDecider(DecisionContext context) implements Decider {
    * repeated later, because the agent's listing of the store may still contain the deleted
    * snapshots.
    */
-  private void deleted(ReportMessage.SnapshotsDeleted report) {
-    if (state().work().isRebuilding(report.head().region())) {
+  private void onSnapshotsDeleted(ReportMessage.SnapshotsDeleted report) {
+    if (state().openWork().isRebuilding(report.head().region())) {
       return;
     }
     for (SnapshotId id : report.snapshots()) {
       state()
           .find(PendingSnapshotDeletion.class, PendingSnapshotDeletion.key(id))
-          .filter(garbage -> garbage.region().equals(report.head().region()))
-          .ifPresent(garbage -> changes().remove(garbage.key()));
+          .filter(deletion -> deletion.region().equals(report.head().region()))
+          .ifPresent(deletion -> changes().remove(deletion.key()));
     }
   }
 
-  private Optional<Operation> operation(AttemptReport report) {
+  private Optional<Operation> runningOperation(AttemptReport report) {
     return state()
         .operation(report.head().jobId())
-        .filter(found -> found.state() == OperationState.RUNNING);
+        .filter(operation -> operation.state() == OperationState.RUNNING);
   }
 
-  private void keyChanged(ReportMessage.KeyChanged report) {
+  private void onKeyChanged(ReportMessage.KeyChanged report) {
 
-    new KeyReportDecider(context).keyChanged(report, operation(report));
+    new KeyReportDecider(context).keyChanged(report, runningOperation(report));
     task(report).ifPresent(task -> changes().remove(task.key()));
   }
 
@@ -261,57 +265,59 @@ record AgentReportDecider(DecisionContext context) implements Decider {
    * Schedules the deletion of orphaned snapshots in an agent's inventory: those that have no
    * manifest and are unknown to the journal.
    */
-  private void inventory(ReportMessage.StoreInventory inventory) {
+  private void onStoreInventory(ReportMessage.StoreInventory inventory) {
     if (!RebuildScheduler.mayDeleteUnknown(state(), inventory.region())) {
       return;
     }
-    int known = state().garbage().count(inventory.region());
+    int pendingDeletions = state().pendingDeletions().count(inventory.region());
     // Limit the number of pending deletions, because an agent could report snapshots that do not
     // exist. Snapshots over the limit appear again in the agent's next inventory.
-    int room = ReportMessage.StoreInventory.MAX_SNAPSHOTS - known;
+    int remainingCapacity = ReportMessage.StoreInventory.MAX_SNAPSHOTS - pendingDeletions;
     for (SnapshotId id : inventory.uncommitted()) {
       Optional<Snapshot> snapshot = state().snapshot(id);
-      boolean unwanted =
+      boolean isOrphan =
           snapshot.isEmpty() && state().find(PendingSnapshotDeletion.key(id)).isEmpty();
-      if (unwanted && room-- > 0) {
+      if (isOrphan && remainingCapacity-- > 0) {
         changes().put(new PendingSnapshotDeletion(inventory.region(), id, true));
       }
     }
   }
 
-  private void failed(ReportMessage.AttemptFailed report) {
-    Optional<AgentTask> found = task(report).filter(t -> t.phase() == AgentTask.Phase.DISPATCHED);
-    if (found.isEmpty() || found.get().dispatch() != report.head().dispatch()) {
+  private void onFailureReport(ReportMessage.AttemptFailed report) {
+    Optional<AgentTask> dispatchedTask =
+        task(report).filter(task -> task.phase() == AgentTask.Phase.DISPATCHED);
+    if (dispatchedTask.isEmpty() || dispatchedTask.get().dispatch() != report.head().dispatch()) {
       changes().countFenced();
       return;
     }
-    failed(found.get(), report);
+    onFailureReport(dispatchedTask.get(), report);
     changes()
         .countRepeat(
-            found.get(), report.code().isOutage() ? RepeatReason.OUTAGE : RepeatReason.FAILED);
+            dispatchedTask.get(),
+            report.code().isOutage() ? RepeatReason.OUTAGE : RepeatReason.FAILED);
   }
 
-  private void failed(AgentTask task, ReportMessage.AttemptFailed report) {
+  private void onFailureReport(AgentTask task, ReportMessage.AttemptFailed report) {
     FailureCode code = report.code();
     if (code == FailureCode.AGENT_STOPPING) {
       changes().put(task.parked(engineTime()));
       return;
     }
     if (code == FailureCode.NO_TICKET || code == FailureCode.NO_AGENT) {
-      waits().handedBack(task, code, report.reason().by(report.region()));
+      retryScheduler().retryUnstarted(task, code, report.reason().attributedTo(report.region()));
       return;
     }
     if (code == FailureCode.PAUSED || code == FailureCode.CANCELLED) {
       // The task still exists, so its target is not paused or cancelled, and the agent has followed
       // an outdated directive. Retry the task, and send the current directives.
-      changes().put(task.parked(engineTime().plus(Backoff.TASK.after(1))));
+      changes().put(task.parked(engineTime().plus(Backoff.TASK.delayAfter(1))));
       changes().sendDirectives(task.jobId());
       return;
     }
     if (code == FailureCode.NEEDS_UPGRADE && new FaultySourceDecider(context).tryNextSource(task)) {
       return;
     }
-    attemptFailed(task, code, report.reason().by(report.region()));
+    attemptFailed(task, code, report.reason().attributedTo(report.region()));
   }
 
   /**
@@ -320,72 +326,73 @@ record AgentReportDecider(DecisionContext context) implements Decider {
    * user waiting, so they tolerate only outages of a store or a key service.
    */
   void attemptFailed(AgentTask task, FailureCode code, String reason) {
-    if (code == FailureCode.NEEDS_UPGRADE && waits().holdsForUpgrade(task, reason)) {
+    if (code == FailureCode.NEEDS_UPGRADE && retryScheduler().postponeForUpgrade(task, reason)) {
       return;
     }
-    AgentTask failed = task.afterFailure(liveness().bytesDone(task.taskId()));
-    boolean again = code.retryable() && failed.failures() < EnginePolicy.ATTEMPTS_PER_TASK;
+    AgentTask failedTask = task.afterFailure(liveness().bytesDone(task.taskId()));
+    boolean shouldRetry =
+        code.retryable() && failedTask.failures() < EnginePolicy.ATTEMPTS_PER_TASK;
     if (task.work() instanceof AgentTask.Delete) {
-      waits().tryLater(failed);
+      retryScheduler().scheduleRetry(failedTask);
       return;
     }
     if (task.work() instanceof AgentTask.Check check) {
       // Retry a stalled check only a limited number of times, so that one hanging file does not
       // block the checks of the region's other snapshots.
-      if (again || (code.isOutage() && code != FailureCode.STALLED)) {
-        waits().tryLater(failed);
+      if (shouldRetry || (code.isOutage() && code != FailureCode.STALLED)) {
+        retryScheduler().scheduleRetry(failedTask);
       } else {
-        checks().ended(task, check, check.snapshots().size());
+        integrityChecks().endCheck(task, check, check.snapshots().size());
       }
       return;
     }
     if (task.work() instanceof AgentTask.Operate) {
-      if (!waits().holdsOperation(task, code, reason)) {
-        operateFailed(failed, again, reason);
+      if (!retryScheduler().postponeOperation(task, code, reason)) {
+        onOperationAttemptFailed(failedTask, shouldRetry, reason);
       }
       return;
     }
     Optional<TargetCopy> target = state().target(task.targetId());
-    if (target.isEmpty() || target.get().state().isEnd()) {
+    if (target.isEmpty() || target.get().state().isTerminal()) {
       changes().remove(task.key());
       return;
     }
-    if (waits().isDueToSendLimit(task, code)) {
+    if (retryScheduler().isDueToSendLimit(task, code)) {
       // Removing the task puts its segment back into the queue. The site keeps the blocks that it
       // has.
       changes().remove(task.key());
       return;
     }
-    TargetCopy counted = target.get().withFailedAttempt();
-    changes().put(counted);
+    TargetCopy updatedTarget = target.get().withFailedAttempt();
+    changes().put(updatedTarget);
     // Tries another source after repeated corrupt transfers, because a faulty source looks like a
     // faulty network. If there is no other source, the copy waits.
     if (code == FailureCode.TRANSFER_CORRUPT
-        && task.dispatch() >= CORRUPT_TRIES
-        && new FaultySourceDecider(context).reportAndFailOver(counted, task)) {
+        && task.dispatch() >= MAX_CORRUPT_ATTEMPTS
+        && new FaultySourceDecider(context).reportAndFailOver(updatedTarget, task)) {
       return;
     }
-    if (code.isServiceOutage() || (code.isOutage() && !counted.imported())) {
-      waits().heldUp(task, counted, code, reason);
-    } else if (again && code == FailureCode.STALLED) {
-      waits().heldUp(failed, counted, code, reason);
-    } else if (again) {
-      waits().tryLater(failed);
+    if (code.isServiceOutage() || (code.isOutage() && !updatedTarget.imported())) {
+      retryScheduler().postponeOrFail(task, updatedTarget, code, reason);
+    } else if (shouldRetry && code == FailureCode.STALLED) {
+      retryScheduler().postponeOrFail(failedTask, updatedTarget, code, reason);
+    } else if (shouldRetry) {
+      retryScheduler().scheduleRetry(failedTask);
     } else if (code.mayBeDamage()) {
-      new FaultySourceDecider(context).failed(counted, task, code, reason);
+      new FaultySourceDecider(context).onTaskFailed(updatedTarget, task, code, reason);
     } else {
-      lifecycle().fail(counted, code, reason);
+      lifecycle().fail(updatedTarget, code, reason);
     }
   }
 
-  private void operateFailed(AgentTask failed, boolean again, String reason) {
-    if (again) {
-      waits().tryLater(failed);
+  private void onOperationAttemptFailed(AgentTask failedTask, boolean shouldRetry, String reason) {
+    if (shouldRetry) {
+      retryScheduler().scheduleRetry(failedTask);
       return;
     }
     state()
-        .operation(failed.jobId())
-        .ifPresent(operation -> new KeyReportDecider(context).failed(operation, reason));
-    changes().remove(failed.key());
+        .operation(failedTask.jobId())
+        .ifPresent(operation -> new KeyReportDecider(context).failOperation(operation, reason));
+    changes().remove(failedTask.key());
   }
 }

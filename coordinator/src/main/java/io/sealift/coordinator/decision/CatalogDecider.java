@@ -59,21 +59,21 @@ record CatalogDecider(DecisionContext context) implements Decider {
     } else if (command instanceof CatalogCommand.ShareImage share) {
       return new ShareDecider(context).changeImage(account, share);
     }
-    return apply(change(account, command));
+    return apply(planChange(account, command));
   }
 
-  private CatalogChange change(AccountId account, CatalogCommand command) {
+  private CatalogChange planChange(AccountId account, CatalogCommand command) {
     if (command instanceof CatalogCommand.ModifySnapshot modify) {
       return new SnapshotRequestValidator(state(), account).modify(modify);
 
     } else if (command instanceof CatalogCommand.ChangeTags tags) {
       return new TagChangeValidator(state(), account).change(tags);
     } else if (command instanceof CatalogCommand.JoinGroup join) {
-      return new TagChangeValidator(state(), account).join(join);
+      return new TagChangeValidator(state(), account).moveToGroup(join);
     } else if (command instanceof CatalogCommand.PutAlias put) {
-      return new KeyChangeValidator(state(), account).put(put);
+      return new KeyChangeValidator(state(), account).putAlias(put);
     } else if (command instanceof CatalogCommand.DeleteAlias delete) {
-      return new KeyChangeValidator(state(), account).delete(delete);
+      return new KeyChangeValidator(state(), account).deleteAlias(delete);
     } else if (command instanceof CatalogCommand.ProtectKey protect) {
       return new KeyChangeValidator(state(), account).protect(protect);
     } else if (command instanceof CatalogCommand.KeepIntervalText keep) {
@@ -83,15 +83,15 @@ record CatalogDecider(DecisionContext context) implements Decider {
   }
 
   String decide(AccountId caller, AccountCommand command) {
-    String subject = apply(change(caller, command));
+    String subject = apply(planChange(caller, command));
     if (command instanceof AccountCommand.ChangeAccessKey key) {
       new RevocationLog(context)
-          .accessKey(key.accessKeyId(), key.change() != AccountCommand.KeyChange.ENABLE);
+          .recordAccessKey(key.accessKeyId(), key.change() != AccountCommand.KeyChange.ENABLE);
     }
     return subject;
   }
 
-  private CatalogChange change(AccountId caller, AccountCommand command) {
+  private CatalogChange planChange(AccountId caller, AccountCommand command) {
     if (command instanceof AccountCommand.CreateAccount create) {
       return new AccountCommandValidator(state(), caller).create(create, now());
     } else if (command instanceof AccountCommand.AddAccessKey add) {
@@ -126,11 +126,11 @@ record CatalogDecider(DecisionContext context) implements Decider {
     String imageId = apply(change);
     if (!change.put().isEmpty()) {
       Image image = state().image(imageId).orElseThrow();
-      ledger().imageAdded(image);
-      ledger().imageFinished(image);
+      versionLifecycle().imageAdded(image);
+      versionLifecycle().imageFinished(image);
     }
-    Snapshot system = state().snapshot(request.snapshots().get(0)).orElseThrow();
-    jobs().rememberToken(account, new RequestToken(request.token()), system.jobId(), request);
+    Snapshot systemSnapshot = state().snapshot(request.snapshots().get(0)).orElseThrow();
+    jobs().recordToken(account, new RequestToken(request.token()), systemSnapshot.jobId(), request);
     return imageId;
   }
 
@@ -141,15 +141,15 @@ record CatalogDecider(DecisionContext context) implements Decider {
    */
   private String modifyImage(AccountId account, CatalogCommand.ImageChange change) {
     Optional<Image> before = state().image(change.imageId());
-    Optional<Build> build = before.flatMap(old -> old.build(state()));
+    Optional<Build> previousBuild = before.flatMap(old -> old.build(state()));
     String id = apply(ImageChangeValidator.modify(state(), account, change));
     Image image = state().image(id).orElseThrow();
     if (!image.version().equals(before.orElseThrow().version())) {
-      ledger().imageAdded(image);
-      ledger().imageRemoved(before.get());
-      ledger().keepWithdrawn(image.version());
-    } else if (!image.build(state()).equals(build)) {
-      ledger().changedBuild(image);
+      versionLifecycle().imageAdded(image);
+      versionLifecycle().imageRemoved(before.get());
+      versionLifecycle().withdrawIfBuildWithdrawn(image.version());
+    } else if (!image.build(state()).equals(previousBuild)) {
+      versionLifecycle().onBuildChanged(image);
     }
     VersionReleaseDecider releases =
         new VersionReleaseDecider(context, new ImageVersions(state(), image.version().nameId()));
@@ -188,9 +188,9 @@ record CatalogDecider(DecisionContext context) implements Decider {
   private String deleteSnapshot(AccountId account, CatalogCommand.DeleteSnapshot delete) {
     Snapshot snapshot =
         DeletionValidator.requireDeletableSnapshot(state(), account, delete.snapshotId());
-    Optional<TargetCopy> making = state().work().openTargetOf(snapshot.snapshotId());
-    if (making.isPresent()) {
-      lifecycle().cancel(making.get());
+    Optional<TargetCopy> creatingTarget = state().openWork().openTargetOf(snapshot.snapshotId());
+    if (creatingTarget.isPresent()) {
+      lifecycle().cancel(creatingTarget.get());
     } else {
       lifecycle().discard(snapshot.region(), snapshot.snapshotId());
     }

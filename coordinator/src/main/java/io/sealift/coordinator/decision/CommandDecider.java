@@ -72,7 +72,7 @@ record CommandDecider(DecisionContext context) implements Decider {
     Optional<String> subject = Optional.empty();
     Optional<Refusal> refusal = Optional.empty();
     Optional<ImportAnswer> importAnswer = Optional.empty();
-    BatchChanges.Savepoint before = changes().savepoint();
+    BatchChanges.Savepoint savepoint = changes().savepoint();
     try {
       // Refuse the command if its access key was suspended after the API accepted it. Otherwise a
       // stolen key could still confirm the restore, or create a new, working key.
@@ -94,14 +94,14 @@ record CommandDecider(DecisionContext context) implements Decider {
       } else if (message.command() instanceof ImageVersionCommand.RemoveHost remove) {
         subject = Optional.of(hostReports(message).remove(remove.host()));
       } else {
-        subject = Optional.of(carryOut(message.account(), message.command()));
+        subject = Optional.of(execute(message.account(), message.command()));
       }
-      List<Entity> weakened = changes().withLostRights(before);
-      if (!weakened.isEmpty()) {
-        rights().failUnauthorized(lifecycle(), weakened);
+      List<Entity> entitiesWithLostRights = changes().withLostRights(savepoint);
+      if (!entitiesWithLostRights.isEmpty()) {
+        permissions().failUnauthorized(lifecycle(), entitiesWithLostRights);
       }
     } catch (RefusedException e) {
-      changes().undo(before);
+      changes().undo(savepoint);
       refusal = Optional.of(e.refusal());
     }
     changes()
@@ -120,33 +120,33 @@ record CommandDecider(DecisionContext context) implements Decider {
     return new HostReportDecider(context, message.account(), message.accessKeyId());
   }
 
-  private String carryOut(AccountId account, Command command) {
+  private String execute(AccountId account, Command command) {
     if (command instanceof Command.CompleteImport complete) {
       return completeImport(account, complete);
     } else if (command instanceof Command.ControlJob control) {
-      return control(own(account).requireJob(control.jobId().value()), control);
+      return controlJob(lookup(account).requireJob(control.jobId().value()), control);
 
     } else if (command instanceof Command.CancelOperation cancel) {
-      OperationValidator.toCancel(state(), account, cancel.operationId())
+      OperationValidator.requireCancellable(state(), account, cancel.operationId())
           .ifPresent(lifecycle()::cancel);
       return cancel.operationId().value();
     } else if (command instanceof Command.SetQuota quota) {
       return setQuota(account, quota);
     } else if (command instanceof Command.LimitJob limit) {
-      return limit(own(account).requireJob(limit.jobId().value()), limit);
+      return limitJob(lookup(account).requireJob(limit.jobId().value()), limit);
     } else if (command instanceof Command.CreateKey create) {
       return createKey(account, create);
     } else if (command instanceof Command.ChangeKey change) {
-      return operate(account, keys().change(account, change));
+      return startOperation(account, keyPlanner().change(account, change));
     } else if (command instanceof Command.DescribeKey describe) {
-      return operate(account, keys().describe(account, describe));
+      return startOperation(account, keyPlanner().describe(account, describe));
     } else if (command instanceof Command.SetKeyRotation rotation) {
-      return operate(account, keys().setRotation(account, rotation));
+      return startOperation(account, keyPlanner().setRotation(account, rotation));
     } else if (command instanceof Command.VerifyImage verify) {
-      return verify(account, verify);
+      return verifyImage(account, verify);
     } else if (command instanceof Command.RebuildRegion rebuild) {
       RegionId region = RebuildScheduler.requireAllowed(state(), account, rebuild);
-      return operate(
+      return startOperation(
           account,
           region,
           RebuildScheduler.newRebuild(rebuild.effect()).withAdopt(rebuild.adopt()));
@@ -168,42 +168,42 @@ record CommandDecider(DecisionContext context) implements Decider {
               account,
               RequestFieldValidator.region("region", accept.region(), state().regions()),
               accept.effect());
-    } else if (command instanceof CatalogCommand wanted) {
-      return new CatalogDecider(context).decide(account, wanted);
-    } else if (command instanceof AccountCommand wanted) {
-      return new CatalogDecider(context).decide(account, wanted);
+    } else if (command instanceof CatalogCommand catalogCommand) {
+      return new CatalogDecider(context).decide(account, catalogCommand);
+    } else if (command instanceof AccountCommand accountCommand) {
+      return new CatalogDecider(context).decide(account, accountCommand);
 
-    } else if (command instanceof RegionCommand regions) {
-      return new RegionDecider(context).decide(account, regions);
-    } else if (command instanceof JoinTokenCommand tokens) {
-      return new RegionDecider(context).decide(account, tokens);
+    } else if (command instanceof RegionCommand regionCommand) {
+      return new RegionDecider(context).decide(account, regionCommand);
+    } else if (command instanceof JoinTokenCommand tokenCommand) {
+      return new RegionDecider(context).decide(account, tokenCommand);
     } else if (command instanceof SnapshotRepairCommand.RepairImage repair) {
-      return new RepairDecider(context).requested(account, repair);
+      return new RepairDecider(context).startRequested(account, repair);
     } else if (command instanceof SnapshotRepairCommand.ReportMismatch report) {
-      return new FaultySourceDecider(context).reported(account, report);
-    } else if (command instanceof ImageVersionCommand versions) {
-      return new VersionDecider(context, account).decide(versions);
+      return new FaultySourceDecider(context).onMismatchReported(account, report);
+    } else if (command instanceof ImageVersionCommand versionCommand) {
+      return new VersionDecider(context, account).decide(versionCommand);
     } else if (command instanceof RosStackCommand stack) {
       return new RosStackDecider(context).decide(account, stack);
     }
     throw new IllegalStateException("no such command: " + command.getClass().getSimpleName());
   }
 
-  private String control(CopyJob job, Command.ControlJob control) {
-    Optional<CopyJobId> again =
+  private String controlJob(CopyJob job, Command.ControlJob control) {
+    Optional<CopyJobId> retryJobId =
         control.action() == Command.Action.RETRY
             ? new ReplicationReconciler(context).retry(job, control.region())
             : Optional.empty();
-    return again
+    return retryJobId
         .map(CopyJobId::value)
         .orElseGet(() -> new JobControl(context).control(job, control));
   }
 
-  private String setQuota(AccountId caller, Command.SetQuota wanted) {
-    QuotaValidator.requireValid(state(), caller, wanted);
-    AccountId account = wanted.account();
-    RegionId region = wanted.region();
-    Optional<Quota> quota = wanted.bytes().map(bytes -> new Quota(account, region, bytes));
+  private String setQuota(AccountId caller, Command.SetQuota command) {
+    QuotaValidator.requireValid(state(), caller, command);
+    AccountId account = command.account();
+    RegionId region = command.region();
+    Optional<Quota> quota = command.bytes().map(bytes -> new Quota(account, region, bytes));
     if (!quota.equals(Quota.of(state(), account, region))) {
       quota.ifPresentOrElse(changes()::put, () -> changes().remove(Quota.key(account, region)));
       changes().emit(events().quota(state().usage().of(account, region)));
@@ -216,7 +216,7 @@ record CommandDecider(DecisionContext context) implements Decider {
    * get the same one.
    */
   private String createKey(AccountId account, Command.CreateKey create) {
-    KeyChangePlanner.PlannedChange wanted = keys().create(account, create);
+    KeyChangePlanner.PlannedChange planned = keyPlanner().create(account, create);
     create
         .name()
         .ifPresent(
@@ -224,8 +224,8 @@ record CommandDecider(DecisionContext context) implements Decider {
                 changes()
                     .put(
                         new KeyChangeValidator(state(), account)
-                            .named(wanted.region(), name, wanted.change().keyId())));
-    return operate(account, wanted);
+                            .newAlias(planned.region(), name, planned.change().keyId())));
+    return startOperation(account, planned);
   }
 
   /** Starts a copy, or finds it by its token. The job of a copy key names that key. */
@@ -246,16 +246,16 @@ record CommandDecider(DecisionContext context) implements Decider {
         .check(submit.request(), submit.options());
   }
 
-  private AccountScopedLookup own(AccountId account) {
+  private AccountScopedLookup lookup(AccountId account) {
     return new AccountScopedLookup(state(), account);
   }
 
-  private KeyChangePlanner keys() {
+  private KeyChangePlanner keyPlanner() {
     return new KeyChangePlanner(state(), ids(), now());
   }
 
   private String completeImport(AccountId account, Command.CompleteImport complete) {
-    CopyJob job = own(account).requireJob(complete.jobId().value());
+    CopyJob job = lookup(account).requireJob(complete.jobId().value());
     TargetCopy target = state().targets(job).get(0);
 
     if (!target.imported()) {
@@ -267,25 +267,26 @@ record CommandDecider(DecisionContext context) implements Decider {
     if (!isRepeated && !(current instanceof TargetState.Creating)) {
       throw RefusedException.conflict("jobId", "the import does not accept uploads now");
     }
-    List<SnapshotId> named = complete.disks().stream().map(UploadedDisk::snapshotId).toList();
-    if (!named.equals(target.snapshots())) {
+    List<SnapshotId> listedSnapshots =
+        complete.disks().stream().map(UploadedDisk::snapshotId).toList();
+    if (!listedSnapshots.equals(target.snapshots())) {
       throw RefusedException.invalid("disks", "must name the import's snapshots in order");
     }
     // Check that the request lists exactly the uploaded segments. Do so for a repeated request too:
     // another client may have completed the import with more data.
     for (UploadedDisk disk : complete.disks()) {
-      Collection<Integer> sealed =
+      Collection<Integer> uploadedSegments =
           state()
               .snapshot(disk.snapshotId())
               .flatMap(Snapshot::committed)
               .<Collection<Integer>>map(manifest -> manifest.segments().stream().boxed().toList())
               .orElseGet(() -> state().segments().of(disk.snapshotId()).keySet());
-      List<Integer> wanted = disk.dataSegments().stream().sorted().distinct().toList();
-      if (!List.copyOf(sealed).equals(wanted)) {
+      List<Integer> listedSegments = disk.dataSegments().stream().sorted().distinct().toList();
+      if (!List.copyOf(uploadedSegments).equals(listedSegments)) {
         throw RefusedException.conflict(
             "disks",
             "must name exactly the %d uploaded segments of snapshot %s; %d were named"
-                .formatted(sealed.size(), disk.snapshotId(), wanted.size()));
+                .formatted(uploadedSegments.size(), disk.snapshotId(), listedSegments.size()));
       }
     }
     if (!isRepeated) {
@@ -294,11 +295,14 @@ record CommandDecider(DecisionContext context) implements Decider {
     return job.jobId().value();
   }
 
-  private String limit(CopyJob job, Command.LimitJob limit) {
+  private String limitJob(CopyJob job, Command.LimitJob limit) {
     Optional<Long> rate = job.maxBytesPerSecond();
     if (limit.maxBytesPerSecond().isPresent()) {
-      long wanted = limit.maxBytesPerSecond().get();
-      rate = wanted == 0 ? Optional.empty() : RequestFieldValidator.rate(limit.maxBytesPerSecond());
+      long requestedRate = limit.maxBytesPerSecond().get();
+      rate =
+          requestedRate == 0
+              ? Optional.empty()
+              : RequestFieldValidator.rate(limit.maxBytesPerSecond());
     }
     if (job.state() != JobState.RUNNING) {
       throw RefusedException.conflict("jobId", "job %s has ended".formatted(job.jobId()));
@@ -311,23 +315,23 @@ record CommandDecider(DecisionContext context) implements Decider {
     return job.jobId().value();
   }
 
-  private String verify(AccountId account, Command.VerifyImage verify) {
-    Image image = own(account).requireImage(Optional.empty(), verify.imageId().value());
+  private String verifyImage(AccountId account, Command.VerifyImage verify) {
+    Image image = lookup(account).requireImage(Optional.empty(), verify.imageId().value());
     ImageUsabilityValidator.requireReadable(state(), image);
-    Operation.Kind wanted =
+    Operation.Kind verification =
         new Operation.Verification(image.imageId(), image.snapshots(), Optional.empty());
     return OperationValidator.queuedVerification(state(), image)
         .map(queued -> queued.operationId().value())
-        .orElseGet(() -> operate(account, image.region(), wanted));
+        .orElseGet(() -> startOperation(account, image.region(), verification));
   }
 
-  private String operate(AccountId account, KeyChangePlanner.PlannedChange wanted) {
-    return operate(account, wanted.region(), wanted.change());
+  private String startOperation(AccountId account, KeyChangePlanner.PlannedChange planned) {
+    return startOperation(account, planned.region(), planned.change());
   }
 
-  private String operate(AccountId account, RegionId region, Operation.Kind kind) {
+  private String startOperation(AccountId account, RegionId region, Operation.Kind kind) {
     Operation operation =
-        Operation.begun(newJobId(), account, region, kind, now()).withTrace(changes().cause());
+        Operation.started(newJobId(), account, region, kind, now()).withTrace(changes().cause());
     lifecycle().startOperation(operation);
     return operation.operationId().value();
   }

@@ -64,22 +64,22 @@ public final class EngineDecider {
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
   private final EnginePolicy policy;
   private final IdSource ids;
-  private final TextVerifier signatures;
+  private final TextVerifier verifier;
   private final AgentRoster roster = new AgentRoster();
   private final TaskLiveness liveness = new TaskLiveness();
-  private final RegionWorkQueue visits = new RegionWorkQueue();
-  private final RateLimitRebalancer shares = new RateLimitRebalancer(roster, visits);
-  private final ReplicationWorkQueue names = new ReplicationWorkQueue();
-  private final RegionAbsenceDetector absences = new RegionAbsenceDetector();
-  private final HostSilenceDetector hosts = new HostSilenceDetector();
-  private final DamagedSnapshotCursor damaged = new DamagedSnapshotCursor();
-  private Instant lastExpiry = Instant.EPOCH;
+  private final RegionWorkQueue regionQueue = new RegionWorkQueue();
+  private final RateLimitRebalancer rebalancer = new RateLimitRebalancer(roster, regionQueue);
+  private final ReplicationWorkQueue replicationQueue = new ReplicationWorkQueue();
+  private final RegionAbsenceDetector absenceDetector = new RegionAbsenceDetector();
+  private final HostSilenceDetector hostSilenceDetector = new HostSilenceDetector();
+  private final DamagedSnapshotCursor damagedCursor = new DamagedSnapshotCursor();
+  private Instant lastExpiryCheck = Instant.EPOCH;
   private Instant lastRound = Instant.EPOCH;
 
-  public EngineDecider(EnginePolicy policy, IdSource ids, TextVerifier signatures) {
+  public EngineDecider(EnginePolicy policy, IdSource ids, TextVerifier verifier) {
     this.policy = policy;
     this.ids = ids;
-    this.signatures = signatures;
+    this.verifier = verifier;
   }
 
   public EnginePolicy policy() {
@@ -91,7 +91,7 @@ public final class EngineDecider {
   }
 
   private DecisionContext context(BatchChanges changes, Instant now) {
-    return new DecisionContext(changes, policy, roster, liveness, ids, signatures, now);
+    return new DecisionContext(changes, policy, roster, liveness, ids, verifier, now);
   }
 
   public void ownershipClaimed(BatchChanges changes, Instant now) {
@@ -102,20 +102,20 @@ public final class EngineDecider {
    * Starts a new term, which is the period in which one coordinator owns the engine, and checks
    * whether the journal has lost records. Must be the new owner's first decision.
    *
-   * @param marked the newest journal position that this coordinator has ever seen
+   * @param markedPosition the newest journal position that this coordinator has ever seen
    */
   public void startTerm(
-      BatchChanges changes, JournalPosition marked, String coordinatorId, Instant now) {
-    new JournalLossDetector(context(changes, now)).startTerm(marked, coordinatorId);
+      BatchChanges changes, JournalPosition markedPosition, String coordinatorId, Instant now) {
+    new JournalLossDetector(context(changes, now)).startTerm(markedPosition, coordinatorId);
   }
 
   /**
    * Checks the journal position that a site has seen, to detect lost journal records. Must be
    * called before the engine accepts the agent's registration that carries the position.
    */
-  public void positionShown(
-      BatchChanges changes, RegionId region, SignedJournalPosition seen, Instant now) {
-    if (new JournalLossDetector(context(changes, now)).checkPosition(region, seen)) {
+  public void checkJournalPosition(
+      BatchChanges changes, RegionId region, SignedJournalPosition seenPosition, Instant now) {
+    if (new JournalLossDetector(context(changes, now)).checkPosition(region, seenPosition)) {
       // Reset the caches: a detected journal loss removes all tasks and pauses all replication
       // rules.
       batchUndone();
@@ -123,15 +123,15 @@ public final class EngineDecider {
   }
 
   public void command(BatchChanges changes, CommandMessage message, Instant now) {
-    BatchChanges.Savepoint before = changes.savepoint();
+    BatchChanges.Savepoint savepoint = changes.savepoint();
     new CommandDecider(context(changes, now)).decide(message);
     if (message.command() instanceof RegionCommand) {
       // Check all replication rules again, because the set of regions may have changed.
-      names.reset();
+      replicationQueue.reset();
     } else if (message.command() instanceof ImageVersionCommand.HostsHeard heard) {
-      hosts.heard(changes, heard);
+      hostSilenceDetector.recordReports(changes, heard);
     }
-    new JobEventFactory(ids, now).keyRings(changes, before);
+    new JobEventFactory(ids, now).emitKeyRingEvents(changes, savepoint);
   }
 
   /**
@@ -142,9 +142,9 @@ public final class EngineDecider {
       BatchChanges changes,
       AccountId account,
       CopyRequest request,
-      RefusedRequest.RecordPosition sent,
+      RefusedRequest.RecordPosition recordPosition,
       Instant now) {
-    return new KafkaRequestDecider(context(changes, now), account, sent).copy(request);
+    return new KafkaRequestDecider(context(changes, now), account, recordPosition).copy(request);
   }
 
   /**
@@ -155,9 +155,9 @@ public final class EngineDecider {
       BatchChanges changes,
       AccountId account,
       CancelRequest request,
-      RefusedRequest.RecordPosition sent,
+      RefusedRequest.RecordPosition recordPosition,
       Instant now) {
-    return new KafkaRequestDecider(context(changes, now), account, sent).cancel(request);
+    return new KafkaRequestDecider(context(changes, now), account, recordPosition).cancel(request);
   }
 
   public void refuse(BatchChanges changes, RefusedRequest request, Instant now) {
@@ -175,35 +175,36 @@ public final class EngineDecider {
 
   /** Decides a report of an agent. Reports about work of another region are ignored. */
   public void report(BatchChanges changes, ReportMessage message, Instant now) {
-    BatchChanges.Savepoint before = changes.savepoint();
+    BatchChanges.Savepoint savepoint = changes.savepoint();
     decide(changes, message, now);
-    new JobEventFactory(ids, now).keyRings(changes, before);
+    new JobEventFactory(ids, now).emitKeyRingEvents(changes, savepoint);
   }
 
   private void decide(BatchChanges changes, ReportMessage message, Instant now) {
     if (message instanceof ReportMessage.AttemptsRunning running) {
-      running.attempts().forEach(attempt -> running(changes, attempt));
+      running.attempts().forEach(attempt -> onAttemptRunning(changes, attempt));
       return;
     }
     if (message instanceof ReportMessage.KeyRingChecked checked) {
 
-      new KeyRingDecider(context(changes, now)).checked(checked);
+      new KeyRingDecider(context(changes, now)).onChecked(checked);
       return;
     }
-    if (message instanceof ReportMessage.AttemptReport report && !heard(changes, report.head())) {
+    if (message instanceof ReportMessage.AttemptReport report
+        && !recordAttemptHeartbeat(changes, report.head())) {
       return;
     }
     if (message instanceof ReportMessage.SegmentSealed sealed) {
-      liveness.uploaded(
+      liveness.recordUpload(
           new TargetId(sealed.head().jobId(), sealed.head().region()), changes.time());
     }
     new AgentReportDecider(context(changes, now)).decide(message);
   }
 
-  private void running(BatchChanges changes, ReportMessage.RunningAttempt attempt) {
-    if (heard(changes, attempt.head())) {
-      liveness.advanced(attempt.head().taskId(), attempt.bytesDone());
-      liveness.uploaded(
+  private void onAttemptRunning(BatchChanges changes, ReportMessage.RunningAttempt attempt) {
+    if (recordAttemptHeartbeat(changes, attempt.head())) {
+      liveness.recordProgress(attempt.head().taskId(), attempt.bytesDone());
+      liveness.recordUpload(
           new TargetId(attempt.head().jobId(), attempt.head().region()), changes.time());
       // Once the current attempt makes progress, clear the stall recorded for an earlier attempt.
       // Otherwise users could see that outdated problem for hours.
@@ -220,22 +221,22 @@ public final class EngineDecider {
    * Records that an attempt is alive. Returns false if the task belongs to another region than the
    * report.
    */
-  private boolean heard(BatchChanges changes, TaskHeader head) {
-    if (isOfAnotherRegion(changes.state(), head)) {
+  private boolean recordAttemptHeartbeat(BatchChanges changes, TaskHeader header) {
+    if (isOfAnotherRegion(changes.state(), header)) {
       changes.countFenced();
       return false;
     }
     changes
         .state()
-        .task(head.taskId())
-        .ifPresent(task -> liveness.heard(task, head.dispatch(), changes.time()));
+        .task(header.taskId())
+        .ifPresent(task -> liveness.recordHeartbeat(task, header.dispatch(), changes.time()));
     return true;
   }
 
-  private static boolean isOfAnotherRegion(ClusterState state, TaskHeader head) {
-    Stream<RegionId> task = state.task(head.taskId()).map(AgentTask::region).stream();
-    Stream<RegionId> operation = state.operation(head.jobId()).map(Operation::region).stream();
-    return Stream.concat(task, operation).anyMatch(region -> !region.equals(head.region()));
+  private static boolean isOfAnotherRegion(ClusterState state, TaskHeader header) {
+    Stream<RegionId> task = state.task(header.taskId()).map(AgentTask::region).stream();
+    Stream<RegionId> operation = state.operation(header.jobId()).map(Operation::region).stream();
+    return Stream.concat(task, operation).anyMatch(region -> !region.equals(header.region()));
   }
 
   /**
@@ -252,18 +253,18 @@ public final class EngineDecider {
    * the answer before it registers.
    */
   public void storeOffered(BatchChanges changes, AgentMessage.StoreOffered offer, Instant now) {
-    new StoreAssignmentDecider(context(changes, now)).offered(offer);
+    new StoreAssignmentDecider(context(changes, now)).onStoreOffered(offer);
   }
 
   /**
    * Records a registration of an agent.
    *
-   * @param heardAt when the registration arrived, by the {@link EngineClock}
+   * @param receivedAt when the registration arrived, by the {@link EngineClock}
    */
-  public void agentRegistered(AgentMessage.AgentRegistered agent, Instant heardAt) {
-    roster.heard(policy.believed(agent), heardAt);
-    absences.heard(agent.region(), agent.program(), heardAt);
-    visits.add(agent.region());
+  public void agentRegistered(AgentMessage.AgentRegistered agent, Instant receivedAt) {
+    roster.recordRegistration(policy.withoutUntrustedClaim(agent), receivedAt);
+    absenceDetector.recordRegistration(agent.region(), agent.program(), receivedAt);
+    regionQueue.add(agent.region());
   }
 
   /**
@@ -271,16 +272,16 @@ public final class EngineDecider {
    * registers, as happens after an upgrade of the agent or of this coordinator.
    */
   public void agentJoined(BatchChanges changes, RegionId region, Instant now) {
-    new TaskRetryScheduler(context(changes, now)).agentJoined(region);
+    new TaskRetryScheduler(context(changes, now)).onAgentJoined(region);
   }
 
   public void agentLeft(QualifiedAgentId agent) {
-    roster.left(agent);
-    visits.add(agent.region());
+    roster.recordDeparture(agent);
+    regionQueue.add(agent.region());
   }
 
   public void advance(BatchChanges changes, Instant now) {
-    due(changes, now, subject -> false).forEach(decision -> decision.work().run());
+    dueDecisions(changes, now, subject -> false).forEach(decision -> decision.action().run());
   }
 
   /**
@@ -289,12 +290,12 @@ public final class EngineDecider {
    */
   public void batchUndone() {
     liveness.resetTracking();
-    shares.forget();
-    names.reset();
+    rebalancer.reset();
+    replicationQueue.reset();
   }
 
   public boolean hasDueRegions() {
-    return !visits.isEmpty();
+    return !regionQueue.isEmpty();
   }
 
   /**
@@ -302,59 +303,62 @@ public final class EngineDecider {
    *
    * @param isSkipped tests a {@link Decision#subject}; matching decisions are omitted
    */
-  public List<Decision> due(BatchChanges changes, Instant now, Predicate<String> isSkipped) {
-    TimeoutDecider clock = new TimeoutDecider(context(changes, now));
+  public List<Decision> dueDecisions(
+      BatchChanges changes, Instant now, Predicate<String> isSkipped) {
+    TimeoutDecider timeouts = new TimeoutDecider(context(changes, now));
     if (lastRound.plus(ROUND_INTERVAL).isBefore(changes.time())) {
       lastRound = changes.time();
-      roster.regions(changes.time()).forEach(visits::add);
+      roster.regions(changes.time()).forEach(regionQueue::add);
     }
-    List<RegionId> regions = visits.next(changes.state());
-    List<Decision> due = new ArrayList<>(clock.checks(regions));
-    if (lastExpiry.plus(EXPIRY_INTERVAL).isBefore(changes.time())) {
-      if (!clock.isBehind(isSkipped)) {
-        lastExpiry = changes.time();
+    List<RegionId> regions = regionQueue.next(changes.state());
+    List<Decision> decisions = new ArrayList<>(timeouts.taskChecks(regions));
+    if (lastExpiryCheck.plus(EXPIRY_INTERVAL).isBefore(changes.time())) {
+      if (!timeouts.hasBacklog(isSkipped)) {
+        lastExpiryCheck = changes.time();
       }
-      due.add(Decision.repeated("silent hosts", () -> hosts.check(changes)));
-      due.addAll(clock.expiries(isSkipped));
-      due.add(Decision.repeated("absent regions", () -> absences.check(changes, roster, now)));
+      decisions.add(Decision.repeated("silent hosts", () -> hostSilenceDetector.check(changes)));
+      decisions.addAll(timeouts.expiries(isSkipped));
+      decisions.add(
+          Decision.repeated("absent regions", () -> absenceDetector.check(changes, roster, now)));
     }
-    TaskDispatcher dispatcher = new TaskDispatcher(context(changes, now), visits);
-    due.addAll(dispatcher.dispatches(regions));
-    due.addAll(shares.decisions(changes, regions));
+    TaskDispatcher dispatcher = new TaskDispatcher(context(changes, now), regionQueue);
+    decisions.addAll(dispatcher.dispatchDecisions(regions));
+    decisions.addAll(rebalancer.decisions(changes, regions));
     for (RegionId region : regions) {
-      due.add(
+      decisions.add(
           Decision.repeated(
-              "scrub and repairs of region " + region, () -> maintain(changes, region, now)));
+              "scrub and repairs of region " + region, () -> maintainRegion(changes, region, now)));
     }
-    var dueNames = names.next(changes.state(), changes.time());
+    var dueNames = replicationQueue.next(changes.state(), changes.time());
     for (ImageNameId nameId : dueNames) {
-      due.add(
+      decisions.add(
           Decision.repeated(ImageNameRecord.KIND + nameId, () -> replicate(changes, nameId, now)));
     }
     if (!dueNames.isEmpty()) {
-      due.add(Decision.repeated("copies of rules", dispatcher::startRuleCopies));
+      decisions.add(Decision.repeated("copies of rules", dispatcher::startRuleCopies));
     }
-    due.removeIf(decision -> isSkipped.test(decision.subject()));
-    return due;
+    decisions.removeIf(decision -> isSkipped.test(decision.subject()));
+    return decisions;
   }
 
   private void replicate(BatchChanges changes, ImageNameId nameId, Instant now) {
 
-    names.scheduleAt(
+    replicationQueue.scheduleAt(
         nameId,
         new ReplicationReconciler(context(changes, now))
             .reconcile(nameId)
             .map(changes.time()::plus));
   }
 
-  private void maintain(BatchChanges changes, RegionId region, Instant now) {
+  private void maintainRegion(BatchChanges changes, RegionId region, Instant now) {
     if (roster.agents(region, changes.time()) == 0) {
       return;
     }
     changes.remove(RegionAbsence.KIND + region);
     if (IntegrityCheckDecider.mayRun(changes.state(), region)) {
       new ScrubScheduler(context(changes, now)).advance(region);
-      new RepairDecider(context(changes, now)).startDue(damaged.next(changes.state(), region));
+      new RepairDecider(context(changes, now))
+          .startDue(damagedCursor.next(changes.state(), region));
     }
   }
 }

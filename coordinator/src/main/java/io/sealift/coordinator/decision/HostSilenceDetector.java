@@ -16,25 +16,26 @@ import java.util.Optional;
  * silent or returns. Confined to the engine's thread.
  */
 final class HostSilenceDetector {
-  private static final Duration INTERVAL = Duration.ofMinutes(1);
-  private static final int AT_ONCE = 1_000;
+  private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
+  private static final int BATCH_SIZE = 1_000;
 
-  private final Map<String, Instant> lastHeard = new HashMap<>();
+  private final Map<String, Instant> lastReportAt = new HashMap<>();
   private Optional<Instant> firstCheck = Optional.empty();
   private Instant nextCheck = Instant.MIN;
 
-  void heard(BatchChanges changes, ImageVersionCommand.HostsHeard hosts) {
-    hosts
+  void recordReports(BatchChanges changes, ImageVersionCommand.HostsHeard command) {
+    command
         .secondsAgo()
         .forEach(
-            (key, age) -> {
-              Instant at = changes.time().minusSeconds(age);
-              lastHeard.merge(key, at, (one, other) -> one.isAfter(other) ? one : other);
+            (key, ageSeconds) -> {
+              Instant reportedAt = changes.time().minusSeconds(ageSeconds);
+              lastReportAt.merge(
+                  key, reportedAt, (first, second) -> first.isAfter(second) ? first : second);
               changes
                   .state()
                   .find(FollowingHost.class, key)
                   .filter(host -> host.report().hasTimer() && !host.keepsReporting())
-                  .ifPresent(host -> changes.put(host.heard(at, true)));
+                  .ifPresent(host -> changes.put(host.reportedAt(reportedAt, true)));
             });
   }
 
@@ -43,21 +44,21 @@ final class HostSilenceDetector {
     if (time.isBefore(nextCheck)) {
       return;
     }
-    nextCheck = time.plus(INTERVAL);
+    nextCheck = time.plus(CHECK_INTERVAL);
     // A host may have reported to the engine's previous owner until this one took over.
     Instant start = firstCheck.orElse(time);
     firstCheck = Optional.of(start);
-    lastHeard.keySet().removeIf(key -> changes.state().find(key).isEmpty());
+    lastReportAt.keySet().removeIf(key -> changes.state().find(key).isEmpty());
     changes.state().all(FollowingHost.class, FollowingHost.KIND).stream()
         .filter(FollowingHost::keepsReporting)
         .map(
             host ->
-                host.heard(
+                host.reportedAt(
                     Collections.max(
-                        List.of(host.heardAt(), lastHeard.getOrDefault(host.key(), start))),
+                        List.of(host.heardAt(), lastReportAt.getOrDefault(host.key(), start))),
                     false))
-        .filter(host -> host.heardAt().plus(FollowingHost.SILENCE).isBefore(time))
-        .limit(AT_ONCE)
+        .filter(host -> host.heardAt().plus(FollowingHost.SILENCE_TIMEOUT).isBefore(time))
+        .limit(BATCH_SIZE)
         .toList()
         .forEach(changes::put);
   }

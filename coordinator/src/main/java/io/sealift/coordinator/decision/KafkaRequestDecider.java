@@ -30,30 +30,30 @@ import java.util.function.Supplier;
  * @param sender the account that has signed the record
  */
 record KafkaRequestDecider(
-    DecisionContext context, AccountId sender, RefusedRequest.RecordPosition sent)
+    DecisionContext context, AccountId sender, RefusedRequest.RecordPosition recordPosition)
     implements Decider {
   private static final Map<String, Object> REPEATED = Map.of("repeated", true);
 
   KafkaRequestResult copy(CopyRequest request) {
-    return orRefuse(
-        PartiallyParsedRequest.validToken(request.requestToken()), () -> submit(request));
+    return decideOrRefuse(
+        PartiallyParsedRequest.parseToken(request.requestToken()), () -> submit(request));
   }
 
   KafkaRequestResult cancel(CancelRequest request) {
-    return orRefuse(request.requestToken(), () -> cancelJob(request));
+    return decideOrRefuse(request.requestToken(), () -> cancelJob(request));
   }
 
   private CopyJob submit(CopyRequest request) {
     Command.SubmitCopy command = new Command.SubmitCopy(request);
     requireAllowed(command);
-    BatchChanges.Savepoint before = changes().savepoint();
+    BatchChanges.Savepoint savepoint = changes().savepoint();
     boolean isRepeated = jobs().findByToken(sender, request.requestToken(), request).isPresent();
-    CopyJobId id = new CommandDecider(context).copy(sender, command, sent.accessKeyId());
+    CopyJobId id = new CommandDecider(context).copy(sender, command, recordPosition.accessKeyId());
     CopyJob job = state().job(id).orElseThrow();
     if (isRepeated) {
-      repeat(job);
+      replayEvents(job);
     }
-    changes().addToFirstEvent(before, sent.data());
+    changes().addToFirstEvent(savepoint, recordPosition.data());
     return job;
   }
 
@@ -61,10 +61,10 @@ record KafkaRequestDecider(
    * Emits the job's acceptance and results again for a repeated request, because the sender may
    * have missed all earlier events.
    */
-  private void repeat(CopyJob job) {
+  private void replayEvents(CopyJob job) {
     changes().emit(events().accepted(job, job.digest(state())).with(REPEATED));
     for (TargetCopy target : state().targets(job)) {
-      if (target.state().isEnd()) {
+      if (target.state().isTerminal()) {
         changes().emit(events().target(state(), target, target.bytesTotal()).with(REPEATED));
       }
     }
@@ -78,33 +78,42 @@ record KafkaRequestDecider(
    * may cancel the jobs of all accounts.
    */
   private CopyJob cancelJob(CancelRequest request) {
-    boolean oversees =
-        state().account(sender).filter(own -> own.role() == AccountRole.ADMINISTRATOR).isPresent();
+    boolean isAdministrator =
+        state()
+            .account(sender)
+            .filter(account -> account.role() == AccountRole.ADMINISTRATOR)
+            .isPresent();
     CopyJobId id = request.cancel();
     Command.ControlJob command =
         new Command.ControlJob(id, request.region(), Command.Action.CANCEL);
     requireAllowed(command);
-    AccountId owner = oversees ? state().job(id).map(CopyJob::account).orElse(sender) : sender;
+    AccountId owner =
+        isAdministrator ? state().job(id).map(CopyJob::account).orElse(sender) : sender;
     new JobControl(context)
         .control(new AccountScopedLookup(state(), owner).requireJob(id.value()), command);
     CopyJob job = state().job(id).orElseThrow();
-    changes().emit(events().cancelAccepted(sender, request, job).with(sent.data()));
+    changes().emit(events().cancelAccepted(sender, request, job).with(recordPosition.data()));
     return job;
   }
 
   private void requireAllowed(Command command) {
-    sent.accessKeyId().ifPresent(key -> CopyKeyRestrictions.requireCommand(state(), key, command));
+    recordPosition
+        .accessKeyId()
+        .ifPresent(key -> CopyKeyRestrictions.requireCommand(state(), key, command));
   }
 
-  private KafkaRequestResult orRefuse(Optional<RequestToken> token, Supplier<CopyJob> decision) {
-    BatchChanges.Savepoint before = changes().savepoint();
+  private KafkaRequestResult decideOrRefuse(
+      Optional<RequestToken> token, Supplier<CopyJob> decision) {
+    BatchChanges.Savepoint savepoint = changes().savepoint();
     try {
       return new KafkaRequestResult.Accepted(decision.get());
     } catch (RefusedException e) {
-      changes().undo(before);
+      changes().undo(savepoint);
       changes()
           .emit(
-              events().refused(new RefusedRequest(sent, Optional.of(sender), token, e.refusal())));
+              events()
+                  .refused(
+                      new RefusedRequest(recordPosition, Optional.of(sender), token, e.refusal())));
       return new KafkaRequestResult.Refused(e.refusal());
     }
   }

@@ -18,28 +18,28 @@ import java.util.Optional;
  * engine's loop. Confined to the engine's thread.
  */
 final class RateLimitRebalancer {
-  static final int AT_ONCE = 100;
+  static final int BATCH_SIZE = 100;
 
   /**
    * The progress of the last pass over a region's rate-limited jobs.
    *
-   * @param moves the region's {@link AgentRoster#membershipChanges} when the pass began
-   * @param last the last job that got new directives; empty if the pass has ended
+   * @param membershipChanges the region's {@link AgentRoster#membershipChanges} when the pass began
+   * @param lastJobId the last job that got new directives; empty if the pass has ended
    */
-  private record Pass(long moves, Optional<CopyJobId> last) {}
+  private record Pass(long membershipChanges, Optional<CopyJobId> lastJobId) {}
 
-  private static final Pass NONE = new Pass(-1, Optional.empty());
+  private static final Pass NO_PASS = new Pass(-1, Optional.empty());
 
   private final Map<RegionId, Pass> passes = new HashMap<>();
   private final AgentRoster roster;
-  private final RegionWorkQueue visits;
+  private final RegionWorkQueue queue;
 
   /** How many more jobs may get new directives in this iteration of the engine's loop. */
-  private int room;
+  private int remainingJobs;
 
-  RateLimitRebalancer(AgentRoster roster, RegionWorkQueue visits) {
+  RateLimitRebalancer(AgentRoster roster, RegionWorkQueue queue) {
     this.roster = roster;
-    this.visits = visits;
+    this.queue = queue;
   }
 
   /**
@@ -47,11 +47,12 @@ final class RateLimitRebalancer {
    * separate decision, so that a failure does not delay other regions.
    */
   List<Decision> decisions(BatchChanges changes, List<RegionId> regions) {
-    room = AT_ONCE;
+    remainingJobs = BATCH_SIZE;
     return regions.stream()
         .map(
             region ->
-                Decision.repeated("rate shares of region " + region, () -> visit(changes, region)))
+                Decision.repeated(
+                    "rate shares of region " + region, () -> rebalance(changes, region)))
         .toList();
   }
 
@@ -59,45 +60,53 @@ final class RateLimitRebalancer {
    * Sends updated rate limits for the region's next rate-limited jobs, and queues the region again
    * if more jobs remain.
    */
-  private void visit(BatchChanges changes, RegionId region) {
-    if (room > 0 && isBehind(changes, region)) {
-      room -= direct(changes, region, room);
+  private void rebalance(BatchChanges changes, RegionId region) {
+    if (remainingJobs > 0 && needsRebalancing(changes, region)) {
+      remainingJobs -= sendDirectives(changes, region, remainingJobs);
     }
-    if (isBehind(changes, region)) {
-      visits.add(region);
+    if (needsRebalancing(changes, region)) {
+      queue.add(region);
     }
   }
 
-  private boolean isBehind(BatchChanges changes, RegionId region) {
-    Pass pass = passes.getOrDefault(region, NONE);
-    return pass.last().isPresent()
-        || pass.moves() != roster.membershipChanges(region, changes.time());
+  private boolean needsRebalancing(BatchChanges changes, RegionId region) {
+    Pass pass = passes.getOrDefault(region, NO_PASS);
+    return pass.lastJobId().isPresent()
+        || pass.membershipChanges() != roster.membershipChanges(region, changes.time());
   }
 
   /**
-   * Sends updated directives for up to {@code most} of the region's rate-limited jobs, continuing
+   * Sends updated directives for up to {@code max} of the region's rate-limited jobs, continuing
    * after the last job handled. Returns the number of jobs.
    */
-  private int direct(BatchChanges changes, RegionId region, int most) {
-    Pass pass = passes.getOrDefault(region, NONE);
+  private int sendDirectives(BatchChanges changes, RegionId region, int max) {
+    Pass pass = passes.getOrDefault(region, NO_PASS);
     // A pass over the jobs keeps the count of agent changes from its start, so a later change
     // causes another pass. Restarting at every change could starve the last jobs.
-    long moves =
-        pass.last().isPresent() ? pass.moves() : roster.membershipChanges(region, changes.time());
-    NavigableSet<CopyJobId> all = changes.state().segmentQueue().limitedJobs(region);
-    List<CopyJobId> next =
-        pass.last().map(last -> all.tailSet(last, false)).orElse(all).stream().limit(most).toList();
-    next.forEach(changes::sendDirectives);
-    passes.put(region, new Pass(moves, next.stream().skip(most - 1L).findFirst()));
-    return next.size();
+    long membershipChanges =
+        pass.lastJobId().isPresent()
+            ? pass.membershipChanges()
+            : roster.membershipChanges(region, changes.time());
+    NavigableSet<CopyJobId> limitedJobs = changes.state().segmentQueue().limitedJobs(region);
+    List<CopyJobId> batch =
+        pass
+            .lastJobId()
+            .map(lastJobId -> limitedJobs.tailSet(lastJobId, false))
+            .orElse(limitedJobs)
+            .stream()
+            .limit(max)
+            .toList();
+    batch.forEach(changes::sendDirectives);
+    passes.put(region, new Pass(membershipChanges, batch.stream().skip(max - 1L).findFirst()));
+    return batch.size();
   }
 
   /**
    * Restarts the rebalancing in every region. Called after a batch was rolled back, because its
    * directives were never sent.
    */
-  void forget() {
-    passes.keySet().forEach(visits::add);
+  void reset() {
+    passes.keySet().forEach(queue::add);
     passes.clear();
   }
 }

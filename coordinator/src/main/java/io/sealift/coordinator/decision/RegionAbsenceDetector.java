@@ -26,48 +26,53 @@ final class RegionAbsenceDetector {
    */
   private static final Duration WARM_UP = Duration.ofMinutes(3);
 
-  private final Map<RegionId, Instant> lastHeard = new HashMap<>();
-  private final Map<RegionId, ProgramRelease> programs = new HashMap<>();
+  private final Map<RegionId, Instant> lastSeenAt = new HashMap<>();
+  private final Map<RegionId, ProgramRelease> releases = new HashMap<>();
 
   /**
    * The regions to check. A region leaves this set once its absence is journaled, so that a long
    * absence costs no work.
    */
-  private final Set<RegionId> watched = new TreeSet<>();
+  private final Set<RegionId> watchedRegions = new TreeSet<>();
 
-  private Set<RegionId> regions = Set.of();
-  private @Nullable Instant firstLook;
+  private Set<RegionId> knownRegions = Set.of();
+  private @Nullable Instant firstCheckAt;
 
-  void heard(RegionId region, ProgramRelease program, Instant engineTime) {
-    programs.put(region, program);
-    lastHeard.put(region, engineTime);
-    watched.add(region);
+  void recordRegistration(RegionId region, ProgramRelease program, Instant engineTime) {
+    releases.put(region, program);
+    lastSeenAt.put(region, engineTime);
+    watchedRegions.add(region);
   }
 
   void check(BatchChanges changes, AgentRoster roster, Instant now) {
     ClusterState state = changes.state();
     Instant time = changes.time();
-    firstLook = firstLook == null ? time : firstLook;
-    if (firstLook.plus(WARM_UP).isBefore(time) && !regions.equals(state.regions())) {
-      regions = state.regions();
-      watched.addAll(regions);
+    firstCheckAt = firstCheckAt == null ? time : firstCheckAt;
+    if (firstCheckAt.plus(WARM_UP).isBefore(time) && !knownRegions.equals(state.regions())) {
+      knownRegions = state.regions();
+      watchedRegions.addAll(knownRegions);
     }
-    for (RegionId region : watched.stream().filter(id -> roster.agents(id, time) == 0).toList()) {
+    for (RegionId region :
+        watchedRegions.stream().filter(id -> roster.agents(id, time) == 0).toList()) {
       if (roster.isReconnecting(region, time)) {
         continue;
       }
       if (state.regions().contains(region) && RegionAbsence.of(state, region).isEmpty()) {
-        Optional<Instant> last = Optional.ofNullable(lastHeard.get(region));
-        Optional<Instant> contact = last.map(at -> now.minus(Duration.between(at, time)));
+        Optional<Instant> lastSeen = Optional.ofNullable(lastSeenAt.get(region));
+        Optional<Instant> lastContact = lastSeen.map(at -> now.minus(Duration.between(at, time)));
         changes.put(
             new RegionAbsence(
-                region, last.orElse(time), contact, 0, Optional.ofNullable(programs.get(region))));
+                region,
+                lastSeen.orElse(time),
+                lastContact,
+                0,
+                Optional.ofNullable(releases.get(region))));
       } else {
         // Stop watching the region only now, one check after its absence was recorded, because the
         // batch with that record could have been rolled back.
-        watched.remove(region);
-        lastHeard.remove(region);
-        programs.remove(region);
+        watchedRegions.remove(region);
+        lastSeenAt.remove(region);
+        releases.remove(region);
       }
     }
   }

@@ -46,10 +46,10 @@ record RosStackDecider(DecisionContext context) implements Decider {
   }
 
   private String create(AccountId account, StackRequest request) {
-    Optional<CopyJobId> before =
+    Optional<CopyJobId> existingJob =
         jobs().findByToken(account, request.copy().requestToken(), request);
-    if (before.isPresent()) {
-      return RosStackValidator.idOf(before.get());
+    if (existingJob.isPresent()) {
+      return RosStackValidator.idOf(existingJob.get());
     }
     CopyPlan plan = plan(account, request);
     CopyJobId jobId = jobs().copy(account, plan, request).jobId();
@@ -83,14 +83,14 @@ record RosStackDecider(DecisionContext context) implements Decider {
   private String update(AccountId account, RosStackCommand.UpdateStack update) {
     RosStack stack =
         new RosStackValidator(state(), account)
-            .stack(Optional.of(update.region()), update.stackId());
+            .requireStack(Optional.of(update.region()), update.stackId());
     RosStackValidator.checkUpdate(stack, job(stack), update);
     Optional<Rollback> rollback =
         update
             .onFailure()
             .map(
-                wanted ->
-                    wanted == OnFailure.ROLL_BACK
+                onFailure ->
+                    onFailure == OnFailure.ROLL_BACK
                         ? Optional.of(Rollback.ON_FAILURE)
                         : Optional.<Rollback>empty())
             .orElse(stack.rollback());
@@ -107,16 +107,16 @@ record RosStackDecider(DecisionContext context) implements Decider {
   private String delete(AccountId account, RosStackCommand.DeleteStack delete) {
     RosStack stack =
         new RosStackValidator(state(), account)
-            .stack(Optional.of(delete.region()), delete.stackId());
+            .requireStack(Optional.of(delete.region()), delete.stackId());
     if (stack.isDeleted()) {
       return stack.stackId();
     }
     List<TargetCopy> targets = targets(stack);
-    List<ImageId> finished =
-        delete.images() == KeptImages.ALL ? List.of() : finished(account, targets);
+    List<ImageId> imagesToDelete =
+        delete.images() == KeptImages.ALL ? List.of() : requireDeletableImages(account, targets);
     targets.forEach(target -> HoldValidator.requireCancellable(state(), target));
-    end(targets);
-    finished.forEach(lifecycle()::removeImage);
+    cancelUnfinished(targets);
+    imagesToDelete.forEach(lifecycle()::removeImage);
     changes().put(stack.deleted(engineTime()));
     return stack.stackId();
   }
@@ -129,25 +129,25 @@ record RosStackDecider(DecisionContext context) implements Decider {
     return state().targets(job(stack));
   }
 
-  private void end(List<TargetCopy> targets) {
-    targets.stream().filter(target -> !target.state().isEnd()).forEach(lifecycle()::cancel);
+  private void cancelUnfinished(List<TargetCopy> targets) {
+    targets.stream().filter(target -> !target.state().isTerminal()).forEach(lifecycle()::cancel);
   }
 
   /**
    * Returns the images of the targets that have ended, so that the caller can delete them. Refuses
    * the whole command if any of these images must not be deleted.
    */
-  private List<ImageId> finished(AccountId account, List<TargetCopy> targets) {
-    List<ImageId> found = new ArrayList<>();
+  private List<ImageId> requireDeletableImages(AccountId account, List<TargetCopy> targets) {
+    List<ImageId> imageIds = new ArrayList<>();
     for (TargetCopy target : targets) {
-      finished(account, target).ifPresent(found::add);
+      requireDeletableImages(account, target).ifPresent(imageIds::add);
     }
-    return found;
+    return imageIds;
   }
 
-  private Optional<ImageId> finished(AccountId account, TargetCopy target) {
+  private Optional<ImageId> requireDeletableImages(AccountId account, TargetCopy target) {
     Optional<Image> image =
-        target.state().isEnd() ? target.imageId().flatMap(state()::image) : Optional.empty();
+        target.state().isTerminal() ? target.imageId().flatMap(state()::image) : Optional.empty();
     if (image.isEmpty()) {
       return Optional.empty();
     }
@@ -160,15 +160,15 @@ record RosStackDecider(DecisionContext context) implements Decider {
 
   /**
    * Returns one decision for each {@link RosStack} (a group of image copies) with work that is due,
-   * up to {@link EnginePolicy#STACKS_AT_ONCE}. The decision cancels copies that exceed the timeout,
-   * rolls back after a failed copy, and removes the stack some time after it was deleted.
+   * up to {@link EnginePolicy#STACK_BATCH_SIZE}. The decision cancels copies that exceed the
+   * timeout, rolls back after a failed copy, and removes the stack some time after it was deleted.
    */
-  List<Decision> expiries(Predicate<String> isSkipped) {
+  List<Decision> expiryDecisions(Predicate<String> isSkipped) {
     return Stream.concat(
             state().stacks().dueBefore(engineTime()),
             state().stacks().deletedBefore(engineTime().minus(EnginePolicy.STACK_RETENTION)))
-        .filter(stack -> !isSkipped.test(stack.key()) && !isHeld(stack))
-        .limit(EnginePolicy.STACKS_AT_ONCE)
+        .filter(stack -> !isSkipped.test(stack.key()) && !awaitsComparison(stack))
+        .limit(EnginePolicy.STACK_BATCH_SIZE)
         .map(stack -> Decision.repeated(stack.key(), () -> expire(stack)))
         .toList();
   }
@@ -177,7 +177,7 @@ record RosStackDecider(DecisionContext context) implements Decider {
    * Whether a target region of the {@link RosStack} still awaits its comparison after a restore.
    * The stack must not time out meanwhile, because its copies may have succeeded after the backup.
    */
-  private boolean isHeld(RosStack stack) {
+  private boolean awaitsComparison(RosStack stack) {
     return state().job(stack.jobId()).stream()
         .flatMap(job -> job.targets().stream())
         .anyMatch(region -> Restore.awaitsComparison(state(), region));
@@ -189,7 +189,7 @@ record RosStackDecider(DecisionContext context) implements Decider {
       return;
     }
     if (state().stacks().deadline(stack).filter(engineTime()::isAfter).isPresent()) {
-      end(state().stacks().underTimeout(stack));
+      cancelUnfinished(state().stacks().targetsSubjectToTimeout(stack));
     }
     if (state().stacks().mustRollBack(stack)) {
       rollBack(stack);
@@ -202,16 +202,16 @@ record RosStackDecider(DecisionContext context) implements Decider {
    * is not repeated for them later.
    */
   private void rollBack(RosStack stack) {
-    end(targets(stack));
+    cancelUnfinished(targets(stack));
     for (TargetCopy target : targets(stack)) {
-      removable(stack, target).ifPresent(lifecycle()::removeImage);
+      deletableImage(stack, target).ifPresent(lifecycle()::removeImage);
     }
     changes().put(stack.rolledBack());
   }
 
-  private Optional<ImageId> removable(RosStack stack, TargetCopy target) {
+  private Optional<ImageId> deletableImage(RosStack stack, TargetCopy target) {
     try {
-      return finished(stack.account(), target);
+      return requireDeletableImages(stack.account(), target);
     } catch (RefusedException e) {
       return Optional.empty();
     }

@@ -41,15 +41,15 @@ final class TaskDispatcher implements Decider {
    * The maximum number of segment tasks published in one iteration of the engine's loop. The limit
    * keeps the engine responsive to agents' reports.
    */
-  private static final int SEGMENTS_AT_ONCE = 300;
+  private static final int MAX_SEGMENT_TASKS_PER_ITERATION = 300;
 
   private final DecisionContext context;
-  private final RegionWorkQueue visits;
-  private int room = SEGMENTS_AT_ONCE;
+  private final RegionWorkQueue queue;
+  private int remainingTasks = MAX_SEGMENT_TASKS_PER_ITERATION;
 
-  TaskDispatcher(DecisionContext context, RegionWorkQueue visits) {
+  TaskDispatcher(DecisionContext context, RegionWorkQueue queue) {
     this.context = context;
-    this.visits = visits;
+    this.queue = queue;
   }
 
   @Override
@@ -59,36 +59,38 @@ final class TaskDispatcher implements Decider {
 
   /**
    * Returns the decisions that start the next queued targets of any region, and that publish tasks
-   * in the regions of those targets and in the {@code visited} regions.
+   * in the regions of those targets and in the {@code dueRegions} regions.
    */
-  List<Decision> dispatches(Collection<RegionId> visited) {
-    List<Decision> dispatches = new ArrayList<>();
-    Set<RegionId> regions = new LinkedHashSet<>(visited);
-    for (TargetId id : startable()) {
-      dispatches.add(admission(TargetCopy.KIND + id));
+  List<Decision> dispatchDecisions(Collection<RegionId> dueRegions) {
+    List<Decision> decisions = new ArrayList<>();
+    Set<RegionId> regions = new LinkedHashSet<>(dueRegions);
+    for (TargetId id : startableTargets()) {
+      decisions.add(admissionDecision(TargetCopy.KIND + id));
       // Dispatch work in the target's region right away, because a resumed target can start
       // segments at once.
       regions.add(id.region());
     }
 
     for (RegionId region : regions) {
-      dispatches.add(Decision.repeated("rate of region " + region, () -> followCalendar(region)));
-      dispatches.add(Decision.repeated("store of region " + region, () -> compare(region)));
+      decisions.add(
+          Decision.repeated("rate of region " + region, () -> applyBandwidthCalendar(region)));
+      decisions.add(Decision.repeated("store of region " + region, () -> reconcileStore(region)));
       if (Restore.awaitsComparison(state(), region)) {
         continue;
       }
-      dispatches.add(
+      decisions.add(
           Decision.repeated(
               "copies via region " + region, () -> new HubWaitDecider(context).advance(region)));
-      dispatches.add(Decision.repeated("segments of region " + region, () -> fillWindow(region)));
-      dispatches.add(
+      decisions.add(Decision.repeated("segments of region " + region, () -> fillWindow(region)));
+      decisions.add(
           Decision.repeated("images of region " + region, () -> startVerifications(region)));
-      dispatches.add(Decision.repeated("garbage of region " + region, () -> deleteGarbage(region)));
+      decisions.add(
+          Decision.repeated("garbage of region " + region, () -> dispatchDeletions(region)));
     }
-    return dispatches;
+    return decisions;
   }
 
-  private List<TargetId> startable() {
+  private List<TargetId> startableTargets() {
     return state().queue().next(policy().runningPerAccountAndRegion()).stream()
         .filter(id -> !Restore.awaitsComparison(state(), id.region()))
         .toList();
@@ -99,39 +101,39 @@ final class TaskDispatcher implements Decider {
    * transaction, and would write each target, its history and its image again.
    */
   void startRuleCopies() {
-    startable().stream()
+    startableTargets().stream()
         .filter(id -> Version.isCopiedByRule(state(), id))
         .toList()
-        .forEach(id -> waiting(TargetCopy.KIND + id).ifPresent(this::admit));
+        .forEach(id -> findWaitingTarget(TargetCopy.KIND + id).ifPresent(this::admit));
   }
 
   /**
    * Journals the rate limit that the region's bandwidth calendar sets for the current time. This
    * runs every two seconds for a region with agents.
    */
-  private void followCalendar(RegionId region) {
-    int dispatched = state().work().dispatchedSegments(region);
-    RegionRateLimit rate =
+  private void applyBandwidthCalendar(RegionId region) {
+    int dispatched = state().openWork().dispatchedSegments(region);
+    RegionRateLimit rateLimit =
         RegionRateLimit.at(
             state(), region, roster().agents(region, engineTime()), dispatched, now());
-    if (!rate.equals(RegionRateLimit.of(state(), region))) {
-      changes().put(rate);
+    if (!rateLimit.equals(RegionRateLimit.of(state(), region))) {
+      changes().put(rateLimit);
     }
   }
 
-  private void compare(RegionId region) {
+  private void reconcileStore(RegionId region) {
     if (hasAgent(region)) {
       new RestoreDecider(context).compare(region);
       new RebuildScheduler(context).retryUnreadSnapshots(region);
     }
   }
 
-  private Decision admission(String key) {
+  private Decision admissionDecision(String key) {
     return new Decision(
         key,
-        () -> waiting(key).ifPresent(this::admit),
+        () -> findWaitingTarget(key).ifPresent(this::admit),
         reason ->
-            waiting(key)
+            findWaitingTarget(key)
                 .ifPresent(target -> lifecycle().fail(target, FailureCode.INTERNAL, reason)));
   }
 
@@ -140,7 +142,7 @@ final class TaskDispatcher implements Decider {
    * wait.
    */
   private void admit(TargetCopy target) {
-    rights()
+    permissions()
         .missingRight(target)
         .ifPresentOrElse(
             loss -> lifecycle().fail(target, loss.code(), loss.reason()),
@@ -151,7 +153,7 @@ final class TaskDispatcher implements Decider {
    * Returns the target with this journal key if it still waits to start. An earlier decision of
    * this batch may have ended it.
    */
-  private Optional<TargetCopy> waiting(String key) {
+  private Optional<TargetCopy> findWaitingTarget(String key) {
     return state()
         .find(TargetCopy.class, key)
         .filter(target -> target.state() instanceof TargetState.Waiting);
@@ -163,49 +165,54 @@ final class TaskDispatcher implements Decider {
    * block other targets. Each agent also runs a few rate-limited tasks in addition to its slots.
    */
   private void fillWindow(RegionId region) {
-    if (room == 0) {
+    if (remainingTasks == 0) {
       // This loop iteration has reached its task limit. Queue the region, so that the next
       // iteration handles it before the regions that were just served.
-      visits.add(region);
+      queue.add(region);
     }
     int slots = roster().slots(region, engineTime());
-    int beside = roster().agents(region, engineTime()) * AgentMessage.LIMITED_BESIDE_SLOTS;
-    RegionRateLimit rate = RegionRateLimit.of(state(), region);
+    int extraLimitedTasks =
+        roster().agents(region, engineTime()) * AgentMessage.EXTRA_RATE_LIMITED_ATTEMPTS;
+    RegionRateLimit rateLimit = RegionRateLimit.of(state(), region);
     for (;
-        room > 0
-            && state().segmentQueue().hasRoom(rate, slots + beside)
-            && inWindow(region, beside) < slots * EnginePolicy.WINDOW_PER_SLOT;
-        room--) {
-      Optional<TargetId> next = state().segmentQueue().next(region, Math.max(1, slots / 2), beside);
+        remainingTasks > 0
+            && state().segmentQueue().hasRoom(rateLimit, slots + extraLimitedTasks)
+            && occupiedSlots(region, extraLimitedTasks) < slots * EnginePolicy.WINDOW_PER_SLOT;
+        remainingTasks--) {
+      Optional<TargetId> next =
+          state().segmentQueue().next(region, Math.max(1, slots / 2), extraLimitedTasks);
       if (next.isEmpty()) {
         return;
       }
 
-      lifecycle().startTask(next.get(), state().work().pending(next.get()).first());
+      lifecycle().startTask(next.get(), state().openWork().pending(next.get()).first());
     }
   }
 
   /**
    * Returns how many of the region's published segment tasks occupy a slot.
    *
-   * @param besideSlots how many rate-limited tasks the agents can run without a slot
+   * @param extraLimitedTasks how many rate-limited tasks the agents can run without a slot
    */
-  private int inWindow(RegionId region, int besideSlots) {
-    return state().work().dispatchedSegments(region)
-        - Math.min(besideSlots, state().segmentQueue().limitedTasks(region));
+  private int occupiedSlots(RegionId region, int extraLimitedTasks) {
+    return state().openWork().dispatchedSegments(region)
+        - Math.min(extraLimitedTasks, state().segmentQueue().limitedTasks(region));
   }
 
-  private void deleteGarbage(RegionId region) {
-    Set<SnapshotId> waiting = state().garbage().waiting(region);
-    if (waiting.isEmpty() || !hasAgent(region) || !RebuildScheduler.mayDelete(state(), region)) {
+  private void dispatchDeletions(RegionId region) {
+    Set<SnapshotId> pendingDeletions = state().pendingDeletions().waiting(region);
+    if (pendingDeletions.isEmpty()
+        || !hasAgent(region)
+        || !RebuildScheduler.mayDelete(state(), region)) {
       return;
     }
-    List<SnapshotId> some = waiting.stream().limit(SNAPSHOTS_PER_DELETION).toList();
+    List<SnapshotId> batch = pendingDeletions.stream().limit(SNAPSHOTS_PER_DELETION).toList();
     // Every task needs a job id, but a deletion has no job, so derive an id from its first
     // snapshot.
     CopyJobId id =
-        new CopyJobId(CopyJobId.PREFIX + some.get(0).value().substring(SnapshotId.PREFIX.length()));
-    lifecycle().startTask(new TargetId(id, region), new AgentTask.Delete(some));
+        new CopyJobId(
+            CopyJobId.PREFIX + batch.get(0).value().substring(SnapshotId.PREFIX.length()));
+    lifecycle().startTask(new TargetId(id, region), new AgentTask.Delete(batch));
   }
 
   /**
@@ -213,9 +220,10 @@ final class TaskDispatcher implements Decider {
    * half of a region's slots. The rest stay free for copies and key changes.
    */
   private void startVerifications(RegionId region) {
-    int most = Math.max(1, roster().slots(region, engineTime()) / 2);
+    int maxVerifications = Math.max(1, roster().slots(region, engineTime()) / 2);
     Optional<TargetId> next = state().verifications().next(region);
-    while (next.isPresent() && state().verifications().working(region).size() < most) {
+    while (next.isPresent()
+        && state().verifications().dispatched(region).size() < maxVerifications) {
       TargetId id = next.get();
       startVerification(id, state().operation(id.jobId()).orElseThrow());
       next = state().verifications().next(region);

@@ -22,10 +22,11 @@ import java.util.Optional;
  * then.
  */
 record TaskRetryScheduler(DecisionContext context) implements Decider {
-  private static final int SILENT_TRIES = 3;
+  private static final int UNREPORTED_TRIES = 3;
 
-  void tryLater(AgentTask failed) {
-    changes().put(failed.parked(engineTime().plus(Backoff.TASK.after(failed.failures()))));
+  void scheduleRetry(AgentTask failedTask) {
+    changes()
+        .put(failedTask.parked(engineTime().plus(Backoff.TASK.delayAfter(failedTask.failures()))));
   }
 
   /**
@@ -33,14 +34,14 @@ record TaskRetryScheduler(DecisionContext context) implements Decider {
    * registered after the task was published. The next try usually succeeds, so users see the reason
    * only after several failures.
    */
-  void handedBack(AgentTask task, FailureCode code, String reason) {
-    Instant next = engineTime().plus(Backoff.TASK.after(task.dispatch()));
+  void retryUnstarted(AgentTask task, FailureCode code, String reason) {
+    Instant retryAt = engineTime().plus(Backoff.TASK.delayAfter(task.dispatch()));
     Instant since = task.outage().map(AgentTask.Outage::since).orElse(engineTime());
     changes()
         .put(
-            task.dispatch() <= SILENT_TRIES
-                ? task.parked(next)
-                : task.blockedBy(new AgentTask.Outage(code, reason, since), next));
+            task.dispatch() <= UNREPORTED_TRIES
+                ? task.parked(retryAt)
+                : task.blockedBy(new AgentTask.Outage(code, reason, since), retryAt));
   }
 
   /**
@@ -50,7 +51,7 @@ record TaskRetryScheduler(DecisionContext context) implements Decider {
    *     forever. Also false for a key change that does not take the key out of use, because it must
    *     not take effect long after the request
    */
-  boolean holdsForUpgrade(AgentTask task, String reason) {
+  boolean postponeForUpgrade(AgentTask task, String reason) {
     Instant since = task.outage().map(AgentTask.Outage::since).orElse(engineTime());
     boolean isCopy =
         state().target(task.targetId()).filter(target -> !target.imported()).isPresent();
@@ -58,15 +59,17 @@ record TaskRetryScheduler(DecisionContext context) implements Decider {
         state()
             .operation(task.jobId())
             .filter(
-                it ->
-                    it.kind() instanceof Operation.KeyChange change && !change.action().withdraws())
+                operation ->
+                    operation.kind() instanceof Operation.KeyChange change
+                        && !change.action().withdraws())
             .isPresent();
     if (isCopy || cannotWait) {
       return false;
     }
     var outage = new AgentTask.Outage(FailureCode.NEEDS_UPGRADE, reason, since);
     changes()
-        .put(task.blockedBy(outage, engineTime().plus(Backoff.UPGRADE.after(task.dispatch()))));
+        .put(
+            task.blockedBy(outage, engineTime().plus(Backoff.UPGRADE.delayAfter(task.dispatch()))));
     return true;
   }
 
@@ -74,9 +77,9 @@ record TaskRetryScheduler(DecisionContext context) implements Decider {
    * Retries at once the tasks that wait for a software upgrade and involve this region, because its
    * new agent may have been upgraded.
    */
-  void agentJoined(RegionId region) {
-    for (AgentTask task : state().tasks().due(engineTime().plus(Backoff.UPGRADE.longest()))) {
-      if (task.outage().filter(by -> by.code() == FailureCode.NEEDS_UPGRADE).isPresent()
+  void onAgentJoined(RegionId region) {
+    for (AgentTask task : state().tasks().due(engineTime().plus(Backoff.UPGRADE.maxDelay()))) {
+      if (task.outage().filter(outage -> outage.code() == FailureCode.NEEDS_UPGRADE).isPresent()
           && involves(task, region)) {
         changes().put(task.withPhaseSince(engineTime()));
       }
@@ -106,8 +109,8 @@ record TaskRetryScheduler(DecisionContext context) implements Decider {
             .isPresent();
   }
 
-  void heldUp(AgentTask task, TargetCopy target, FailureCode code, String reason) {
-    if (!holds(task, code, reason)) {
+  void postponeOrFail(AgentTask task, TargetCopy target, FailureCode code, String reason) {
+    if (!postponeDuringOutage(task, code, reason)) {
       lifecycle().fail(target, code, reason);
     }
   }
@@ -118,11 +121,13 @@ record TaskRetryScheduler(DecisionContext context) implements Decider {
    * request. The exception is {@code STORE_UNAVAILABLE}: the site has made the key unusable in
    * memory but cannot save that yet, so the task waits without a limit.
    */
-  boolean holdsOperation(AgentTask task, FailureCode code, String reason) {
+  boolean postponeOperation(AgentTask task, FailureCode code, String reason) {
 
-    boolean waits =
+    boolean mayWait =
         changesKey(task) ? code == FailureCode.STORE_UNAVAILABLE : code.isServiceOutage();
-    return waits && state().operation(task.jobId()).isPresent() && holds(task, code, reason);
+    return mayWait
+        && state().operation(task.jobId()).isPresent()
+        && postponeDuringOutage(task, code, reason);
   }
 
   private boolean changesKey(AgentTask task) {
@@ -145,27 +150,29 @@ record TaskRetryScheduler(DecisionContext context) implements Decider {
    * Schedules a retry of the task with backoff during an outage. Returns false instead if the
    * outage has lasted too long.
    */
-  private boolean holds(AgentTask task, FailureCode code, String reason) {
+  private boolean postponeDuringOutage(AgentTask task, FailureCode code, String reason) {
     // Time in which the bandwidth calendar forbids transfers does not count as an outage, because
     // the link may be down
     // on purpose.
-    boolean isOff =
+    boolean isOutageExcused =
         RegionRateLimit.of(state(), task.region()).isOff()
             || Uplink.of(state(), task.targetId())
                 .filter(uplink -> uplink.isOff(state()))
                 .isPresent()
             || isRuleBehindAbsentHub(task);
     Instant since =
-        isOff ? engineTime() : task.outage().map(AgentTask.Outage::since).orElse(engineTime());
+        isOutageExcused
+            ? engineTime()
+            : task.outage().map(AgentTask.Outage::since).orElse(engineTime());
     if (since.plus(EnginePolicy.OUTAGE_TIMEOUT).isAfter(engineTime()) || changesKey(task)) {
       AgentTask.Outage outage = new AgentTask.Outage(code, reason, since);
 
       // An outage stops the tasks of many sites at once, so their retries need jitter.
-      Duration pause =
+      Duration delay =
           code == FailureCode.NEEDS_UPGRADE
-              ? Backoff.UPGRADE.after(task.dispatch())
+              ? Backoff.UPGRADE.delayAfter(task.dispatch())
               : Backoff.TASK.withStableJitter(task.dispatch(), task.key());
-      changes().put(task.blockedBy(outage, engineTime().plus(pause)));
+      changes().put(task.blockedBy(outage, engineTime().plus(delay)));
       return true;
     }
     return false;

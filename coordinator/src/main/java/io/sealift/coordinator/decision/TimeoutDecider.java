@@ -39,15 +39,18 @@ record TimeoutDecider(DecisionContext context) implements Decider {
    *
    * @param regions only the published tasks of these regions are checked
    */
-  List<Decision> checks(Collection<RegionId> regions) {
+  List<Decision> taskChecks(Collection<RegionId> regions) {
     List<Decision> checks = new ArrayList<>();
-    state().tasks().due(engineTime()).forEach(task -> checks.add(check(task, this::again)));
+    state()
+        .tasks()
+        .due(engineTime())
+        .forEach(task -> checks.add(taskDecision(task, this::redispatch)));
     liveness().trackPublished(state(), engineTime());
     for (RegionId region : regions) {
       roster()
-          .heardSince(region, engineTime())
+          .inContactSince(region, engineTime())
           .map(liveness()::listeningSince)
-          .ifPresent(listening -> checks.addAll(published(region, listening)));
+          .ifPresent(listeningSince -> checks.addAll(checkPublishedTasks(region, listeningSince)));
     }
     return checks;
   }
@@ -58,35 +61,37 @@ record TimeoutDecider(DecisionContext context) implements Decider {
    * region's agents. After a gap in contact, such as a Kafka outage or a failover, the task is
    * published again without counting a failure.
    *
-   * @param listening the start of uninterrupted contact with the region's agents
+   * @param listeningSince the start of uninterrupted contact with the region's agents
    */
-  private List<Decision> published(RegionId region, Instant listening) {
+  private List<Decision> checkPublishedTasks(RegionId region, Instant listeningSince) {
     List<Decision> checks = new ArrayList<>();
-    Instant silence = engineTime().minus(EnginePolicy.SILENCE);
-    liveness().silent(state(), region, listening, silence).stream()
-        .filter(task -> mayTimeOut(task, listening))
-        .forEach(task -> checks.add(check(task, this::fallenSilent)));
-    Instant start = engineTime().minus(EnginePolicy.START_DEADLINE);
-    if (listening.isBefore(start)) {
+    Instant silenceCutoff = engineTime().minus(EnginePolicy.SILENCE_TIMEOUT);
+    liveness().silent(state(), region, listeningSince, silenceCutoff).stream()
+        .filter(task -> mayTimeOut(task, listeningSince))
+        .forEach(task -> checks.add(taskDecision(task, this::onSilent)));
+    Instant startCutoff = engineTime().minus(EnginePolicy.START_DEADLINE);
+    if (listeningSince.isBefore(startCutoff)) {
       // Agents take tasks in the order of publication. So a task is lost if slots have been free
       // for some time, or if agents have started much newer tasks.
-      boolean free = roster().isFreeSince(region, start, engineTime());
-      Instant lost =
-          free ? start : liveness().newestStarted(region).minus(EnginePolicy.START_DEADLINE);
-      liveness().notStarted(state(), region, lost).stream()
-          .filter(task -> mayTimeOut(task, listening))
-          .forEach(task -> checks.add(check(task, this::notStarted)));
+      boolean hasFreeSlots = roster().isFreeSince(region, startCutoff, engineTime());
+      Instant lostCutoff =
+          hasFreeSlots
+              ? startCutoff
+              : liveness().newestStarted(region).minus(EnginePolicy.START_DEADLINE);
+      liveness().notStarted(state(), region, lostCutoff).stream()
+          .filter(task -> mayTimeOut(task, listeningSince))
+          .forEach(task -> checks.add(taskDecision(task, this::onNotStarted)));
     }
     return checks;
   }
 
-  private Decision check(AgentTask task, Consumer<AgentTask> work) {
+  private Decision taskDecision(AgentTask task, Consumer<AgentTask> action) {
     return new Decision(
         task.key(),
         () -> {
           // Another check of this batch may have ended the task's target.
           if (state().find(task.key()).equals(Optional.of(task))) {
-            work.accept(task);
+            action.accept(task);
           }
         },
         reason ->
@@ -94,32 +99,32 @@ record TimeoutDecider(DecisionContext context) implements Decider {
   }
 
   // The backoff spares a slow agent. After a gap in contact, the task was probably lost in a crash.
-  private boolean mayTimeOut(AgentTask task, Instant listening) {
-    return !task.phaseSince().isAfter(listening)
-        || isOver(task.phaseSince(), Backoff.TASK_TIMEOUT.after(task.dispatch()));
+  private boolean mayTimeOut(AgentTask task, Instant listeningSince) {
+    return !task.phaseSince().isAfter(listeningSince)
+        || hasElapsed(task.phaseSince(), Backoff.TASK_TIMEOUT.delayAfter(task.dispatch()));
   }
 
-  private void notStarted(AgentTask task) {
-    again(task);
+  private void onNotStarted(AgentTask task) {
+    redispatch(task);
     changes().countRepeat(task, RepeatReason.UNSTARTED);
   }
 
-  private void fallenSilent(AgentTask task) {
+  private void onSilent(AgentTask task) {
     new AgentReportDecider(context)
         .attemptFailed(
             task,
             FailureCode.NO_AGENT,
             "the agent stopped reporting, " + (task.failures() + 1) + " times");
     changes().countRepeat(task, RepeatReason.SILENT);
-    liveness().forget(task.taskId());
+    liveness().untrack(task.taskId());
   }
 
-  private boolean isOver(Instant since, Duration wait) {
-    return since.plus(wait).isBefore(engineTime());
+  private boolean hasElapsed(Instant since, Duration delay) {
+    return since.plus(delay).isBefore(engineTime());
   }
 
-  private void again(AgentTask task) {
-    liveness().forget(task.taskId());
+  private void redispatch(AgentTask task) {
+    liveness().untrack(task.taskId());
     if (exceedsRate(task)) {
       // Removing the task puts its segment back into the queue of pending segments.
       changes().remove(task.key());
@@ -147,14 +152,15 @@ record TimeoutDecider(DecisionContext context) implements Decider {
    * limit.
    */
   private void endAbandonedImports() {
-    for (TargetId id : liveness().nextUploads(state().work().uploading())) {
+    for (TargetId id : liveness().nextUploads(state().openWork().uploading())) {
       TargetCopy target = state().target(id).orElseThrow();
       SnapshotId disk = target.snapshots().get(0);
       boolean isSeed = !state().snapshot(disk).orElseThrow().origin().equals(disk);
       Duration timeout = isSeed ? EnginePolicy.SEED_TIMEOUT : EnginePolicy.UPLOAD_TIMEOUT;
-      if (isOver(liveness().lastUpload(id, engineTime()), timeout)) {
-        String time = isSeed ? "an hour" : timeout.toHours() + " hours";
-        lifecycle().fail(target, FailureCode.UPLOAD_ABANDONED, "nothing was uploaded for " + time);
+      if (hasElapsed(liveness().lastUpload(id, engineTime()), timeout)) {
+        String timeoutText = isSeed ? "an hour" : timeout.toHours() + " hours";
+        lifecycle()
+            .fail(target, FailureCode.UPLOAD_ABANDONED, "nothing was uploaded for " + timeoutText);
       }
     }
   }
@@ -166,20 +172,21 @@ record TimeoutDecider(DecisionContext context) implements Decider {
    * @param isSkipped tests a record's journal key; matching records are omitted
    */
   List<Decision> expiries(Predicate<String> isSkipped) {
-    List<Decision> expiries = new ArrayList<>(new RosStackDecider(context).expiries(isSkipped));
-    expiries.add(Decision.repeated("outcomes and request tokens", this::expire));
+    List<Decision> expiries =
+        new ArrayList<>(new RosStackDecider(context).expiryDecisions(isSkipped));
+    expiries.add(Decision.repeated("outcomes and request tokens", this::removeExpired));
     expiries.add(Decision.repeated("abandoned imports", this::endAbandonedImports));
     expiries.add(
         Decision.repeated("expired access keys", new AccessKeyExpiryDecider(context)::decide));
     // End times are wall-clock times, so EngineClock cannot be used. Cap the wall clock near the
     // journal's last trusted reading, so that a forward jump archives nothing early.
-    Instant certain = Collections.min(List.of(now(), ClockReading.confirmed(state(), now())));
+    Instant trustedNow = Collections.min(List.of(now(), ClockReading.confirmed(state(), now())));
     Stream.concat(
-            state().expiry().endedBefore(certain.minus(policy().archiveAfter())),
-            state().expiry().ruleJobsBefore(certain.minus(policy().archiveRuleJobsAfter())))
+            state().expiry().endedBefore(trustedNow.minus(policy().archiveAfter())),
+            state().expiry().ruleJobsBefore(trustedNow.minus(policy().archiveRuleJobsAfter())))
         .distinct()
         .filter(isSkipped.negate())
-        .limit(EnginePolicy.ARCHIVED_AT_ONCE)
+        .limit(EnginePolicy.ARCHIVE_BATCH_SIZE)
         .forEach(key -> expiries.add(Decision.repeated(key, () -> archive(key))));
     return expiries;
   }
@@ -195,34 +202,35 @@ record TimeoutDecider(DecisionContext context) implements Decider {
   private void archive(CopyJob job) {
     Optional<AcceptedRequest> request =
         job.request(state()).filter(accepted -> accepted.jobId().equals(job.jobId()));
-    Duration wait =
+    Duration delay =
         job.succeededForRule() ? policy().archiveRuleJobsAfter() : policy().archiveAfter();
     // A wall clock that was behind dates the job's end too early. So also require that the job's
     // request is old enough by the engine's clock.
-    if (request.stream().allMatch(accepted -> isOver(accepted.at(), wait))) {
+    if (request.stream().allMatch(accepted -> hasElapsed(accepted.at(), delay))) {
       changes().archive(ArchivedJobOrOperation.of(state(), job));
       request.ifPresent(accepted -> changes().remove(accepted.key()));
     }
   }
 
-  private void expire() {
-    expired().forEach(changes()::remove);
+  private void removeExpired() {
+    expiredKeys().forEach(changes()::remove);
   }
 
   /**
    * Whether there may be a backlog: more expired records than one call of {@link #expiries} can
    * clean up.
    */
-  boolean isBehind(Predicate<String> isSkipped) {
-    return expired().size() == EnginePolicy.EXPIRED_AT_ONCE
-        || new RosStackDecider(context).expiries(isSkipped).size() == EnginePolicy.STACKS_AT_ONCE;
+  boolean hasBacklog(Predicate<String> isSkipped) {
+    return expiredKeys().size() == EnginePolicy.EXPIRY_BATCH_SIZE
+        || new RosStackDecider(context).expiryDecisions(isSkipped).size()
+            == EnginePolicy.STACK_BATCH_SIZE;
   }
 
-  private List<String> expired() {
+  private List<String> expiredKeys() {
     return Stream.concat(
             state().expiry().outcomesBefore(engineTime().minus(EnginePolicy.OUTCOME_RETENTION)),
             state().expiry().requestsBefore(engineTime().minus(EnginePolicy.REQUEST_RETENTION)))
-        .limit(EnginePolicy.EXPIRED_AT_ONCE)
+        .limit(EnginePolicy.EXPIRY_BATCH_SIZE)
         .toList();
   }
 }

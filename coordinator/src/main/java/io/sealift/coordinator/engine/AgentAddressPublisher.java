@@ -46,12 +46,13 @@ final class AgentAddressPublisher implements RecordHandler {
    * The interval between two checks for changed agent addresses. It is short, because a new agent
    * cannot fetch blocks until its address is known.
    */
-  static final Duration STEP = Duration.ofMillis(200);
+  static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
 
-  private static final Duration SILENCE = Duration.ofSeconds(AgentMessage.ADDRESS_SILENCE_SECONDS);
+  private static final Duration SILENCE_TIMEOUT =
+      Duration.ofSeconds(AgentMessage.ADDRESS_TIMEOUT_SECONDS);
 
   /** A peer gets all agents of a region in one record, so larger regions are broadcast. */
-  private static final int MOST_FOR_PEERS = 4;
+  private static final int MAX_AGENTS_FOR_PEERS = 4;
 
   /**
    * How long a broadcast outlasts the registration that has caused it. Otherwise a site could
@@ -72,18 +73,18 @@ final class AgentAddressPublisher implements RecordHandler {
   private final JsonMessageCodec<DirectiveMessage> codec =
       JsonMessageCodec.lenient(DirectiveMessage.class);
   private final Map<QualifiedAgentId, AgentAddress> published = new ConcurrentHashMap<>();
-  private final SiteTokenBucket budget = SiteTokenBucket.ofChanges();
+  private final SiteTokenBucket bucket = SiteTokenBucket.ofChanges();
   private final Sender sender;
 
   // The addresses that go only to peers. A region is missing while nothing is known about it.
-  private final Map<RegionId, List<AgentAddress>> forPeers = new HashMap<>();
+  private final Map<RegionId, List<AgentAddress>> peerAddresses = new HashMap<>();
   private final Map<RegionId, Instant> broadcastNeededAt = new HashMap<>();
-  private boolean hasNews;
+  private boolean hasChanges;
 
   // The agents that were seen alive since listensSince. The set may be incomplete, because some
   // registrations may not have been read yet.
   private final Set<QualifiedAgentId> seen = new HashSet<>();
-  private Optional<Instant> listensSince = Optional.empty();
+  private Optional<Instant> listeningSince = Optional.empty();
   private volatile boolean hasCaughtUp;
 
   AgentAddressPublisher(Sender sender) {
@@ -109,84 +110,85 @@ final class AgentAddressPublisher implements RecordHandler {
   }
 
   @Override
-  public void caughtUp() {
+  public void onCaughtUp() {
     hasCaughtUp = true;
   }
 
   @Override
-  public void recordsLost(String topic) {
+  public void onRecordsLost(String topic) {
     published.clear();
   }
 
   /**
    * Publishes the agent addresses that have changed since the last call.
    *
-   * @param isInCharge whether this coordinator owns the engine, and Kafka answers
+   * @param ownsEngine whether this coordinator owns the engine, and Kafka answers
    * @param now the current time, by the clock that {@code agents} uses
    */
   void step(
       AgentRegistry agents,
       Supplier<PeerPlan> planner,
-      PeerPublisher sites,
-      boolean isInCharge,
+      PeerPublisher publisher,
+      boolean ownsEngine,
       Instant now)
       throws InterruptedException {
-    if (!isInCharge || !hasCaughtUp) {
+    if (!ownsEngine || !hasCaughtUp) {
       seen.clear();
-      forPeers.clear();
-      sites.retain(Set.of(), now);
-      listensSince = Optional.empty();
+      peerAddresses.clear();
+      publisher.retain(Set.of(), now);
+      listeningSince = Optional.empty();
       return;
     }
-    listensSince = listensSince.or(() -> Optional.of(now));
-    boolean knowsAll = Duration.between(listensSince.get(), now).abs().compareTo(SILENCE) > 0;
+    listeningSince = listeningSince.or(() -> Optional.of(now));
+    boolean hasSeenAllAgents =
+        Duration.between(listeningSince.get(), now).abs().compareTo(SILENCE_TIMEOUT) > 0;
     Set<QualifiedAgentId> names = new HashSet<>(published.keySet());
-    agents.all().forEach(agent -> names.add(agent.name()));
+    agents.all().forEach(agent -> names.add(agent.qualifiedId()));
     seen.retainAll(names);
     PeerPlan plan = planner.get();
     Map<RegionId, Set<RegionId>> peers = plan.peers();
     Set<RegionId> readers = new HashSet<>();
     peers.forEach(
-        (region, others) -> {
+        (region, regionPeers) -> {
           List<AgentRegistered> running =
               agents.of(region).stream()
-                  .filter(heard -> !isSilent(heard, now))
+                  .filter(registration -> !isSilent(registration, now))
                   .map(AgentRegistry.LastRegistration::agent)
                   .toList();
           for (AgentRegistered agent : running) {
-            seen.add(agent.name());
+            seen.add(agent.qualifiedId());
             if (agent.readsPeers().orElse(false)) {
               readers.add(region);
             } else {
-              others.forEach(peer -> broadcastNeededAt.put(peer, now));
+              regionPeers.forEach(peer -> broadcastNeededAt.put(peer, now));
             }
           }
-          if (!updateForPeers(agents, region, knowsAll || !running.isEmpty(), now)) {
+          if (!updateForPeers(agents, region, hasSeenAllAgents || !running.isEmpty(), now)) {
             broadcastNeededAt.put(region, now);
           }
         });
     Set<RegionId> broadcast = broadcastRegions(plan, now);
-    forPeers.keySet().retainAll(peers.keySet());
-    sites.retain(readers, now);
+    peerAddresses.keySet().retainAll(peers.keySet());
+    publisher.retain(readers, now);
     for (RegionId region : readers) {
-      var list =
+      var peerList =
           new ViewMessage.PeerList(
               List.copyOf(plan.probed().getOrDefault(region, Set.of())),
-              List.copyOf(plan.used().getOrDefault(region, Set.of())),
+              List.copyOf(plan.recentSources().getOrDefault(region, Set.of())),
               peers.getOrDefault(region, Set.of()).stream()
                   .filter(peer -> !broadcast.contains(peer))
                   .toList());
-      sites.publish(region, list, forPeers, now);
+      publisher.publish(region, peerList, peerAddresses, now);
     }
     try {
       for (QualifiedAgentId name : names) {
-        if (knowsAll || seen.contains(name) || agents.isRemoved(name.region())) {
+        if (hasSeenAllAgents || seen.contains(name) || agents.isRemoved(name.region())) {
           publish(
               name,
               agents
                   .find(name)
                   .filter(any -> broadcast.contains(name.region()))
-                  .flatMap(heard -> address(heard, now)),
+                  .flatMap(registration -> address(registration, now)),
               now);
         }
       }
@@ -199,10 +201,10 @@ final class AgentAddressPublisher implements RecordHandler {
    * Whether an address for peers has changed since the last call. Call it on the thread of {@link
    * #step}.
    */
-  boolean takeNews() {
-    boolean had = hasNews;
-    hasNews = false;
-    return had;
+  boolean takeChanges() {
+    boolean hadChanges = hasChanges;
+    hasChanges = false;
+    return hadChanges;
   }
 
   /**
@@ -210,24 +212,29 @@ final class AgentAddressPublisher implements RecordHandler {
    */
   private boolean updateForPeers(
       AgentRegistry agents, RegionId region, boolean isKnown, Instant now) {
-    List<AgentRegistry.LastRegistration> all = agents.of(region);
-    List<AgentAddress> wanted =
-        all.stream()
-            .flatMap(heard -> address(heard, now).stream())
+    List<AgentRegistry.LastRegistration> registrations = agents.of(region);
+    List<AgentAddress> addresses =
+        registrations.stream()
+            .flatMap(registration -> address(registration, now).stream())
             .sorted(Comparator.comparing(address -> address.agent().agentId()))
             .toList();
     // If a store allows only one agent, a second agent looks for the first before it reads its
     // view.
-    if (wanted.size() > MOST_FOR_PEERS
-        || all.stream().anyMatch(it -> it.agent().storeStatus().singleAgentReason().isPresent())) {
+    if (addresses.size() > MAX_AGENTS_FOR_PEERS
+        || registrations.stream()
+            .anyMatch(
+                registration ->
+                    registration.agent().storeStatus().singleAgentReason().isPresent())) {
       return false;
     }
-    if ((isKnown || forPeers.containsKey(region)) && !wanted.equals(forPeers.get(region))) {
-      List<AgentAddress> before = forPeers.getOrDefault(region, List.of());
-      long bytes = wanted.stream().mapToLong(address -> codec.encode(address).length).sum();
-      boolean isPaid = budget.take("peers of " + region, bytes, now.toEpochMilli());
-      forPeers.put(region, isPaid ? wanted : wanted.stream().filter(before::contains).toList());
-      hasNews |= isPaid && !wanted.isEmpty();
+    if ((isKnown || peerAddresses.containsKey(region))
+        && !addresses.equals(peerAddresses.get(region))) {
+      List<AgentAddress> before = peerAddresses.getOrDefault(region, List.of());
+      long bytes = addresses.stream().mapToLong(address -> codec.encode(address).length).sum();
+      boolean isWithinRate = bucket.tryAcquire("peers of " + region, bytes, now.toEpochMilli());
+      peerAddresses.put(
+          region, isWithinRate ? addresses : addresses.stream().filter(before::contains).toList());
+      hasChanges |= isWithinRate && !addresses.isEmpty();
     }
     return true;
   }
@@ -241,28 +248,29 @@ final class AgentAddressPublisher implements RecordHandler {
     return regions;
   }
 
-  private static boolean isSilent(AgentRegistry.LastRegistration heard, Instant now) {
-    return !heard.isWithin(SILENCE, now) && !heard.isAlive(now);
+  private static boolean isSilent(AgentRegistry.LastRegistration registration, Instant now) {
+    return !registration.isWithin(SILENCE_TIMEOUT, now) && !registration.isAlive(now);
   }
 
-  private static Optional<AgentAddress> address(AgentRegistry.LastRegistration heard, Instant now) {
-    return heard.isWithin(TicketVerifier.MOST_VALIDITY, now)
-        ? Optional.of(new AgentAddress(stripped(heard.agent()), isSilent(heard, now)))
+  private static Optional<AgentAddress> address(
+      AgentRegistry.LastRegistration registration, Instant now) {
+    return registration.isWithin(TicketVerifier.MAX_VALIDITY, now)
+        ? Optional.of(new AgentAddress(stripped(registration.agent()), isSilent(registration, now)))
         : Optional.empty();
   }
 
   // Only new addresses are rate-limited. A removal must go out, as it can revoke a stolen key.
-  private void publish(QualifiedAgentId name, Optional<AgentAddress> wanted, Instant now)
+  private void publish(QualifiedAgentId name, Optional<AgentAddress> address, Instant now)
       throws IOException, InterruptedException {
-    @Nullable AgentAddress known = published.get(name);
-    if (wanted.isPresent() && !wanted.get().equals(known)) {
-      byte[] value = codec.encode(wanted.get());
-      if (budget.take("addresses of " + name.region(), value.length, now.toEpochMilli())) {
-        sender.send(wanted.get().key(), value);
-        published.put(name, wanted.get());
+    @Nullable AgentAddress publishedAddress = published.get(name);
+    if (address.isPresent() && !address.get().equals(publishedAddress)) {
+      byte[] value = codec.encode(address.get());
+      if (bucket.tryAcquire("addresses of " + name.region(), value.length, now.toEpochMilli())) {
+        sender.send(address.get().key(), value);
+        published.put(name, address.get());
       }
-    } else if (wanted.isEmpty() && known != null) {
-      sender.send(known.key(), null);
+    } else if (address.isEmpty() && publishedAddress != null) {
+      sender.send(publishedAddress.key(), null);
       published.remove(name);
     }
   }

@@ -20,7 +20,7 @@ final class ArchiveOffsetIndex {
   private final Map<String, Long> byId = new HashMap<>();
   private final NavigableSet<Long> offsets = new TreeSet<>();
   private final Set<String> ruleJobs = new LinkedHashSet<>();
-  private boolean hasForgotten;
+  private boolean hasEvicted;
 
   /** Adds a record. It replaces an older one, because a restore can archive a job again. */
   void put(String id, Long offset, boolean isRuleJob) {
@@ -32,7 +32,7 @@ final class ArchiveOffsetIndex {
     }
     if (ruleJobs.size() > MAX_RULE_JOBS) {
       remove(ruleJobs.iterator().next());
-      hasForgotten = true;
+      hasEvicted = true;
     }
   }
 
@@ -53,8 +53,8 @@ final class ArchiveOffsetIndex {
     return offsets.size();
   }
 
-  Optional<String> omission() {
-    return hasForgotten
+  Optional<String> truncationNotice() {
+    return hasEvicted
         ? Optional.of(
             "the archive shows only the newest " + MAX_RULE_JOBS + " successful jobs of rules")
         : Optional.empty();

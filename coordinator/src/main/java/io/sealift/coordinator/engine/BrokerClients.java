@@ -39,8 +39,8 @@ public record BrokerClients(KafkaSettings settings) implements KafkaClients {
   @Override
   public String topicId(String topic) throws InterruptedException {
     try (Admin admin = Admin.create(settings.admin(ADMIN_TIMEOUT))) {
-      var found = AdminFutures.await(admin.describeTopics(List.of(topic)).allTopicNames());
-      return found.values().iterator().next().topicId().toString();
+      var descriptions = AdminFutures.await(admin.describeTopics(List.of(topic)).allTopicNames());
+      return descriptions.values().iterator().next().topicId().toString();
     }
   }
 
@@ -57,8 +57,8 @@ public record BrokerClients(KafkaSettings settings) implements KafkaClients {
       while (AdminFutures.await(admin.describeConsumerGroups(List.of(group)).all())
           .values()
           .stream()
-          .anyMatch(found -> !found.members().isEmpty())) {
-        if (retries.isOver()) {
+          .anyMatch(description -> !description.members().isEmpty())) {
+        if (retries.isTimedOut()) {
           return false;
         }
         retries.pause();

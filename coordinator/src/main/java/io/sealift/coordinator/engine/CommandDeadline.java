@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandDeadline {
   private static final String HEADER = "sealift-deadline";
-  private static final Duration FRESH = Duration.ofSeconds(10);
+  private static final Duration MAX_ESTIMATE_AGE = Duration.ofSeconds(10);
 
   private record BrokerTime(long millis, long atNanos) {}
 
   private final Time clock;
 
-  private volatile @Nullable BrokerTime told;
+  private volatile @Nullable BrokerTime lastBrokerTime;
 
   CommandDeadline(Time clock) {
     this.clock = clock;
@@ -38,23 +38,23 @@ final class CommandDeadline {
    * Updates the estimate of the broker's clock from the timestamp of a record that was just
    * written.
    */
-  void updateBrokerTime(RecordMetadata at) {
-    told = new BrokerTime(at.timestamp(), clock.nanoTime());
+  void updateBrokerTime(RecordMetadata metadata) {
+    lastBrokerTime = new BrokerTime(metadata.timestamp(), clock.nanoTime());
   }
 
   /** Whether the estimate of the broker's clock is recent enough for {@link #put}. */
   boolean isKnown() {
-    @Nullable BrokerTime last = told;
-    return last != null && age(last).compareTo(FRESH) < 0;
+    @Nullable BrokerTime last = lastBrokerTime;
+    return last != null && age(last).compareTo(MAX_ESTIMATE_AGE) < 0;
   }
 
-  /** Adds a header that sets the command's deadline to {@code time} from now. */
-  void put(Headers headers, Duration time) {
-    @Nullable BrokerTime last = told;
+  /** Adds a header that sets the command's deadline to {@code timeout} from now. */
+  void put(Headers headers, Duration timeout) {
+    @Nullable BrokerTime last = lastBrokerTime;
     if (last == null) {
       throw new IllegalStateException("the broker's time is not known");
     }
-    long deadline = last.millis() + age(last).plus(time).toMillis();
+    long deadline = last.millis() + age(last).plus(timeout).toMillis();
     headers.add(HEADER, Long.toString(deadline).getBytes(US_ASCII));
   }
 

@@ -41,16 +41,16 @@ final class CopyRequestReader {
   private final JsonMessageCodec<CopyRequest> codec = JsonMessageCodec.of(CopyRequest.class);
   private final EngineDecider decider;
   private final CopyRequestAuthenticator authenticator;
-  private final CoordinatorAuditLogger audits;
-  private final List<Runnable> audited = new ArrayList<>();
+  private final CoordinatorAuditLogger auditLogger;
+  private final List<Runnable> pendingAudits = new ArrayList<>();
 
   CopyRequestReader(
       EngineDecider decider,
       CopyRequestAuthenticator authenticator,
-      CoordinatorAuditLogger audits) {
+      CoordinatorAuditLogger auditLogger) {
     this.decider = decider;
     this.authenticator = authenticator;
-    this.audits = audits;
+    this.auditLogger = auditLogger;
   }
 
   /**
@@ -71,18 +71,20 @@ final class CopyRequestReader {
       account = Optional.of(signer);
       audit.setCaller(signer.value(), role(changes.state(), signer));
       requireSize(value);
-      Optional<CancelRequest> cancel = PartiallyParsedRequest.cancelIn(value);
+      Optional<CancelRequest> cancel = PartiallyParsedRequest.parseCancel(value);
       if (cancel.isPresent()) {
         audit.addValue("cancel", cancel.get().cancel());
-        record(audit, decider.cancel(changes, signer, cancel.get(), sent(record, account), now));
+        queueAudit(
+            audit, decider.cancel(changes, signer, cancel.get(), positionOf(record, account), now));
       } else {
         CopyRequest request = codec.decode(value);
         audit.addResponse(request);
-        record(audit, decider.request(changes, signer, request, sent(record, account), now));
+        queueAudit(
+            audit, decider.request(changes, signer, request, positionOf(record, account), now));
       }
     } catch (MessageFormatException e) {
       if (account.isEmpty()) {
-        audit.deny();
+        audit.markAsDenied();
       }
       if (e instanceof CopyRequestAuthenticator.Denied denied) {
         account = Optional.of(denied.account());
@@ -92,7 +94,7 @@ final class CopyRequestReader {
               ? refused.refusal()
               : Refusal.of(RefusalReason.INVALID, "", String.valueOf(e.getMessage()));
       refuse(record, changes, account, refusal, now);
-      audited.add(() -> audit.refused(refusal));
+      pendingAudits.add(() -> audit.recordRefused(refusal));
       throw e;
     }
   }
@@ -100,12 +102,12 @@ final class CopyRequestReader {
   /**
    * Answers a request with an {@code INTERNAL} refusal, after deciding it has failed unexpectedly.
    */
-  void giveUp(
+  void refuseAfterFailure(
       ConsumerRecord<String, byte[]> record, BatchChanges changes, String reason, Instant now) {
     RequestAuditRecorder audit = audit(record, changes);
     Refusal refusal = Refusal.of(RefusalReason.INTERNAL, "", reason);
     refuse(record, changes, Optional.empty(), refusal, now);
-    audited.add(() -> audit.refused(refusal));
+    pendingAudits.add(() -> audit.recordRefused(refusal));
   }
 
   private void refuse(
@@ -120,10 +122,10 @@ final class CopyRequestReader {
     Optional<RequestToken> token =
         account.flatMap(signer -> PartiallyParsedRequest.of(record.value()).token());
     decider.refuse(
-        changes, new RefusedRequest(sent(record, account), account, token, refusal), now);
+        changes, new RefusedRequest(positionOf(record, account), account, token, refusal), now);
   }
 
-  private static RefusedRequest.RecordPosition sent(
+  private static RefusedRequest.RecordPosition positionOf(
       ConsumerRecord<String, byte[]> record, Optional<AccountId> signer) {
     return new RefusedRequest.RecordPosition(
         record.partition(),
@@ -134,23 +136,23 @@ final class CopyRequestReader {
 
   private RequestAuditRecorder audit(ConsumerRecord<String, byte[]> record, BatchChanges changes) {
     RequestAuditRecorder audit =
-        audits
-            .begin("kafka:" + record.topic(), RecordKeyDecoder.place(record), Optional.empty())
+        auditLogger
+            .begin("kafka:" + record.topic(), RecordKeyDecoder.position(record), Optional.empty())
             .markAsChange();
     changes.cause().ifPresent(audit::setTrace);
     return audit;
   }
 
   private static String role(ClusterState state, AccountId account) {
-    return state.account(account).map(known -> known.role().name()).orElse("");
+    return state.account(account).map(stored -> stored.role().name()).orElse("");
   }
 
-  private void record(RequestAuditRecorder audit, KafkaRequestResult verdict) {
-    if (verdict instanceof KafkaRequestResult.Refused refused) {
-      audited.add(() -> audit.refused(refused.refusal()));
+  private void queueAudit(RequestAuditRecorder audit, KafkaRequestResult result) {
+    if (result instanceof KafkaRequestResult.Refused refused) {
+      pendingAudits.add(() -> audit.recordRefused(refused.refusal()));
     } else {
-      audit.addResponse(((KafkaRequestResult.Accepted) verdict).job());
-      audited.add(audit::accepted);
+      audit.addResponse(((KafkaRequestResult.Accepted) result).job());
+      pendingAudits.add(audit::recordAccepted);
     }
   }
 
@@ -186,15 +188,15 @@ final class CopyRequestReader {
 
   /** Writes the requests of the batch to the audit log, after the journal has stored the batch. */
   void audit() {
-    audited.forEach(Runnable::run);
-    audited.clear();
+    pendingAudits.forEach(Runnable::run);
+    pendingAudits.clear();
   }
 
   /**
    * Discards the audit records collected for the current batch of requests. Called when the batch
    * is rolled back instead of being written to the journal.
    */
-  void forget() {
-    audited.clear();
+  void discardAudits() {
+    pendingAudits.clear();
   }
 }

@@ -28,62 +28,65 @@ final class DeadLetterFactory {
   private DeadLetterFactory() {}
 
   static ProducerRecord<String, byte[]> of(ConsumerRecord<String, byte[]> record, String reason) {
-    Map<String, Object> ours = new LinkedHashMap<>();
-    ours.put("sealift-reason", TextSanitizer.of(reason));
-    ours.put("sealift-topic", record.topic());
-    ours.put("sealift-partition", record.partition());
-    ours.put("sealift-offset", record.offset());
+    Map<String, Object> ownHeaders = new LinkedHashMap<>();
+    ownHeaders.put("sealift-reason", TextSanitizer.of(reason));
+    ownHeaders.put("sealift-topic", record.topic());
+    ownHeaders.put("sealift-partition", record.partition());
+    ownHeaders.put("sealift-offset", record.offset());
     byte @Nullable [] key = RecordKeyDecoder.bytes(record).orElse(null);
     if (key != null) {
-      ours.put("sealift-key-bytes", key.length);
+      ownHeaders.put("sealift-key-bytes", key.length);
     }
     byte @Nullable [] value = record.value();
     if (value != null) {
-      ours.put("sealift-value-bytes", value.length);
-      ours.put("sealift-value-sha256", Hashes.sha256Hex(value));
+      ownHeaders.put("sealift-value-bytes", value.length);
+      ownHeaders.put("sealift-value-sha256", Hashes.sha256Hex(value));
     }
-    ours.put("sealift-headers-bytes", bytes(record.headers()));
-    ProducerRecord<String, byte[]> letter =
+    ownHeaders.put("sealift-headers-bytes", sizeOf(record.headers()));
+    ProducerRecord<String, byte[]> deadLetter =
         new ProducerRecord<>(
             Topics.DEAD_LETTERS,
-            key == null ? null : new String(cut(key, MAX_KEY_BYTES), UTF_8),
-            value == null ? null : cut(value, MAX_VALUE_BYTES));
-    keep(record.headers(), ours, letter);
-    ours.forEach((name, text) -> letter.headers().add(name, text.toString().getBytes(UTF_8)));
-    return letter;
+            key == null ? null : new String(truncate(key, MAX_KEY_BYTES), UTF_8),
+            value == null ? null : truncate(value, MAX_VALUE_BYTES));
+    copyHeaders(record.headers(), ownHeaders, deadLetter);
+    ownHeaders.forEach(
+        (name, text) -> deadLetter.headers().add(name, text.toString().getBytes(UTF_8)));
+    return deadLetter;
   }
 
   /**
-   * Copies the failed record's headers to the dead letter, except those named in {@code ours}, the
-   * dead letter's own headers. A header that does not fit is dropped, not truncated, because a
-   * partial signature is useless.
+   * Copies the failed record's headers to the dead letter, except those named in {@code
+   * ownHeaders}, the dead letter's own headers. A header that does not fit is dropped, not
+   * truncated, because a partial signature is useless.
    */
-  private static void keep(
-      Iterable<Header> headers, Map<String, Object> ours, ProducerRecord<String, byte[]> letter) {
-    int room = MAX_HEADERS_BYTES;
+  private static void copyHeaders(
+      Iterable<Header> headers,
+      Map<String, Object> ownHeaders,
+      ProducerRecord<String, byte[]> deadLetter) {
+    int remainingBytes = MAX_HEADERS_BYTES;
     for (Header header : headers) {
-      int size = bytes(header) + HEADER_FRAME_BYTES;
-      if (size <= room && !ours.containsKey(header.key())) {
-        letter.headers().add(header);
-        room -= size;
+      int size = sizeOf(header) + HEADER_FRAME_BYTES;
+      if (size <= remainingBytes && !ownHeaders.containsKey(header.key())) {
+        deadLetter.headers().add(header);
+        remainingBytes -= size;
       }
     }
   }
 
-  private static long bytes(Iterable<Header> headers) {
+  private static long sizeOf(Iterable<Header> headers) {
     long sum = 0;
     for (Header header : headers) {
-      sum += bytes(header);
+      sum += sizeOf(header);
     }
     return sum;
   }
 
-  private static int bytes(Header header) {
+  private static int sizeOf(Header header) {
     byte @Nullable [] value = header.value();
     return header.key().getBytes(UTF_8).length + (value == null ? 0 : value.length);
   }
 
-  private static byte[] cut(byte[] bytes, int most) {
-    return bytes.length <= most ? bytes : Arrays.copyOf(bytes, most);
+  private static byte[] truncate(byte[] bytes, int max) {
+    return bytes.length <= max ? bytes : Arrays.copyOf(bytes, max);
   }
 }

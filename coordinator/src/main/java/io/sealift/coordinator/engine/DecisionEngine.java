@@ -46,32 +46,32 @@ import org.slf4j.LoggerFactory;
  */
 public final class DecisionEngine implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(DecisionEngine.class);
-  private static final Duration POLL = Duration.ofMillis(100);
-  private static final String PART = "engine";
-  private static final long PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
-  private static final Duration FAREWELL = Duration.ofSeconds(2);
-  private static final long CALM_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
+  private static final String HEALTH_COMPONENT = "engine";
+  private static final long PAUSE_THRESHOLD_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
+  private static final long STABLE_AFTER_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final KafkaClients kafka;
   private final Member member;
   private final Supplier<EngineDecider> deciders;
   private final List<Region> knownRegions;
   private final CopyRequestAuthenticator authenticator;
-  private final OutboxMessageFactory effects;
+  private final OutboxMessageFactory outbox;
   private final RoleRuntime runtime;
   private final EngineMetrics metrics;
-  private final StalledFetchDetector fetches = new StalledFetchDetector();
-  private final JournalFollower followed;
-  private final JournalHighWaterMark mark;
+  private final StalledFetchDetector fetchDetector = new StalledFetchDetector();
+  private final JournalFollower follower;
+  private final JournalHighWaterMark highWaterMark;
   private final KafkaHealth health;
-  private final CoordinatorAuditLogger audits;
-  private final Queue<String> recreated = new ConcurrentLinkedQueue<>();
+  private final CoordinatorAuditLogger auditLogger;
+  private final Queue<String> recreatedTopics = new ConcurrentLinkedQueue<>();
   private final Worker thread;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final CountDownLatch closing = new CountDownLatch(1);
-  private volatile @Nullable Consumer<String, byte[]> polling;
+  private volatile @Nullable Consumer<String, byte[]> activeConsumer;
   private volatile boolean owner;
-  private volatile long turnedAtNanos;
+  private volatile long lastIterationNanos;
   private volatile @Nullable String failure;
 
   private DecisionEngine(
@@ -79,19 +79,19 @@ public final class DecisionEngine implements AutoCloseable {
       Member member,
       Supplier<EngineDecider> deciders,
       CopyRequestAuthenticator authenticator,
-      OutboxMessageFactory effects,
+      OutboxMessageFactory outbox,
       EngineEnvironment environment) {
     this.kafka = kafka;
     this.member = member;
     this.deciders = deciders;
     this.knownRegions = deciders.get().policy().knownRegions();
     this.authenticator = authenticator;
-    this.effects = effects;
+    this.outbox = outbox;
     this.runtime = environment.runtime();
-    this.followed = environment.journal();
-    this.mark = environment.mark();
+    this.follower = environment.journal();
+    this.highWaterMark = environment.highWaterMark();
     this.health = environment.health();
-    this.audits = environment.audits();
+    this.auditLogger = environment.auditLogger();
     MeterRegistry meters = environment.meters();
     this.metrics = new EngineMetrics(meters);
     meters.gauge(MetricNames.ENGINE_OWNER, this, engine -> engine.owner ? 1 : 0);
@@ -112,11 +112,11 @@ public final class DecisionEngine implements AutoCloseable {
       Member member,
       Supplier<EngineDecider> deciders,
       CopyRequestAuthenticator authenticator,
-      OutboxMessageFactory effects,
+      OutboxMessageFactory outbox,
       EngineEnvironment environment) {
     DecisionEngine engine =
-        new DecisionEngine(kafka, member, deciders, authenticator, effects, environment);
-    engine.thread.once(engine::runUntilStopped);
+        new DecisionEngine(kafka, member, deciders, authenticator, outbox, environment);
+    engine.thread.execute(engine::runUntilStopped);
     return engine;
   }
 
@@ -135,7 +135,7 @@ public final class DecisionEngine implements AutoCloseable {
 
   /** Returns a message if this coordinator owns the engine and a single step has taken too long. */
   public Optional<String> stallReason() {
-    long seconds = Duration.ofNanos(runtime.nanoTime() - turnedAtNanos).toSeconds();
+    long seconds = Duration.ofNanos(runtime.nanoTime() - lastIterationNanos).toSeconds();
     return owner && seconds > KafkaCommandSender.TIMEOUT.toSeconds()
         ? Optional.of("the engine has decided nothing for %d s".formatted(seconds))
         : Optional.empty();
@@ -145,12 +145,12 @@ public final class DecisionEngine implements AutoCloseable {
    * Handles a topic that was deleted and recreated. An input topic is read from its start. For the
    * directives topic, all directives are published again.
    */
-  public void recreated(String topic) {
-    recreated.add(topic);
+  public void onTopicRecreated(String topic) {
+    recreatedTopics.add(topic);
   }
 
   private InputTopics topics() {
-    return new InputTopics(followed.regionsWith(knownRegions));
+    return new InputTopics(follower.regionsWith(knownRegions));
   }
 
   private boolean isClosing() {
@@ -161,10 +161,10 @@ public final class DecisionEngine implements AutoCloseable {
   private void run() {
     while (!isClosing() && failure == null) {
       try (Consumer<String, byte[]> consumer =
-              kafka.consumer(topics().consumer(kafka.settings(), member));
-          ConsumerClockStepGuard waits = new ConsumerClockStepGuard(consumer::wakeup)) {
-        polling = consumer;
-        new ConsumerSession(consumer, waits).run();
+              kafka.consumer(topics().consumerProperties(kafka.settings(), member));
+          ConsumerClockStepGuard clockGuard = new ConsumerClockStepGuard(consumer::wakeup)) {
+        activeConsumer = consumer;
+        new ConsumerSession(consumer, clockGuard).run();
       } catch (FencedInstanceIdException e) {
         fail(
             "coordinator.id: another coordinator runs as %s; give each coordinator its own id"
@@ -174,11 +174,11 @@ public final class DecisionEngine implements AutoCloseable {
       } catch (WakeupException e) {
         LOGGER.atDebug().log("engine woken to stop or restart");
       } catch (RuntimeException | JournalAccessLostException e) {
-        lost(e);
-        pause();
+        reportEngineLost(e);
+        backOff();
       } finally {
         owner = false;
-        polling = null;
+        activeConsumer = null;
       }
     }
   }
@@ -195,7 +195,7 @@ public final class DecisionEngine implements AutoCloseable {
     }
   }
 
-  private void lost(Exception problem) {
+  private void reportEngineLost(Exception problem) {
     String reason = describe(problem);
     if (problem instanceof KafkaException || problem instanceof JournalAccessLostException) {
       LOGGER.atWarn().addKeyValue("reason", reason).log("engine lost, back on standby");
@@ -207,7 +207,7 @@ public final class DecisionEngine implements AutoCloseable {
     }
     // Report a health problem, unless the cause is a normal takeover by another coordinator.
     if (!(problem.getCause() instanceof ProducerFencedException)) {
-      health.reportLasting(PART, reason);
+      health.reportPersistent(HEALTH_COMPONENT, reason);
     }
   }
 
@@ -221,9 +221,9 @@ public final class DecisionEngine implements AutoCloseable {
     return problem.getMessage() + ": " + cause;
   }
 
-  private void pause() {
+  private void backOff() {
     try {
-      if (runtime.await(closing::await, Backoff.ENGINE.longest())) {
+      if (runtime.await(closing::await, Backoff.ENGINE.maxDelay())) {
         LOGGER.atDebug().log("engine stops");
       }
     } catch (InterruptedException e) {
@@ -234,7 +234,7 @@ public final class DecisionEngine implements AutoCloseable {
   @Override
   public void close() {
     closing.countDown();
-    @Nullable Consumer<String, byte[]> consumer = polling;
+    @Nullable Consumer<String, byte[]> consumer = activeConsumer;
     if (consumer != null) {
       consumer.wakeup();
     }
@@ -253,41 +253,42 @@ public final class DecisionEngine implements AutoCloseable {
    */
   private final class ConsumerSession implements ConsumerRebalanceListener {
     private final Consumer<String, byte[]> consumer;
-    private final ConsumerClockStepGuard waits;
-    private @Nullable EngineOwnerSession ownership;
+    private final ConsumerClockStepGuard clockGuard;
+    private @Nullable EngineOwnerSession ownerSession;
     private boolean assigned;
     private long regionChanges = -1;
     // Whether a backlog of old records may be waiting, as after a pause of this process.
-    private boolean behind;
+    private boolean mayHaveBacklog;
     private long claimedAtNanos;
     private long polledAtNanos = runtime.nanoTime();
 
-    ConsumerSession(Consumer<String, byte[]> consumer, ConsumerClockStepGuard waits) {
+    ConsumerSession(Consumer<String, byte[]> consumer, ConsumerClockStepGuard clockGuard) {
       this.consumer = consumer;
-      this.waits = waits;
+      this.clockGuard = clockGuard;
     }
 
     void run() throws JournalAccessLostException {
       try {
-        while (!isClosing() && followsRegions()) {
-          turnedAtNanos = runtime.nanoTime();
-          beginAnew();
-          behind |= runtime.nanoTime() - polledAtNanos > PAUSE_NANOS;
-          ConsumerRecords<String, byte[]> records = waits.poll(() -> fetches.poll(consumer, POLL));
+        while (!isClosing() && updateSubscription()) {
+          lastIterationNanos = runtime.nanoTime();
+          handleRecreatedTopics();
+          mayHaveBacklog |= runtime.nanoTime() - polledAtNanos > PAUSE_THRESHOLD_NANOS;
+          ConsumerRecords<String, byte[]> records =
+              clockGuard.poll(() -> fetchDetector.poll(consumer, POLL_TIMEOUT));
           polledAtNanos = runtime.nanoTime();
-          @Nullable EngineOwnerSession held = ownership;
-          if (assigned && held == null) {
+          @Nullable EngineOwnerSession session = ownerSession;
+          if (assigned && session == null) {
             claim();
-          } else if (held != null) {
-            if (behind) {
-              held.readFrom(Map.of(), consumer.endOffsets(consumer.assignment()));
-              behind = false;
+          } else if (session != null) {
+            if (mayHaveBacklog) {
+              session.readFrom(Map.of(), consumer.endOffsets(consumer.assignment()));
+              mayHaveBacklog = false;
             }
-            boolean decided = held.step(records, !health.isUnreachable());
+            boolean decided = session.step(records, !health.isUnreachable());
             // Clear the health problem only once the engine has made a decision or run for a while.
             // A successful claim is not enough, because claims also succeed in a crash loop.
-            if (decided || runtime.nanoTime() - claimedAtNanos > CALM_NANOS) {
-              health.resolved(PART);
+            if (decided || runtime.nanoTime() - claimedAtNanos > STABLE_AFTER_NANOS) {
+              health.markResolved(HEALTH_COMPONENT);
             }
           }
         }
@@ -296,29 +297,30 @@ public final class DecisionEngine implements AutoCloseable {
         // Leaves the group, so that the standbys need not wait for the session timeout.
         consumer.close(
             CloseOptions.groupMembershipOperation(GroupMembershipOperation.LEAVE_GROUP)
-                .withTimeout(FAREWELL));
+                .withTimeout(SHUTDOWN_TIMEOUT));
       }
     }
 
     private void claim() throws JournalAccessLostException {
       EngineDecider decider = deciders.get();
-      KafkaJournal journal = new KafkaJournal(kafka, followed, mark, runtime);
-      EngineOwnerSession held =
+      KafkaJournal journal = new KafkaJournal(kafka, follower, highWaterMark, runtime);
+      EngineOwnerSession session =
           new EngineOwnerSession(
               journal,
               decider,
-              new InputRecordProcessor(decider, authenticator, audits, journal::time, metrics),
-              effects,
+              new InputRecordProcessor(
+                  decider, authenticator, auditLogger, journal::brokerTime, metrics),
+              outbox,
               metrics,
               runtime);
-      ownership = held;
-      EngineGeneration generation = held.claim(member.coordinatorId());
+      ownerSession = session;
+      EngineGeneration generation = session.claim(member.coordinatorId());
       // Read the offsets after claiming the engine: until then, the old owner can still commit.
-      held.readFrom(
-          new InputOffsets(kafka.settings()).settle(consumer),
+      session.readFrom(
+          new InputOffsets(kafka.settings()).seekToCommitted(consumer),
           consumer.endOffsets(consumer.assignment()));
       consumer.resume(consumer.assignment());
-      behind = false;
+      mayHaveBacklog = false;
       owner = true;
       claimedAtNanos = runtime.nanoTime();
       LOGGER
@@ -331,9 +333,9 @@ public final class DecisionEngine implements AutoCloseable {
     // Subscribes to the topics of new regions. Returns false to end the session if a region was
     // removed: the Kafka producer caches the ids of the deleted topics, and could not commit
     // offsets if a region of the same name were added again.
-    private boolean followsRegions() {
-      if (regionChanges != followed.regionChanges()) {
-        regionChanges = followed.regionChanges();
+    private boolean updateSubscription() {
+      if (regionChanges != follower.regionChanges()) {
+        regionChanges = follower.regionChanges();
         List<String> names = topics().names();
         if (!names.containsAll(consumer.subscription())) {
           return false;
@@ -345,23 +347,25 @@ public final class DecisionEngine implements AutoCloseable {
       return true;
     }
 
-    private void beginAnew() throws JournalAccessLostException {
-      for (@Nullable String topic = recreated.poll(); topic != null; topic = recreated.poll()) {
+    private void handleRecreatedTopics() throws JournalAccessLostException {
+      for (@Nullable String topic = recreatedTopics.poll();
+          topic != null;
+          topic = recreatedTopics.poll()) {
         TopicPartition input = new TopicPartition(topic, 0);
         if (consumer.assignment().contains(input)) {
           consumer.seekToBeginning(List.of(input));
         }
-        if (ownership != null) {
-          ownership.recreated(input);
+        if (ownerSession != null) {
+          ownerSession.onTopicRecreated(input);
         }
       }
     }
 
     private void stepDown() {
       owner = false;
-      if (ownership != null) {
-        ownership.close();
-        ownership = null;
+      if (ownerSession != null) {
+        ownerSession.close();
+        ownerSession = null;
         LOGGER.atInfo().addKeyValue("coordinatorId", member.coordinatorId()).log("engine released");
       }
     }
@@ -371,14 +375,14 @@ public final class DecisionEngine implements AutoCloseable {
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
       assigned = consumer.assignment().contains(InputTopics.OWNERSHIP);
-      behind |= !partitions.isEmpty();
-      if (ownership == null) {
+      mayHaveBacklog |= !partitions.isEmpty();
+      if (ownerSession == null) {
         // Fetch nothing until the engine is claimed: the old owner may still process these records,
         // and a pending fetch would delay the claim, because brokers answer requests in order.
         consumer.pause(partitions);
       }
       if (!assigned) {
-        health.resolved(PART); // Another coordinator is the owner.
+        health.markResolved(HEALTH_COMPONENT); // Another coordinator is the owner.
       }
     }
 
@@ -387,8 +391,8 @@ public final class DecisionEngine implements AutoCloseable {
       if (partitions.contains(InputTopics.OWNERSHIP)) {
         assigned = false;
         stepDown();
-      } else if (ownership != null) {
-        ownership.lost(partitions);
+      } else if (ownerSession != null) {
+        ownerSession.onPartitionsLost(partitions);
       }
     }
 

@@ -14,6 +14,6 @@ public record EngineEnvironment(
     RoleRuntime runtime,
     MeterRegistry meters,
     JournalFollower journal,
-    JournalHighWaterMark mark,
+    JournalHighWaterMark highWaterMark,
     KafkaHealth health,
-    CoordinatorAuditLogger audits) {}
+    CoordinatorAuditLogger auditLogger) {}

@@ -27,18 +27,18 @@ final class EngineMetrics {
     this.decisionLatency = meters.timer(MetricNames.DECISION_LATENCY);
     this.journalRecords = meters.counter(MetricNames.JOURNAL_RECORDS);
     this.fencedResults = meters.counter(MetricNames.FENCED_RESULTS);
-    List.of(RepeatReason.values()).forEach(this::repeats);
+    List.of(RepeatReason.values()).forEach(this::repeatCounter);
     this.setAside = meters.counter(MetricNames.SET_ASIDE);
   }
 
   /** Updates the metrics for a batch of changes, after the journal has stored the batch. */
-  void decided(BatchChanges changes, Duration latency) {
+  void recordBatch(BatchChanges changes, Duration latency) {
     journalRecords.increment(changes.records().size());
     fencedResults.increment(changes.fencedResults());
-    changes.repeats().forEach(reason -> repeats(reason).increment());
-    changes.targetTransitions().forEach(this::moved);
+    changes.repeats().forEach(reason -> repeatCounter(reason).increment());
+    changes.targetTransitions().forEach(this::recordTransition);
     for (JobEventMessage event : changes.events()) {
-      if (event.type().equals(JobEventMessage.DAMAGE)) {
+      if (event.type().equals(JobEventMessage.DAMAGE_TYPE)) {
         meters
             .counter(MetricNames.DAMAGE_FOUND, "region", String.valueOf(event.data().get("region")))
             .increment();
@@ -47,28 +47,28 @@ final class EngineMetrics {
     decisionLatency.record(latency);
   }
 
-  private Counter repeats(RepeatReason reason) {
+  private Counter repeatCounter(RepeatReason reason) {
     return meters.counter(
         MetricNames.REDISPATCHES, "reason", reason.name().toLowerCase(Locale.ROOT));
   }
 
-  void setAside() {
+  void countSetAside() {
     setAside.increment();
   }
 
-  private void moved(TargetTransition move) {
-    TargetState from = move.before().state();
-    TargetState to = move.after().state();
-    String region = move.after().region().value();
+  private void recordTransition(TargetTransition transition) {
+    TargetState from = transition.before().state();
+    TargetState to = transition.after().state();
+    String region = transition.after().region().value();
     if (from instanceof TargetState.Waiting && to.isRunning()) {
       meters
           .timer(MetricNames.QUEUE_WAIT, "region", region)
           .record(Duration.between(from.since(), to.since()));
     }
-    if (!from.isEnd() && to.isEnd()) {
+    if (!from.isTerminal() && to.isTerminal()) {
       meters
           .timer(TargetMetricNames.DURATION, "region", region, "outcome", to.word())
-          .record(Duration.between(move.after().createdAt(), to.since()));
+          .record(Duration.between(transition.after().createdAt(), to.since()));
     }
   }
 }

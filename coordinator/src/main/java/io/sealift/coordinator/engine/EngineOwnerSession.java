@@ -43,86 +43,86 @@ final class EngineOwnerSession implements AutoCloseable {
   private static final Duration OFFSET_INTERVAL = Duration.ofSeconds(5);
   // After a takeover, the directives of at most this many jobs are resent in each batch, so that
   // resending does not delay the first decisions.
-  private static final int MOST_DIRECTED = 500;
+  private static final int MAX_DIRECTIVE_RESENDS = 500;
   // How long a failed decision is skipped, so that it does not fail again in every step.
-  private static final Duration REST = Duration.ofMinutes(1);
+  private static final Duration FAILURE_COOLDOWN = Duration.ofMinutes(1);
 
   private final Journal journal;
   private final EngineDecider decider;
   private final InputRecordProcessor inputs;
-  private final OutboxMessageFactory effects;
+  private final OutboxMessageFactory outbox;
   private final EngineMetrics metrics;
   private final Time clock;
-  private final Map<TopicPartition, OffsetAndMetadata> decided = new HashMap<>();
-  private final Map<String, Long> resting = new HashMap<>();
-  private final Queue<CopyJobId> undirected = new ArrayDeque<>();
-  private @Nullable ClaimResult claimed;
-  private @Nullable EngineClock time;
+  private final Map<TopicPartition, OffsetAndMetadata> decidedOffsets = new HashMap<>();
+  private final Map<String, Long> failedAtNanos = new HashMap<>();
+  private final Queue<CopyJobId> jobsAwaitingDirectives = new ArrayDeque<>();
+  private @Nullable ClaimResult claimResult;
+  private @Nullable EngineClock engineClock;
   private long advancedAtNanos;
-  private long offsetsAtNanos;
+  private long offsetsCommittedAtNanos;
 
   EngineOwnerSession(
       Journal journal,
       EngineDecider decider,
       InputRecordProcessor inputs,
-      OutboxMessageFactory effects,
+      OutboxMessageFactory outbox,
       EngineMetrics metrics,
       Time clock) {
     this.journal = journal;
     this.decider = decider;
     this.inputs = inputs;
-    this.effects = effects;
+    this.outbox = outbox;
     this.metrics = metrics;
     this.clock = clock;
-    this.offsetsAtNanos = clock.nanoTime();
+    this.offsetsCommittedAtNanos = clock.nanoTime();
     this.advancedAtNanos = clock.nanoTime() - ADVANCE_INTERVAL.toNanos();
   }
 
   /** Takes over the journal. The next steps send the current directives to all agents. */
   EngineGeneration claim(String coordinatorId) throws JournalAccessLostException {
-    ClaimResult taken = journal.claim(coordinatorId);
-    claimed = taken;
-    taken.lock().lock();
+    ClaimResult result = journal.claim(coordinatorId);
+    claimResult = result;
+    result.lock().lock();
     try {
-      time = EngineClock.after(taken.state(), clock.instant(), clock.nanoTime());
-      direct(
+      engineClock = EngineClock.resume(result.state(), clock.instant(), clock.nanoTime());
+      republishDirectives(
           false,
           changes -> {
-            decider.startTerm(changes, taken.marked(), coordinatorId, clock.instant());
+            decider.startTerm(changes, result.highWaterPosition(), coordinatorId, clock.instant());
             decider.ownershipClaimed(changes, clock.instant());
-            effects.atClaim(changes);
-            effects.afterLoss(changes);
+            outbox.ensureAdministrator(changes);
+            outbox.renewAdministratorKeyAfterLoss(changes);
           });
     } finally {
-      taken.lock().unlock();
+      result.lock().unlock();
     }
-    return taken.generation();
+    return result.generation();
   }
 
   @FunctionalInterface
   private interface Work {
-    boolean on(BatchChanges changes) throws JournalAccessLostException;
+    boolean run(BatchChanges changes) throws JournalAccessLostException;
   }
 
   /**
    * Runs {@code work} on the cluster state under its lock, and rolls back any changes that were not
    * appended to the journal.
    *
-   * @param hears whether Kafka is reachable
+   * @param isKafkaReachable whether Kafka is reachable
    */
-  private boolean change(boolean hears, Work work) throws JournalAccessLostException {
-    ClaimResult held = Objects.requireNonNull(claimed);
-    held.lock().lock();
+  private boolean withBatch(boolean isKafkaReachable, Work work) throws JournalAccessLostException {
+    ClaimResult claim = Objects.requireNonNull(claimResult);
+    claim.lock().lock();
     try {
-      Instant now = Objects.requireNonNull(time).at(clock.nanoTime(), hears);
-      BatchChanges changes = new BatchChanges(held.state(), now);
+      Instant now = Objects.requireNonNull(engineClock).at(clock.nanoTime(), isKafkaReachable);
+      BatchChanges changes = new BatchChanges(claim.state(), now);
       try {
-        return work.on(changes);
+        return work.run(changes);
       } finally {
         changes.undo(BatchChanges.Savepoint.START);
       }
     } finally {
-      held.lock().unlock();
+      claim.lock().unlock();
     }
   }
 
@@ -130,50 +130,52 @@ final class EngineOwnerSession implements AutoCloseable {
    * Sets the offsets from which the input topics are read. The next batch commits them for the
    * consumer group.
    *
-   * @param ends the current end offsets of the input topics
+   * @param endOffsets the current end offsets of the input topics
    */
-  void readFrom(Map<TopicPartition, OffsetAndMetadata> positions, Map<TopicPartition, Long> ends) {
-    decided.putAll(positions);
-    inputs.readingFrom(ends);
+  void readFrom(
+      Map<TopicPartition, OffsetAndMetadata> positions, Map<TopicPartition, Long> endOffsets) {
+    decidedOffsets.putAll(positions);
+    inputs.readingFrom(endOffsets);
   }
 
-  void lost(Collection<TopicPartition> partitions) {
-    decided.keySet().removeAll(partitions);
+  void onPartitionsLost(Collection<TopicPartition> partitions) {
+    decidedOffsets.keySet().removeAll(partitions);
   }
 
   /**
    * Handles a topic that was deleted and recreated. An input topic is read from its start. For the
    * directives topic, all directives are published again.
    */
-  void recreated(TopicPartition partition) throws JournalAccessLostException {
-    decided.remove(partition);
+  void onTopicRecreated(TopicPartition partition) throws JournalAccessLostException {
+    decidedOffsets.remove(partition);
     if (partition.topic().equals(Topics.DIRECTIVES)) {
-      direct(true, changes -> {});
+      republishDirectives(true, changes -> {});
     }
   }
 
-  private void direct(boolean topicIsNew, Consumer<BatchChanges> first)
+  private void republishDirectives(boolean topicIsNew, Consumer<BatchChanges> prepare)
       throws JournalAccessLostException {
-    change(
+    withBatch(
         true,
         changes -> {
-          first.accept(changes);
+          prepare.accept(changes);
           try {
             journal.append(
                 changes.records(),
-                new Outbox(effects.messagesAtClaim(changes), List.of(), Map.of(), Instant.MAX));
+                new Outbox(outbox.messagesAtClaim(changes), List.of(), Map.of(), Instant.MAX));
           } catch (AppendRefusedException e) {
             throw new JournalAccessLostException("cannot publish the directives for agents", e);
           }
-          changes.appended();
-          undirected.clear();
+          changes.clear();
+          jobsAwaitingDirectives.clear();
           // Only after a loss can an agent hold a restriction that the journal does not know.
-          boolean all = topicIsNew || Restore.of(changes.state()).isPresent();
-          changes.state().work().openTargets().stream()
+          boolean resendsAll = topicIsNew || Restore.of(changes.state()).isPresent();
+          changes.state().openWork().openTargets().stream()
               .map(TargetCopy::jobId)
               .distinct()
-              .filter(job -> all || !JobDirectiveFactory.isUnrestricted(changes.state(), job))
-              .forEach(undirected::add);
+              .filter(
+                  job -> resendsAll || !JobDirectiveFactory.isUnrestricted(changes.state(), job))
+              .forEach(jobsAwaitingDirectives::add);
           return true;
         });
   }
@@ -181,47 +183,48 @@ final class EngineOwnerSession implements AutoCloseable {
   /**
    * Processes new input records, and runs the time-based decisions that are due.
    *
-   * @param hears whether Kafka is reachable; if not, the engine's clock stands still
+   * @param isKafkaReachable whether Kafka is reachable; if not, the engine's clock stands still
    * @return whether decisions about input records were appended to the journal
    */
-  boolean step(ConsumerRecords<String, byte[]> records, boolean hears)
+  boolean step(ConsumerRecords<String, byte[]> records, boolean isKafkaReachable)
       throws JournalAccessLostException {
-    long start = clock.nanoTime();
-    boolean due = start - advancedAtNanos > ADVANCE_INTERVAL.toNanos();
+    long startNanos = clock.nanoTime();
+    boolean due = startNanos - advancedAtNanos > ADVANCE_INTERVAL.toNanos();
     if (records.isEmpty() && !due) {
       return false;
     }
-    return change(
-        hears,
+    return withBatch(
+        isKafkaReachable,
         changes -> {
           Instant now = clock.instant();
-          if (hears) {
+          if (isKafkaReachable) {
             changes.putIfChanged(ClockReading.next(changes.state(), changes.time(), now));
           }
-          return decide(records, due, new Batch(changes, now, start));
+          return decide(records, due, new Batch(changes, now, startNanos));
         });
   }
 
   private boolean decide(ConsumerRecords<String, byte[]> records, boolean due, Batch batch)
       throws JournalAccessLostException {
     BatchChanges changes = batch.changes();
-    List<CopyJobId> directed = undirected.stream().limit(MOST_DIRECTED).toList();
-    directed.forEach(changes::sendDirectives);
+    List<CopyJobId> resentJobs =
+        jobsAwaitingDirectives.stream().limit(MAX_DIRECTIVE_RESENDS).toList();
+    resentJobs.forEach(changes::sendDirectives);
     for (ConsumerRecord<String, byte[]> record : records) {
       decide(inputs.decision(record, changes, batch.now()), changes);
-      read(record);
+      markDecided(record);
     }
     if (due || !changes.isEmpty()) {
-      due(changes, batch.now()).forEach(decision -> decide(decision, changes));
+      dueDecisions(changes, batch.now()).forEach(decision -> decide(decision, changes));
       // If this batch has changed anything, run the next one without a pause, because each batch
       // publishes only a limited number of tasks.
       boolean isDone = changes.isEmpty() && !decider.hasDueRegions();
-      advancedAtNanos = batch.start() - (isDone ? 0 : ADVANCE_INTERVAL.toNanos());
-      decide(effects.progress(changes, batch.now()), changes);
+      advancedAtNanos = batch.startNanos() - (isDone ? 0 : ADVANCE_INTERVAL.toNanos());
+      decide(outbox.progress(changes, batch.now()), changes);
     }
     try {
       boolean appended = append(batch);
-      directed.forEach(sent -> undirected.remove());
+      resentJobs.forEach(sent -> jobsAwaitingDirectives.remove());
       return appended && !records.isEmpty();
     } catch (AppendRefusedException e) {
       if (inputs.dropLate()) {
@@ -236,39 +239,39 @@ final class EngineOwnerSession implements AutoCloseable {
       for (TopicPartition input : records.partitions()) {
         records.records(input).stream()
             .findFirst()
-            .ifPresent(first -> decided.put(input, new OffsetAndMetadata(first.offset())));
+            .ifPresent(first -> decidedOffsets.put(input, new OffsetAndMetadata(first.offset())));
       }
-      oneByOne(records, batch);
+      decideIndividually(records, batch);
       return true;
     }
   }
 
   /** Decisions that are appended to the journal together. */
-  private record Batch(BatchChanges changes, Instant now, long start) {}
+  private record Batch(BatchChanges changes, Instant now, long startNanos) {}
 
-  private void read(ConsumerRecord<String, byte[]> record) {
-    decided.put(
+  private void markDecided(ConsumerRecord<String, byte[]> record) {
+    decidedOffsets.put(
         new TopicPartition(record.topic(), record.partition()),
         new OffsetAndMetadata(record.offset() + 1));
   }
 
-  private List<Decision> due(BatchChanges changes, Instant now) {
-    resting.values().removeIf(since -> clock.nanoTime() - since > REST.toNanos());
-    return decider.due(changes, now, resting::containsKey);
+  private List<Decision> dueDecisions(BatchChanges changes, Instant now) {
+    failedAtNanos.values().removeIf(since -> clock.nanoTime() - since > FAILURE_COOLDOWN.toNanos());
+    return decider.dueDecisions(changes, now, failedAtNanos::containsKey);
   }
 
-  private void oneByOne(ConsumerRecords<String, byte[]> records, Batch batch)
+  private void decideIndividually(ConsumerRecords<String, byte[]> records, Batch batch)
       throws JournalAccessLostException {
     for (ConsumerRecord<String, byte[]> record : records) {
-      read(record);
-      alone(inputs.decision(record, batch.changes(), batch.now()), batch);
+      markDecided(record);
+      decideAndAppend(inputs.decision(record, batch.changes(), batch.now()), batch);
     }
-    for (Decision decision : due(batch.changes(), batch.now())) {
-      alone(decision, batch);
+    for (Decision decision : dueDecisions(batch.changes(), batch.now())) {
+      decideAndAppend(decision, batch);
     }
   }
 
-  private void alone(Decision decision, Batch batch) throws JournalAccessLostException {
+  private void decideAndAppend(Decision decision, Batch batch) throws JournalAccessLostException {
     decide(decision, batch.changes());
     try {
       append(batch);
@@ -277,9 +280,9 @@ final class EngineOwnerSession implements AutoCloseable {
       setAside(decision, batch.changes(), "its result cannot be written", e);
       try {
         append(batch);
-      } catch (AppendRefusedException again) {
+      } catch (AppendRefusedException secondRefusal) {
         undo(batch.changes());
-        tell(decision, again, "cannot record that an input was set aside");
+        logFailure(decision, secondRefusal, "cannot record that an input was set aside");
       }
     }
   }
@@ -297,39 +300,40 @@ final class EngineOwnerSession implements AutoCloseable {
   // Catches every exception: a failover would not help, as the next owner would hit the same bug.
   @SuppressWarnings("checkstyle:IllegalCatch")
   private void decide(Decision decision, BatchChanges changes) {
-    BatchChanges.Savepoint before = changes.savepoint();
+    BatchChanges.Savepoint savepoint = changes.savepoint();
     try {
-      decision.work().run();
+      decision.action().run();
     } catch (RuntimeException | StackOverflowError defect) {
-      changes.undo(before);
+      changes.undo(savepoint);
       setAside(decision, changes, "internal error", defect);
     }
   }
 
   @SuppressWarnings("checkstyle:IllegalCatch") // A bug must not stop the engine.
   private void setAside(Decision decision, BatchChanges changes, String reason, Throwable cause) {
-    tell(decision, cause, "cannot be decided, set aside");
-    metrics.setAside();
-    resting.put(decision.subject(), clock.nanoTime());
-    BatchChanges.Savepoint before = changes.savepoint();
+    logFailure(decision, cause, "cannot be decided, set aside");
+    metrics.countSetAside();
+    failedAtNanos.put(decision.subject(), clock.nanoTime());
+    BatchChanges.Savepoint savepoint = changes.savepoint();
     try {
       decision
-          .otherwise()
+          .onFailure()
           .accept("%s; see %s in the coordinator's log".formatted(reason, decision.subject()));
     } catch (RuntimeException | StackOverflowError defect) {
-      changes.undo(before);
-      tell(decision, defect, "cannot record a failed decision");
+      changes.undo(savepoint);
+      logFailure(decision, defect, "cannot record a failed decision");
     }
   }
 
-  private static void tell(Decision decision, Throwable cause, String what) {
-    LOGGER.atError().addKeyValue("subject", decision.subject()).setCause(cause).log(what);
+  private static void logFailure(Decision decision, Throwable cause, String message) {
+    LOGGER.atError().addKeyValue("subject", decision.subject()).setCause(cause).log(message);
   }
 
   private boolean append(Batch batch) throws AppendRefusedException, JournalAccessLostException {
     BatchChanges changes = batch.changes();
     boolean offsetsDue =
-        !decided.isEmpty() && clock.nanoTime() - offsetsAtNanos > OFFSET_INTERVAL.toNanos();
+        !decidedOffsets.isEmpty()
+            && clock.nanoTime() - offsetsCommittedAtNanos > OFFSET_INTERVAL.toNanos();
     if (changes.isEmpty() && inputs.deadLetters().isEmpty() && !offsetsDue) {
       return false;
     }
@@ -337,20 +341,20 @@ final class EngineOwnerSession implements AutoCloseable {
       // An owner that was replaced during a stall takes its successor's decisions for lost ones.
       // Kafka must fence it before it replaces the administrator's key file, which has no undo.
       journal.append(Map.of(), KafkaJournal.ownershipProbe());
-      effects.afterLoss(changes);
+      outbox.renewAdministratorKeyAfterLoss(changes);
     }
     if (changes.records().keySet().stream().anyMatch(JournalRevision::affectsViews)) {
       changes.put(JournalRevision.of(changes.state()).next());
     }
     journal.append(changes.records(), outbox(batch));
     try {
-      decided.clear();
-      offsetsAtNanos = clock.nanoTime();
-      inputs.appended();
+      decidedOffsets.clear();
+      offsetsCommittedAtNanos = clock.nanoTime();
+      inputs.onAppended();
       JobEventLogger.write(changes);
-      metrics.decided(changes, Duration.ofNanos(clock.nanoTime() - batch.start()));
+      metrics.recordBatch(changes, Duration.ofNanos(clock.nanoTime() - batch.startNanos()));
     } finally {
-      changes.appended(); // Stored changes must never be undone.
+      changes.clear(); // Stored changes must never be undone.
     }
     return true;
   }
@@ -360,9 +364,9 @@ final class EngineOwnerSession implements AutoCloseable {
     BatchChanges changes = batch.changes();
     try {
       return new Outbox(
-          effects.messages(changes, decider, inputs.deadLetters()),
-          effects.tasks(changes),
-          decided,
+          outbox.messages(changes, decider, inputs.deadLetters()),
+          outbox.tasks(changes),
+          decidedOffsets,
           inputs.deadline());
     } catch (RuntimeException defect) {
       throw new AppendRefusedException("the messages of the batch cannot be written", defect);

@@ -27,10 +27,10 @@ final class ExpiredDirectiveFinder extends AgeAwareRecordHandler {
 
   private final String ownKey;
   private final Time clock;
-  private final Map<String, Long> keysHeardAt = new HashMap<>();
+  private final Map<String, Long> keyLastSeenAt = new HashMap<>();
   private final Map<String, Long> withdrawnAtNanos = new HashMap<>();
   private long ownAnnouncements;
-  private boolean hasNews;
+  private boolean hasNewDirective;
 
   ExpiredDirectiveFinder(String ownKey, Time clock) {
     super(clock);
@@ -41,41 +41,41 @@ final class ExpiredDirectiveFinder extends AgeAwareRecordHandler {
   @Override
   public synchronized void handle(ConsumerRecord<String, byte[]> record) {
     String key = String.valueOf(record.key());
-    hasNews |= !key.startsWith(TicketKey.KIND);
+    hasNewDirective |= !key.startsWith(TicketKey.KEY_PREFIX);
     if (record.value() == null) {
-      keysHeardAt.remove(key);
+      keyLastSeenAt.remove(key);
       withdrawnAtNanos.remove(key);
     } else if (key.equals(ownKey)) {
       ownAnnouncements++;
-    } else if (key.startsWith(TicketKey.KIND)) {
-      keysHeardAt.put(key, ownAnnouncements);
-    } else if (key.startsWith(RightWithdrawn.KIND)) {
+    } else if (key.startsWith(TicketKey.KEY_PREFIX)) {
+      keyLastSeenAt.put(key, ownAnnouncements);
+    } else if (key.startsWith(RightWithdrawn.KEY_PREFIX)) {
       withdrawnAtNanos.put(key, clock.nanoTime() - ageOf(record).toNanos());
     }
   }
 
   /** Whether a directive other than a ticket key has arrived since the last call. */
-  synchronized boolean takeNews() {
-    boolean had = hasNews;
-    hasNews = false;
-    return had;
+  synchronized boolean takeNewDirective() {
+    boolean hadNewDirective = hasNewDirective;
+    hasNewDirective = false;
+    return hadNewDirective;
   }
 
   synchronized List<String> find() {
-    long expired = clock.nanoTime() - TICKETS_EXPIRED_AFTER.toNanos();
-    List<String> found = new ArrayList<>();
-    keysHeardAt.forEach(
-        (key, heardAt) -> {
-          if (ownAnnouncements - heardAt >= TicketKey.MISSED_ANNOUNCEMENTS) {
-            found.add(key);
+    long cutoffNanos = clock.nanoTime() - TICKETS_EXPIRED_AFTER.toNanos();
+    List<String> expiredKeys = new ArrayList<>();
+    keyLastSeenAt.forEach(
+        (key, lastSeenAt) -> {
+          if (ownAnnouncements - lastSeenAt >= TicketKey.MISSED_ANNOUNCEMENTS) {
+            expiredKeys.add(key);
           }
         });
     withdrawnAtNanos.forEach(
         (key, at) -> {
-          if (at - expired < 0) {
-            found.add(key);
+          if (at - cutoffNanos < 0) {
+            expiredKeys.add(key);
           }
         });
-    return found;
+    return expiredKeys;
   }
 }

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 record InputOffsets(KafkaSettings settings) {
   private static final Logger LOGGER = LoggerFactory.getLogger(InputOffsets.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
-  private static final long ADMIN_SECONDS = 30;
+  private static final long ADMIN_TIMEOUT_SECONDS = 30;
 
   /**
    * Sets the consumer to the committed offsets of all its partitions. Call this only after all
@@ -41,7 +41,7 @@ record InputOffsets(KafkaSettings settings) {
    * @return normally an empty map. If Kafka did not return the committed offsets in time, the
    *     earlier offsets used instead, which the next batch must commit
    */
-  Map<TopicPartition, OffsetAndMetadata> settle(Consumer<String, byte[]> consumer) {
+  Map<TopicPartition, OffsetAndMetadata> seekToCommitted(Consumer<String, byte[]> consumer) {
     try {
       seek(consumer, consumer.committed(consumer.assignment(), TIMEOUT));
       return Map.of();
@@ -51,33 +51,33 @@ record InputOffsets(KafkaSettings settings) {
           .addKeyValue("reason", e.getMessage())
           .log("committed offsets are not available, reading inputs from earlier ones");
     }
-    seek(consumer, known());
-    Map<TopicPartition, OffsetAndMetadata> settled = new HashMap<>();
+    seek(consumer, unstableOffsets());
+    Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
     for (TopicPartition input : consumer.assignment()) {
-      settled.put(input, new OffsetAndMetadata(consumer.position(input, TIMEOUT)));
+      positions.put(input, new OffsetAndMetadata(consumer.position(input, TIMEOUT)));
     }
-    return settled;
+    return positions;
   }
 
   private static void seek(
       Consumer<String, byte[]> consumer, Map<TopicPartition, OffsetAndMetadata> committed) {
     for (TopicPartition input : consumer.assignment()) {
-      @Nullable OffsetAndMetadata at = committed.get(input);
-      if (at == null) {
+      @Nullable OffsetAndMetadata offset = committed.get(input);
+      if (offset == null) {
         consumer.seekToBeginning(List.of(input));
       } else {
-        consumer.seek(input, at.offset());
+        consumer.seek(input, offset.offset());
       }
     }
   }
 
-  private Map<TopicPartition, OffsetAndMetadata> known() {
+  private Map<TopicPartition, OffsetAndMetadata> unstableOffsets() {
     try (Admin admin = Admin.create(settings.admin())) {
       return admin
           .listConsumerGroupOffsets(
               Topics.ENGINE_GROUP, new ListConsumerGroupOffsetsOptions().requireStable(false))
           .partitionsToOffsetAndMetadata()
-          .get(ADMIN_SECONDS, TimeUnit.SECONDS);
+          .get(ADMIN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
       throw new KafkaException("cannot read the offsets of " + Topics.ENGINE_GROUP, e);
     } catch (InterruptedException e) {

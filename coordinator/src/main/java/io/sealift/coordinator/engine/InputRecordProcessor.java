@@ -53,42 +53,42 @@ final class InputRecordProcessor {
    * The codes with which an agent returns a task without having failed at it. The task is retried
    * without limit, so these reports must be rate-limited.
    */
-  private static final Set<FailureCode> HANDED_BACK =
+  private static final Set<FailureCode> RETURNED_TASK_CODES =
       Set.of(FailureCode.AGENT_STOPPING, FailureCode.PAUSED, FailureCode.CANCELLED);
 
-  private final RegionMessageDecoder<ReportMessage> reports =
+  private final RegionMessageDecoder<ReportMessage> reportDecoder =
       RegionMessageDecoder.of(ReportMessage.class);
-  private final RegionMessageDecoder<AgentMessage> agents =
+  private final RegionMessageDecoder<AgentMessage> agentDecoder =
       RegionMessageDecoder.of(AgentMessage.class);
-  private final SiteTokenBucket records = SiteTokenBucket.ofRecords();
-  private final SiteTokenBucket faults = SiteTokenBucket.ofFaults();
-  private final SiteTokenBucket unasked = SiteTokenBucket.ofChanges();
-  private final JsonMessageCodec<CommandMessage> commands =
-      JsonMessageCodec.whole(CommandMessage.class);
+  private final SiteTokenBucket recordBucket = SiteTokenBucket.ofRecords();
+  private final SiteTokenBucket faultBucket = SiteTokenBucket.ofFaults();
+  private final SiteTokenBucket unsolicitedBucket = SiteTokenBucket.ofChanges();
+  private final JsonMessageCodec<CommandMessage> commandCodec =
+      JsonMessageCodec.strictForPeers(CommandMessage.class);
 
   private final EngineDecider decider;
-  private final CopyRequestReader requests;
+  private final CopyRequestReader requestReader;
 
-  private final RecordAgeEstimator age;
+  private final RecordAgeEstimator ageEstimator;
   private final EngineMetrics metrics;
   private final List<ProducerRecord<String, byte[]>> deadLetters = new ArrayList<>();
   private final InstantSource brokerTime;
 
   // The deadline of each command in the batch, and the commands whose deadline has passed.
   private final Map<String, Instant> deadlines = new HashMap<>();
-  private final Set<String> late = new HashSet<>();
+  private final Set<String> lateCommands = new HashSet<>();
   private final TraceParentFactory traces = new TraceParentFactory();
 
   InputRecordProcessor(
       EngineDecider decider,
       CopyRequestAuthenticator authenticator,
-      CoordinatorAuditLogger audits,
+      CoordinatorAuditLogger auditLogger,
       InstantSource clock,
       EngineMetrics metrics) {
     this.decider = decider;
-    this.requests = new CopyRequestReader(decider, authenticator, audits);
+    this.requestReader = new CopyRequestReader(decider, authenticator, auditLogger);
     this.brokerTime = clock;
-    this.age = new RecordAgeEstimator(clock);
+    this.ageEstimator = new RecordAgeEstimator(clock);
     this.metrics = metrics;
   }
 
@@ -96,22 +96,23 @@ final class InputRecordProcessor {
    * Passes the input topics' current end offsets to the {@link RecordAgeEstimator}. Records before
    * these offsets can be old; later ones count as just written.
    */
-  void readingFrom(Map<TopicPartition, Long> ends) {
-    age.readingFrom(ends);
+  void readingFrom(Map<TopicPartition, Long> endOffsets) {
+    ageEstimator.recordEndOffsets(endOffsets);
   }
 
   Decision decision(ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now) {
     return new Decision(
-        RecordKeyDecoder.place(record),
-        () -> inItsTrace(record, changes, () -> decide(record, changes, now)),
-        reason -> inItsTrace(record, changes, () -> giveUp(record, changes, reason, now)));
+        RecordKeyDecoder.position(record),
+        () -> runInTrace(record, changes, () -> decide(record, changes, now)),
+        reason ->
+            runInTrace(record, changes, () -> refuseAfterFailure(record, changes, reason, now)));
   }
 
-  private void inItsTrace(
+  private void runInTrace(
       ConsumerRecord<String, byte[]> record, BatchChanges changes, Runnable work) {
     Optional<TraceParent> trace = trace(record);
     changes.causedBy(trace);
-    trace.ifPresentOrElse(its -> TraceScope.run(its, work), work);
+    trace.ifPresentOrElse(traceParent -> TraceScope.run(traceParent, work), work);
     changes.causedBy(Optional.empty());
   }
 
@@ -121,7 +122,7 @@ final class InputRecordProcessor {
     String header = TraceHeader.text(record.headers());
     return switch (record.topic()) {
       case Topics.COPY_REQUESTS -> Optional.of(traces.next(header));
-      case Topics.COMMANDS -> TraceParent.parse(header).or(() -> Optional.of(traces.begin()));
+      case Topics.COMMANDS -> TraceParent.parse(header).or(() -> Optional.of(traces.newTrace()));
       default -> TraceParent.parse(header);
     };
   }
@@ -130,11 +131,11 @@ final class InputRecordProcessor {
     try {
       switch (record.topic()) {
         case Topics.COMMANDS -> command(record, changes, now);
-        case Topics.COPY_REQUESTS -> requests.decide(record, changes, now);
-        default -> site(record, changes, now);
+        case Topics.COPY_REQUESTS -> requestReader.decide(record, changes, now);
+        default -> decideSiteRecord(record, changes, now);
       }
     } catch (MessageFormatException e) {
-      unreadable(record, String.valueOf(e.getMessage()));
+      deadLetterUnreadable(record, String.valueOf(e.getMessage()));
     }
   }
 
@@ -144,9 +145,9 @@ final class InputRecordProcessor {
       return; // A command sender wrote this empty record to learn the broker's time.
     }
     Instant deadline = CommandDeadline.of(record).orElse(Instant.MAX);
-    if (late.contains(RecordKeyDecoder.place(record))
+    if (lateCommands.contains(RecordKeyDecoder.position(record))
         || deadline.isBefore(Instant.ofEpochMilli(record.timestamp()))
-        || age.of(record).compareTo(KafkaCommandSender.TIMEOUT) > 0) {
+        || ageEstimator.ageOf(record).compareTo(KafkaCommandSender.TIMEOUT) > 0) {
       // The sender has already told its client that the command was not decided, so it must not be
       // decided now.
       LOGGER
@@ -157,7 +158,7 @@ final class InputRecordProcessor {
           .log("command arrived too late, ignored");
       return;
     }
-    deadlines.put(RecordKeyDecoder.place(record), deadline);
+    deadlines.put(RecordKeyDecoder.position(record), deadline);
     try {
       decider.command(changes, command(record), now);
     } catch (MessageFormatException e) {
@@ -177,11 +178,13 @@ final class InputRecordProcessor {
    */
   boolean dropLate() {
     Instant now = brokerTime.instant();
-    return late.addAll(
-        deadlines.keySet().stream().filter(place -> now.isAfter(deadlines.get(place))).toList());
+    return lateCommands.addAll(
+        deadlines.keySet().stream()
+            .filter(position -> now.isAfter(deadlines.get(position)))
+            .toList());
   }
 
-  private void unreadable(ConsumerRecord<String, byte[]> record, String reason) {
+  private void deadLetterUnreadable(ConsumerRecord<String, byte[]> record, String reason) {
     deadLetters.add(DeadLetterFactory.of(record, reason));
     LOGGER
         .atWarn()
@@ -193,16 +196,16 @@ final class InputRecordProcessor {
     // A bad copy request raises no alert: its user learns of the refusal from an event, and
     // corrects it.
     if (!record.topic().equals(Topics.COPY_REQUESTS)) {
-      metrics.setAside();
+      metrics.countSetAside();
     }
   }
 
   /** Refuses a record that could not be decided, and informs its sender. */
-  private void giveUp(
+  private void refuseAfterFailure(
       ConsumerRecord<String, byte[]> record, BatchChanges changes, String reason, Instant now) {
     deadLetters.add(DeadLetterFactory.of(record, reason));
     if (record.topic().equals(Topics.COPY_REQUESTS)) {
-      requests.giveUp(record, changes, reason, now);
+      requestReader.refuseAfterFailure(record, changes, reason, now);
     } else if (record.topic().equals(Topics.COMMANDS)) {
       try {
         decider.failCommand(changes, command(record), reason);
@@ -218,7 +221,7 @@ final class InputRecordProcessor {
     if (value == null) {
       throw new MessageFormatException("record has no value");
     }
-    return commands.decode(value);
+    return commandCodec.decode(value);
   }
 
   /**
@@ -227,10 +230,11 @@ final class InputRecordProcessor {
    * arrives.
    */
   @SuppressWarnings("checkstyle:IllegalCatch") // Rate-limits exceptions caused by a site.
-  private void site(ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now)
+  private void decideSiteRecord(
+      ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now)
       throws MessageFormatException {
-    if (!records.admits(record)) {
-      metrics.setAside();
+    if (!recordBucket.tryAdmit(record)) {
+      metrics.countSetAside();
       return;
     }
     if (Region.of(changes.state(), Topics.regionOf(record.topic()))
@@ -238,37 +242,38 @@ final class InputRecordProcessor {
         .isPresent()) {
       return;
     }
-    BatchChanges.Savepoint before = changes.savepoint();
+    BatchChanges.Savepoint savepoint = changes.savepoint();
     try {
-      fromSite(record, changes, now);
+      dispatchSiteRecord(record, changes, now);
     } catch (MessageFormatException | RuntimeException e) {
-      if (faults.take(record.topic(), 1, record.timestamp())) {
+      if (faultBucket.tryAcquire(record.topic(), 1, record.timestamp())) {
         throw e;
       }
-      changes.undo(before);
-      metrics.setAside();
+      changes.undo(savepoint);
+      metrics.countSetAside();
     }
   }
 
-  private void fromSite(ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now)
+  private void dispatchSiteRecord(
+      ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now)
       throws MessageFormatException {
     try {
-      if (record.topic().startsWith(Topics.ALL_AGENTS)) {
-        agent(record, changes, now);
+      if (record.topic().startsWith(Topics.AGENTS_PREFIX)) {
+        decideAgentRecord(record, changes, now);
       } else {
-        report(reports.decode(record), changes, now);
+        decideReport(reportDecoder.decode(record), changes, now);
       }
     } catch (MessageFormatException e) {
       UnsupportedInputHandler.asFailure(record, e)
-          .ifPresent(failed -> report(failed, changes, now));
+          .ifPresent(failed -> decideReport(failed, changes, now));
     }
   }
 
-  private void report(ReportMessage message, BatchChanges changes, Instant now) {
+  private void decideReport(ReportMessage message, BatchChanges changes, Instant now) {
     if (advancesWork(message, changes.state())) {
       decider.report(changes, message, now);
     } else {
-      unasked(message, changes, () -> decider.report(changes, message, now));
+      decideUnsolicited(message, changes, () -> decider.report(changes, message, now));
     }
   }
 
@@ -282,44 +287,46 @@ final class InputRecordProcessor {
       return state.operation(changed.head().jobId()).isPresent();
     }
     if (message instanceof ReportMessage.AttemptFailed failed) {
-      return !HANDED_BACK.contains(failed.code());
+      return !RETURNED_TASK_CODES.contains(failed.code());
     }
     return message instanceof ReportMessage.AttemptReport
         || message instanceof ReportMessage.AttemptsRunning;
   }
 
-  private void agent(ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now)
+  private void decideAgentRecord(
+      ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now)
       throws MessageFormatException {
     if (record.value() == null) {
       decider.agentLeft(RegionMessageDecoder.agent(record));
       return;
     }
-    Duration recordAge = age.of(record);
-    AgentMessage message = agents.decode(record);
+    Duration recordAge = ageEstimator.ageOf(record);
+    AgentMessage message = agentDecoder.decode(record);
     if (message instanceof AgentMessage.AgentRegistered agent) {
-      var seen = agent.seen();
+      var seenPosition = agent.seen();
       // Check an agent's claim that it has seen journal records which are now missing. This is
       // rate-limited, because even a forged claim costs a signature check.
-      if (seen.isPresent()
-          && JournalRevision.history(changes.state()).lacks(seen.get().position())
-          && faults.take("positions of " + agent.region(), 1, record.timestamp())) {
-        decider.positionShown(changes, agent.region(), seen.get(), now);
+      if (seenPosition.isPresent()
+          && JournalRevision.history(changes.state()).lacks(seenPosition.get().position())
+          && faultBucket.tryAcquire("positions of " + agent.region(), 1, record.timestamp())) {
+        decider.checkJournalPosition(changes, agent.region(), seenPosition.get(), now);
       }
     }
     if (message instanceof AgentMessage.StoreOffered offer) {
-      unasked(offer, changes, () -> decider.storeOffered(changes, offer, now));
+      decideUnsolicited(offer, changes, () -> decider.storeOffered(changes, offer, now));
     } else if (message instanceof AgentMessage.LinksProbed links) {
-      decider.roster().probed(links);
+      decider.roster().recordProbes(links);
     } else if (message instanceof AgentMessage.AgentRegistered registered
         // Old registrations are skipped: after a pause, the topic contains those of agents that
         // stopped long ago.
-        && recordAge.compareTo(registered.silence()) <= 0
+        && recordAge.compareTo(registered.heartbeatTimeout()) <= 0
         && decider.acceptsStore(changes, registered, now)
         // Rate-limit new agents, because each one makes the engine resend the region's directives.
-        && (decider.roster().has(registered.name(), changes.time())
-            || pays(registered, record.value().length, changes))) {
-      if (!decider.roster().has(registered.name(), changes.time())) {
-        unasked(registered, changes, () -> decider.agentJoined(changes, registered.region(), now));
+        && (decider.roster().has(registered.qualifiedId(), changes.time())
+            || tryCharge(registered, record.value().length, changes))) {
+      if (!decider.roster().has(registered.qualifiedId(), changes.time())) {
+        decideUnsolicited(
+            registered, changes, () -> decider.agentJoined(changes, registered.region(), now));
       }
       decider.agentRegistered(registered, changes.time().minus(recordAge));
     }
@@ -330,21 +337,22 @@ final class InputRecordProcessor {
    * Drops the message if the region's token bucket is empty. Otherwise charges the bucket for the
    * bytes written, so that no region can flood the journal.
    */
-  private void unasked(MessageFromRegion message, BatchChanges changes, Runnable decision) {
-    BatchChanges.Savepoint before = changes.savepoint();
-    if (pays(message, 0, changes)) {
+  private void decideUnsolicited(
+      MessageFromRegion message, BatchChanges changes, Runnable decision) {
+    BatchChanges.Savepoint savepoint = changes.savepoint();
+    if (tryCharge(message, 0, changes)) {
       decision.run();
       long bytes =
-          changes.written(before).mapToLong(entity -> JournalCodec.encode(entity).length).sum();
-      boolean unused = pays(message, bytes, changes);
+          changes.written(savepoint).mapToLong(entity -> JournalCodec.encode(entity).length).sum();
+      boolean unused = tryCharge(message, bytes, changes);
     }
   }
 
   // Takes bytes from the region's token bucket for this message type. Each type has a separate
   // bucket, so that large store listings cannot block an agent's startup messages.
-  private boolean pays(MessageFromRegion message, long bytes, BatchChanges changes) {
-    String spender = StrictJson.nameOf(message.getClass()) + " of " + message.region();
-    return unasked.take(spender, bytes, changes.time().toEpochMilli());
+  private boolean tryCharge(MessageFromRegion message, long bytes, BatchChanges changes) {
+    String bucketKey = StrictJson.nameOf(message.getClass()) + " of " + message.region();
+    return unsolicitedBucket.tryAcquire(bucketKey, bytes, changes.time().toEpochMilli());
   }
 
   List<ProducerRecord<String, byte[]>> deadLetters() {
@@ -352,17 +360,17 @@ final class InputRecordProcessor {
   }
 
   /** Writes the requests of the batch to the audit log, after the journal has stored the batch. */
-  void appended() {
+  void onAppended() {
     deadlines.clear();
-    late.clear();
+    lateCommands.clear();
     deadLetters.clear();
-    requests.audit();
+    requestReader.audit();
   }
 
   /** Discards the results of a batch that was undone. */
   void undo() {
     deadlines.clear();
     deadLetters.clear();
-    requests.forget();
+    requestReader.discardAudits();
   }
 }

@@ -39,18 +39,18 @@ final class InputTopics {
    * that rejoins within its session keeps its old assignment, and would get no partition of a new
    * topic (KAFKA-12759).
    */
-  String member(String coordinatorId) {
+  String memberId(String coordinatorId) {
     return "%s.%08x".formatted(coordinatorId, names.hashCode());
   }
 
   /** Returns the properties of the engine's consumer. */
-  Map<String, Object> consumer(KafkaSettings settings, DecisionEngine.Member member) {
+  Map<String, Object> consumerProperties(KafkaSettings settings, DecisionEngine.Member member) {
     Map<String, Object> properties = settings.consumer(Topics.ENGINE_GROUP);
     properties.put(
         ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, OneOwnerAssignor.class.getName());
     // Static membership: a killed coordinator that restarts quickly gets its partitions back
     // without waiting for its old session to time out.
-    properties.put(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, member(member.coordinatorId()));
+    properties.put(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, memberId(member.coordinatorId()));
     int sessionMillis = (int) member.sessionTimeout().toMillis();
     properties.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, sessionMillis);
     // Send frequent heartbeats for a fast failover: a standby learns from a heartbeat response that

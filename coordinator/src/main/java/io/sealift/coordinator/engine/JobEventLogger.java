@@ -22,18 +22,19 @@ final class JobEventLogger {
   /** Logs each event of a batch except progress, after the journal has stored the batch. */
   static void write(BatchChanges changes) {
     for (JobEventMessage event : changes.events()) {
-      if (event.type().equals(JobEventMessage.PROGRESS)) {
+      if (event.type().equals(JobEventMessage.PROGRESS_TYPE)) {
         continue;
       }
       Optional<TraceParent> trace =
           JobTraces.of(changes.state(), event.subject()).or(() -> changes.causeOf(event));
-      trace.ifPresentOrElse(its -> TraceScope.run(its, () -> write(event)), () -> write(event));
+      trace.ifPresentOrElse(
+          traceParent -> TraceScope.run(traceParent, () -> write(event)), () -> write(event));
     }
   }
 
   // Leaves out all text from users, such as request tokens and the reasons of refusals.
   private static void write(JobEventMessage event) {
-    boolean isDamage = event.type().equals(JobEventMessage.DAMAGE);
+    boolean isDamage = event.type().equals(JobEventMessage.DAMAGE_TYPE);
     LoggingEventBuilder line =
         (isDamage ? LOGGER.atWarn() : LOGGER.atInfo()).addKeyValue("event", event.type());
     if (isDamage) {

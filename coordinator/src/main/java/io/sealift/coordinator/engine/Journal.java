@@ -45,9 +45,12 @@ public interface Journal extends AutoCloseable {
    *
    * @param state contains all records of the journal. The owner changes it with each decision.
    * @param lock must be held while the state is read or has changes that the journal has not stored
-   * @param marked the newest journal position that this coordinator has seen, including before a
-   *     restart
+   * @param highWaterPosition the newest journal position that this coordinator has seen, including
+   *     before a restart
    */
   record ClaimResult(
-      EngineGeneration generation, ClusterState state, Lock lock, JournalPosition marked) {}
+      EngineGeneration generation,
+      ClusterState state,
+      Lock lock,
+      JournalPosition highWaterPosition) {}
 }

@@ -28,14 +28,15 @@ public final class JournalCodec {
   public static final String GENERATION_HEADER = "generation";
   private static final Pattern GENERATION = Pattern.compile("(\\d{1,4}):(\\d{1,18})");
   private static final String SUBJECT = "the journal in Kafka's topic " + Topics.JOURNAL;
-  private static final JsonMessageCodec<Entity> ENTITIES =
+  private static final JsonMessageCodec<Entity> STRICT_CODEC =
       JsonMessageCodec.withoutDuplicateCheck(Entity.class);
-  private static final JsonMessageCodec<Entity> SHOWN = JsonMessageCodec.lenient(Entity.class);
+  private static final JsonMessageCodec<Entity> LENIENT_CODEC =
+      JsonMessageCodec.lenient(Entity.class);
 
   private JournalCodec() {}
 
   public static byte[] encode(Entity entity) {
-    return ENTITIES.encode(entity);
+    return STRICT_CODEC.encode(entity);
   }
 
   /**
@@ -45,7 +46,7 @@ public final class JournalCodec {
    *     release does not know
    */
   public static Optional<Entity> decode(byte @Nullable [] value) throws MessageFormatException {
-    return value == null ? Optional.empty() : Optional.of(ENTITIES.decode(value));
+    return value == null ? Optional.empty() : Optional.of(STRICT_CODEC.decode(value));
   }
 
   /**
@@ -54,12 +55,12 @@ public final class JournalCodec {
    *
    * @throws MessageFormatException if the value is malformed
    */
-  public static Optional<Entity> decodeToShow(byte @Nullable [] value)
+  public static Optional<Entity> decodeLeniently(byte @Nullable [] value)
       throws MessageFormatException {
     try {
-      return value == null ? Optional.empty() : Optional.of(SHOWN.decode(value));
+      return value == null ? Optional.empty() : Optional.of(LENIENT_CODEC.decode(value));
     } catch (MessageFormatException e) {
-      if (e.newer().isPresent()) {
+      if (e.newerReleaseCause().isPresent()) {
         return Optional.empty();
       }
       throw e;

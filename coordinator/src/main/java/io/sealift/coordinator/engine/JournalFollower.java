@@ -45,10 +45,10 @@ public final class JournalFollower implements RecordHandler {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   // The maximum number of locally written records that are cached to avoid decoding them.
-  private static final int MOST_KEPT = 100_000;
+  private static final int MAX_CACHED_RECORDS = 100_000;
 
-  private final ClusterStateReplica view;
-  private final Consumer<Entity> seen;
+  private final ClusterStateReplica replica;
+  private final Consumer<Entity> entityListener;
 
   // The lock is fair, because a busy engine would otherwise starve the other threads.
   private final ReentrantLock lock = new ReentrantLock(true);
@@ -57,7 +57,7 @@ public final class JournalFollower implements RecordHandler {
   private @Nullable String failure;
 
   /** The offset after the last record that the state contains. Changes only under the lock. */
-  private volatile long end;
+  private volatile long endOffset;
 
   private final AtomicLong regionChanges = new AtomicLong();
   private final AtomicLong catalogChanges = new AtomicLong();
@@ -66,28 +66,28 @@ public final class JournalFollower implements RecordHandler {
    * A cache of the records written by the local engine, by offset. Each is kept until it is read
    * back from Kafka.
    */
-  private final Map<Long, Change> appended = new ConcurrentHashMap<>();
+  private final Map<Long, Change> locallyAppended = new ConcurrentHashMap<>();
 
   // The reader's thread owns these fields. The engine reads them only while the reader has no
   // records.
-  private final GenerationFence gate = new GenerationFence();
-  private final Set<String> ignored = new HashSet<>();
-  private final Map<String, String> unknown = new HashMap<>();
+  private final GenerationFence fence = new GenerationFence();
+  private final Set<String> fencedKeys = new HashSet<>();
+  private final Map<String, String> unsupportedRecords = new HashMap<>();
 
   /**
    * The error messages, by entity key, for records from a newer Sealift release that cannot be
    * decoded at all.
    */
-  private final Map<String, String> hidden = new HashMap<>();
+  private final Map<String, String> undecodableRecords = new HashMap<>();
 
   /** The records of a partly read transaction, held back from the {@link ClusterStateReplica}. */
-  private final List<Change> unfinished = new ArrayList<>();
+  private final List<Change> pendingTransaction = new ArrayList<>();
 
   /** The offset after the last record that was read. */
-  private long next;
+  private long nextOffset;
 
   /** The entity keys that a running replay of the journal has not seen yet; otherwise null. */
-  private volatile @Nullable Set<String> unconfirmed;
+  private volatile @Nullable Set<String> unreplayedKeys;
 
   /**
    * A decoded journal record. The engine's state and the {@link ClusterStateReplica} share its key
@@ -102,11 +102,12 @@ public final class JournalFollower implements RecordHandler {
   /**
    * Creates a follower that has read nothing.
    *
-   * @param seen called with each entity once it is visible in the replica; must return quickly
+   * @param entityListener called with each entity once it is visible in the replica; must return
+   *     quickly
    */
-  public JournalFollower(ClusterStateReplica view, Consumer<Entity> seen) {
-    this.view = view;
-    this.seen = seen;
+  public JournalFollower(ClusterStateReplica replica, Consumer<Entity> entityListener) {
+    this.replica = replica;
+    this.entityListener = entityListener;
   }
 
   /** Returns a counter that grows when a region is added or removed. Takes no lock. */
@@ -123,33 +124,35 @@ public final class JournalFollower implements RecordHandler {
    * Applies a function to the cluster state, and blocks the engine while the function runs. If this
    * coordinator owns the engine, the function never sees a partial transaction.
    */
-  public <T> T read(Function<ClusterState, T> question) {
+  public <T> T read(Function<ClusterState, T> query) {
     lock.lock();
     try {
-      return question.apply(state);
+      return query.apply(state);
     } finally {
       lock.unlock();
     }
   }
 
   /**
-   * Returns the regions read from the journal so far, plus the configured regions in {@code known},
-   * which the engine's next owner will add to the journal.
+   * Returns the regions read from the journal so far, plus the configured regions in {@code
+   * knownRegions}, which the engine's next owner will add to the journal.
    */
-  public Set<RegionId> regionsWith(List<Region> known) {
+  public Set<RegionId> regionsWith(List<Region> knownRegions) {
     Set<RegionId> regions = new TreeSet<>();
-    view.visit(
-        seen -> {
-          regions.addAll(seen.regions());
-          known.stream()
-              .filter(region -> !region.isRemoved() && Region.of(seen, region.region()).isEmpty())
+    replica.visit(
+        replicaState -> {
+          regions.addAll(replicaState.regions());
+          knownRegions.stream()
+              .filter(
+                  region ->
+                      !region.isRemoved() && Region.of(replicaState, region.region()).isEmpty())
               .forEach(region -> regions.add(region.region()));
         });
     return regions;
   }
 
   @Override
-  public void recordsLost(String topic) {
+  public void onRecordsLost(String topic) {
     // Fail instead of reading the journal again, which would silently yield a state without the
     // lost records.
     throw new IllegalStateException(
@@ -162,18 +165,19 @@ public final class JournalFollower implements RecordHandler {
    * users do not see older values during the replay.
    */
   @Override
-  public void readingAgain() {
-    view.outdated(true);
-    show();
-    Set<String> keys = view.read(known -> new HashSet<>(known.entities().keySet()));
-    keys.addAll(unknown.keySet());
-    unconfirmed = keys;
+  public void onReadRestarted() {
+    replica.outdated(true);
+    flushToReplica();
+    Set<String> keys =
+        replica.read(replicaState -> new HashSet<>(replicaState.entities().keySet()));
+    keys.addAll(unsupportedRecords.keySet());
+    unreplayedKeys = keys;
   }
 
   /** Removes deleted entities, in case Kafka dropped their tombstones before they were read. */
   @Override
-  public void reachedEnd() {
-    @Nullable Set<String> deleted = unconfirmed;
+  public void onEndReached() {
+    @Nullable Set<String> deleted = unreplayedKeys;
     if (deleted == null) {
       return;
     }
@@ -182,16 +186,16 @@ public final class JournalFollower implements RecordHandler {
       // Reverse key order removes targets before their job, which the indexes still look up.
       for (String key : deleted.stream().sorted(Comparator.reverseOrder()).toList()) {
         // Keep the entity in the engine's state if the engine has just written it again.
-        if (state.find(key).equals(view.read(known -> known.find(key)))) {
+        if (state.find(key).equals(replica.read(replicaState -> replicaState.find(key)))) {
           state.apply(key, null);
         }
-        view.apply(key, null);
-        unknown.remove(key);
-        hidden.remove(key);
+        replica.apply(key, null);
+        unsupportedRecords.remove(key);
+        undecodableRecords.remove(key);
       }
-      view.incomplete(hidden.values().stream().findAny());
-      unconfirmed = null;
-      view.outdated(false);
+      replica.incomplete(undecodableRecords.values().stream().findAny());
+      unreplayedKeys = null;
+      replica.outdated(false);
       progress.offer(true);
     } finally {
       lock.unlock();
@@ -199,7 +203,7 @@ public final class JournalFollower implements RecordHandler {
   }
 
   @Override
-  public void failed(RuntimeException reason) {
+  public void onFailure(RuntimeException reason) {
     lock.lock();
     try {
       failure = String.valueOf(reason.getMessage());
@@ -211,23 +215,23 @@ public final class JournalFollower implements RecordHandler {
 
   @Override
   public void handle(ConsumerRecord<String, byte[]> record) {
-    @Nullable Set<String> keys = unconfirmed;
+    @Nullable Set<String> keys = unreplayedKeys;
     if (keys != null) {
       keys.remove(record.key());
     }
-    if (record.offset() > next) {
-      show();
+    if (record.offset() > nextOffset) {
+      flushToReplica();
     }
-    if (record.offset() >= next) {
+    if (record.offset() >= nextOffset) {
       apply(record);
-      next = record.offset() + 1;
+      nextOffset = record.offset() + 1;
     }
   }
 
   @Override
-  public void handledBefore(TopicPartition partition, long offset) {
-    if (offset > next) {
-      show();
+  public void onPositionAdvanced(TopicPartition partition, long offset) {
+    if (offset > nextOffset) {
+      flushToReplica();
     }
   }
 
@@ -236,44 +240,44 @@ public final class JournalFollower implements RecordHandler {
    * request sees an image without its job. Called at each offset gap, which is a Kafka commit
    * marker.
    */
-  private void show() {
-    view.visit(
-        shown -> {
-          unfinished.forEach(change -> shown.apply(change.key(), change.value()));
-          view.incomplete(hidden.values().stream().findAny());
+  private void flushToReplica() {
+    replica.visit(
+        replicaState -> {
+          pendingTransaction.forEach(change -> replicaState.apply(change.key(), change.value()));
+          replica.incomplete(undecodableRecords.values().stream().findAny());
         });
-    for (Change change : unfinished) {
+    for (Change change : pendingTransaction) {
       if (JournalRevision.affectsViews(change.key())) {
         catalogChanges.incrementAndGet();
       }
-      change.entity().ifPresent(seen);
+      change.entity().ifPresent(entityListener);
       if (change.key().startsWith(Region.KIND)) {
         regionChanges.incrementAndGet();
       }
     }
-    unfinished.clear();
+    pendingTransaction.clear();
   }
 
   private void apply(ConsumerRecord<String, byte[]> record) {
     // A record not yet in the state needs the lock. Take it before decoding: if the local engine is
     // appending this record, we wait for it, and can then use its cached entity.
-    boolean isNew = record.offset() >= end;
+    boolean isNew = record.offset() >= endOffset;
     if (isNew) {
       lock.lock();
     }
     try {
       // Read the header before the value, because it names the data format.
       EngineGeneration writer = JournalCodec.generation(record.headers());
-      Change change = change(record);
+      Change change = decode(record);
       boolean valid = isValid(change, writer);
       if (valid) {
-        unfinished.add(change);
+        pendingTransaction.add(change);
       }
-      if (record.offset() >= end) {
+      if (record.offset() >= endOffset) {
         if (valid) {
           state.apply(change.key(), change.value());
         }
-        end = record.offset() + 1;
+        endOffset = record.offset() + 1;
         progress.offer(true);
       }
     } catch (MessageFormatException e) {
@@ -288,35 +292,37 @@ public final class JournalFollower implements RecordHandler {
   }
 
   private boolean isValid(Change change, EngineGeneration writer) {
-    boolean valid = gate.accepts(writer, change.entity());
+    boolean valid = fence.accepts(writer, change.entity());
     if (valid) {
-      ignored.remove(change.key());
+      fencedKeys.remove(change.key());
     } else {
-      ignored.add(change.key());
+      fencedKeys.add(change.key());
     }
     return valid;
   }
 
-  private Change change(ConsumerRecord<String, byte[]> record) throws MessageFormatException {
-    @Nullable Change own = appended.remove(record.offset());
-    if (own != null) {
-      return own;
+  private Change decode(ConsumerRecord<String, byte[]> record) throws MessageFormatException {
+    @Nullable Change cached = locallyAppended.remove(record.offset());
+    if (cached != null) {
+      return cached;
     }
-    hidden.remove(record.key());
+    undecodableRecords.remove(record.key());
     try {
       Change change = new Change(record.key(), JournalCodec.decode(record.value()));
-      unknown.remove(record.key());
+      unsupportedRecords.remove(record.key());
       return change;
     } catch (MessageFormatException e) {
-      Optional<Entity> shown = JournalCodec.decodeToShow(record.value());
+      Optional<Entity> lenientEntity = JournalCodec.decodeLeniently(record.value());
       String reason =
           "journal record %s %s: upgrade this coordinator".formatted(record.key(), e.getMessage());
-      unknown.put(record.key(), reason);
-      if (shown.isEmpty()) {
-        hidden.put(record.key(), reason);
+      unsupportedRecords.put(record.key(), reason);
+      if (lenientEntity.isEmpty()) {
+        undecodableRecords.put(record.key(), reason);
       }
       // If the record cannot be decoded at all, keep the entity's previous value.
-      return new Change(record.key(), shown.or(() -> read(known -> known.find(record.key()))));
+      return new Change(
+          record.key(),
+          lenientEntity.or(() -> read(replicaState -> replicaState.find(record.key()))));
     }
   }
 
@@ -333,7 +339,7 @@ public final class JournalFollower implements RecordHandler {
    * @throws TimeoutException if the reader makes no progress for 30 s
    */
   void await(long offset, Time time) throws UnusableJournalException {
-    while (end <= offset || unconfirmed != null) {
+    while (endOffset <= offset || unreplayedKeys != null) {
       if (failure != null) {
         throw new UnusableJournalException(failure);
       }
@@ -342,7 +348,7 @@ public final class JournalFollower implements RecordHandler {
       try {
         if (!time.await((wait, unit) -> progress.poll(wait, unit) != null, TIMEOUT)) {
           throw new TimeoutException(
-              "the journal cannot be read from offset %d to %d".formatted(end, offset));
+              "the journal cannot be read from offset %d to %d".formatted(endOffset, offset));
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -354,52 +360,55 @@ public final class JournalFollower implements RecordHandler {
   }
 
   /**
-   * Returns the state. It contains all valid records up to {@link #end}.
+   * Returns the state. It contains all valid records up to {@link #endOffset}.
    *
    * @throws UnusableJournalException if this release does not understand all records. Decisions
    *     would write entities without the fields of a newer release.
    */
   ClusterState state() throws UnusableJournalException {
-    if (!unknown.isEmpty()) {
+    if (!unsupportedRecords.isEmpty()) {
       // Prefer `hidden` (wholly undecodable records): only its errors name the release needed.
       throw new UnusableJournalException(
-          (hidden.isEmpty() ? unknown : hidden).values().iterator().next());
+          (undecodableRecords.isEmpty() ? unsupportedRecords : undecodableRecords)
+              .values()
+              .iterator()
+              .next());
     }
     return state;
   }
 
   EngineGeneration generation() {
-    return gate.current();
+    return fence.current();
   }
 
   /**
    * Returns the entity keys whose last journal record was ignored because it came from a former
    * owner of the engine.
    */
-  Set<String> ignored() {
-    return ignored;
+  Set<String> fencedKeys() {
+    return fencedKeys;
   }
 
   /** Returns the offset after the last record that the state contains. Needs no lock. */
   long end() {
-    return end;
+    return endOffset;
   }
 
   /**
    * Notes the records that the local engine has just committed, so that they are not applied to the
    * state a second time when they are read back.
    */
-  void appended(long firstOffset, long lastOffset, Map<String, Optional<Entity>> records) {
+  void recordAppended(long firstOffset, long lastOffset, Map<String, Optional<Entity>> records) {
     if (lastOffset - firstOffset + 1 != records.size()) {
       throw new KafkaException("another process writes to the journal");
     }
     long offset = firstOffset;
     for (Map.Entry<String, Optional<Entity>> record : records.entrySet()) {
-      if (appended.size() < MOST_KEPT) {
-        appended.put(offset, new Change(record.getKey(), record.getValue()));
+      if (locallyAppended.size() < MAX_CACHED_RECORDS) {
+        locallyAppended.put(offset, new Change(record.getKey(), record.getValue()));
       }
       offset++;
     }
-    end = offset;
+    endOffset = offset;
   }
 }

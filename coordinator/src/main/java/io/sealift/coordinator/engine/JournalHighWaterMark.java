@@ -43,16 +43,16 @@ public final class JournalHighWaterMark {
       return new JournalHighWaterMark(file, EngineGeneration.NONE, JournalPosition.START);
     }
     String[] lines = Files.readString(file, StandardCharsets.ISO_8859_1).strip().split("\n", 2);
-    Optional<EngineGeneration> seen =
+    Optional<EngineGeneration> generation =
         JournalCodec.parse("the cluster in " + file.getParent(), lines[0]);
     Optional<JournalPosition> position =
         lines.length == 1 ? Optional.of(JournalPosition.START) : JournalPosition.parse(lines[1]);
-    if (seen.isEmpty() || position.isEmpty()) {
+    if (generation.isEmpty() || position.isEmpty()) {
       throw new IOException(
           "cannot use %s: it does not contain a generation of the journal; delete it, and try again"
               .formatted(file));
     }
-    return new JournalHighWaterMark(file, seen.get(), position.get());
+    return new JournalHighWaterMark(file, generation.get(), position.get());
   }
 
   public synchronized EngineGeneration newest() {
@@ -83,11 +83,11 @@ public final class JournalHighWaterMark {
   }
 
   private void save() {
-    String second = position.equals(JournalPosition.START) ? "" : position.text() + "\n";
+    String positionLine = position.equals(JournalPosition.START) ? "" : position.text() + "\n";
     try {
       // The coordinators of the Compose cluster share their directory.
       AtomicFile.writeShared(
-          file, (JournalCodec.text(newest) + "\n" + second).getBytes(StandardCharsets.UTF_8));
+          file, (JournalCodec.text(newest) + "\n" + positionLine).getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
       // Only warn, because the journal is intact. The only risk is that, after a restart, this
       // coordinator cannot detect lost journal records.
@@ -100,16 +100,16 @@ public final class JournalHighWaterMark {
   }
 
   /**
-   * Returns an error message with advice if the journal ends at an older generation ({@code found})
-   * than this coordinator has seen, and so has lost records.
+   * Returns an error message with advice if the journal ends at an older generation ({@code
+   * journalGeneration}) than this coordinator has seen, and so has lost records.
    */
-  public synchronized Optional<String> problem(EngineGeneration found) {
-    return found.compareTo(newest) >= 0
+  public synchronized Optional<String> problem(EngineGeneration journalGeneration) {
+    return journalGeneration.compareTo(newest) >= 0
         ? Optional.empty()
         : Optional.of(
             ("the journal has lost records: it ends at generation %d, and %s has seen generation"
                     + " %d. Run sealift restore FILE. Without a backup, delete that file on every"
                     + " coordinator, and run sealift rebuild")
-                .formatted(found.number(), file, newest.number()));
+                .formatted(journalGeneration.number(), file, newest.number()));
   }
 }

@@ -37,25 +37,26 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   // The maximum time to wait for the Kafka producer to accept a command.
-  private static final Duration HANDOVER = Duration.ofSeconds(2);
+  private static final Duration ENQUEUE_TIMEOUT = Duration.ofSeconds(2);
 
   // The time in which the engine must decide a command. It is shorter than TIMEOUT, to leave time
   // for the commit and for the result to reach this coordinator.
-  private static final Duration DEADLINE = TIMEOUT.minusSeconds(1);
+  private static final Duration DECISION_TIMEOUT = TIMEOUT.minusSeconds(1);
 
   private final JsonMessageCodec<CommandMessage> codec = JsonMessageCodec.of(CommandMessage.class);
-  private final Map<String, CompletableFuture<CommandOutcome>> waiting = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<CommandOutcome>> pendingOutcomes =
+      new ConcurrentHashMap<>();
   private final CommandDeadline deadline;
   private final TopicWriter producer;
   // The producer blocks while it has no metadata, so it must not run on an event loop.
-  private final Worker sending;
+  private final Worker sendWorker;
   private final RoleRuntime runtime;
   private final IdSource ids;
 
   public KafkaCommandSender(TopicClients topics, RoleRuntime runtime) {
     Map<String, Object> properties = new HashMap<>();
-    int deliveryMillis = (int) TIMEOUT.minus(HANDOVER).toMillis();
-    properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, HANDOVER.toMillis());
+    int deliveryMillis = (int) TIMEOUT.minus(ENQUEUE_TIMEOUT).toMillis();
+    properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, ENQUEUE_TIMEOUT.toMillis());
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, deliveryMillis);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, deliveryMillis / 2);
     this.producer = topics.writer(properties);
@@ -63,17 +64,17 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
     this.runtime = runtime;
     this.ids = runtime.ids();
     this.deadline = new CommandDeadline(runtime);
-    this.sending = runtime.worker("command-sender");
+    this.sendWorker = runtime.worker("command-sender");
   }
 
   @Override
   public CompletableFuture<CommandOutcome> send(
       AccountId account, TraceParent trace, Command command, Optional<String> accessKeyId) {
     CommandMessage message = new CommandMessage(ids.next(), account, command, accessKeyId);
-    long since = runtime.nanoTime();
+    long startNanos = runtime.nanoTime();
     CompletableFuture<CommandOutcome> outcome = new CompletableFuture<>();
-    waiting.put(message.commandId(), outcome);
-    sending.once(() -> publish(message, trace, outcome, since));
+    pendingOutcomes.put(message.commandId(), outcome);
+    sendWorker.execute(() -> publish(message, trace, outcome, startNanos));
     return runtime
         .orTimeout(outcome, TIMEOUT)
         .exceptionallyCompose(
@@ -85,20 +86,20 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
                                 + " been carried out; check it when 'sealift status' shows that"
                                 + " Kafka answers"
                             : "Kafka did not accept the command; see 'sealift status'")))
-        .whenComplete((done, problem) -> waiting.remove(message.commandId()));
+        .whenComplete((done, problem) -> pendingOutcomes.remove(message.commandId()));
   }
 
   private void publish(
       CommandMessage message,
       TraceParent trace,
       CompletableFuture<CommandOutcome> outcome,
-      long since) {
+      long startNanos) {
     ProducerRecord<String, byte[]> record =
         new ProducerRecord<>(Topics.COMMANDS, message.commandId(), codec.encode(message));
     TraceHeader.put(record.headers(), trace);
     try {
-      askForTime(since);
-      deadline.put(record.headers(), DEADLINE.minus(waited(since)));
+      ensureBrokerTime(startNanos);
+      deadline.put(record.headers(), DECISION_TIMEOUT.minus(elapsedSince(startNanos)));
       var unused =
           producer
               .send(record)
@@ -124,9 +125,9 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
    * Writes an empty record to learn the broker's time from its timestamp, unless that time is
    * already known.
    */
-  private void askForTime(long since) throws InterruptedException {
-    Duration left = HANDOVER.minus(waited(since));
-    if (left.isNegative()) {
+  private void ensureBrokerTime(long startNanos) throws InterruptedException {
+    Duration remaining = ENQUEUE_TIMEOUT.minus(elapsedSince(startNanos));
+    if (remaining.isNegative()) {
       throw new KafkaException("Kafka did not answer in time");
     }
     if (deadline.isKnown()) {
@@ -134,23 +135,24 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
     }
     ProducerRecord<String, byte[]> empty = new ProducerRecord<>(Topics.COMMANDS, null);
     try {
-      deadline.updateBrokerTime(runtime.get(producer.send(empty), left));
+      deadline.updateBrokerTime(runtime.get(producer.send(empty), remaining));
     } catch (ExecutionException | TimeoutException e) {
       throw new KafkaException("cannot read the broker's time", e);
     }
   }
 
-  private Duration waited(long since) {
-    return Duration.ofNanos(runtime.nanoTime() - since);
+  private Duration elapsedSince(long startNanos) {
+    return Duration.ofNanos(runtime.nanoTime() - startNanos);
   }
 
   /**
    * Completes a waiting command's future if this entity is its {@link CommandOutcome}. Called for
    * each entity read from the journal.
    */
-  public void seen(Entity entity) {
+  public void onEntity(Entity entity) {
     if (entity instanceof CommandOutcome decided) {
-      @Nullable CompletableFuture<CommandOutcome> outcome = waiting.get(decided.commandId());
+      @Nullable CompletableFuture<CommandOutcome> outcome =
+          pendingOutcomes.get(decided.commandId());
       if (outcome != null) {
         outcome.complete(decided);
       }
@@ -160,6 +162,6 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
   @Override
   public void close() {
     producer.close(Duration.ofSeconds(1));
-    sending.close();
+    sendWorker.close();
   }
 }

@@ -43,7 +43,7 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaJobArchive.class);
   private static final TopicPartition PARTITION = new TopicPartition(Topics.ARCHIVE, 0);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final int MOST_JOBS = 100;
+  private static final int MAX_JOBS = 100;
 
   /**
    * The size of one Kafka fetch, enough for about 30 archived jobs. The jobs of one request are
@@ -55,43 +55,44 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
    * The maximum number of concurrent archive reads, of which one account may use two. Further reads
    * are refused, because they would block the API's threads.
    */
-  private static final int READERS = 4;
+  private static final int MAX_READERS = 4;
 
   private final JsonMessageCodec<ArchivedJobOrOperation> codec =
       JsonMessageCodec.lenient(ArchivedJobOrOperation.class);
   private final KafkaClients kafka;
   private final Time clock;
-  private final TopicSubscription reader;
-  private final FairShareLimiter<AccountId> readers = new FairShareLimiter<>(READERS);
+  private final TopicSubscription subscription;
+  private final FairShareLimiter<AccountId> readers = new FairShareLimiter<>(MAX_READERS);
 
   /**
    * The Kafka offsets of archived records, by kind (job or operation) and account. Synchronize on
    * this map for any access to it or its values.
    */
-  private final Map<String, ArchiveOffsetIndex> places = new HashMap<>();
+  private final Map<String, ArchiveOffsetIndex> indexes = new HashMap<>();
 
   public KafkaJobArchive(KafkaClients kafka, TopicClients topics, Time clock) {
     this.kafka = kafka;
     this.clock = clock;
-    this.reader = topics.read(Topics.ARCHIVE, new OffsetIndexer());
+    this.subscription = topics.read(Topics.ARCHIVE, new OffsetIndexer());
   }
 
   private final class OffsetIndexer implements RecordHandler {
     @Override
     public void handle(ConsumerRecord<String, byte[]> record) {
-      int end = record.key().lastIndexOf('/') + 1;
-      String id = record.key().substring(end);
-      synchronized (places) {
-        places
-            .computeIfAbsent(record.key().substring(0, end), start -> new ArchiveOffsetIndex())
+      int prefixEnd = record.key().lastIndexOf('/') + 1;
+      String id = record.key().substring(prefixEnd);
+      synchronized (indexes) {
+        indexes
+            .computeIfAbsent(
+                record.key().substring(0, prefixEnd), prefix -> new ArchiveOffsetIndex())
             .put(id, record.offset(), record.headers().lastHeader(RULE_JOB_HEADER) != null);
       }
     }
 
     @Override
-    public void recordsLost(String topic) {
-      synchronized (places) {
-        places.clear();
+    public void onRecordsLost(String topic) {
+      synchronized (indexes) {
+        indexes.clear();
       }
     }
   }
@@ -100,48 +101,49 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
    * Tells the archive's reader that a Kafka topic was deleted and created again. Has an effect only
    * for the archive topic.
    */
-  public void recreated(String topic) {
-    reader.recreated(topic);
+  public void onTopicRecreated(String topic) {
+    subscription.onTopicRecreated(topic);
   }
 
   @Override
   public Optional<ArchivedJobOrOperation> find(String kind, AccountId account, CopyJobId id) {
     requireCaughtUp();
     Optional<Long> offset;
-    synchronized (places) {
-      offset = places(kind, account).find(id.value());
+    synchronized (indexes) {
+      offset = indexOf(kind, account).find(id.value());
     }
-    return offset.flatMap(wanted -> read(account, List.of(wanted)).stream().findFirst());
+    return offset.flatMap(
+        recordOffset -> read(account, List.of(recordOffset)).stream().findFirst());
   }
 
   @Override
   public PageRequest.Slice<ArchivedJobOrOperation> jobs(AccountId account, PageRequest page) {
     requireCaughtUp();
-    int most = Math.min(page.limit().orElse(MOST_JOBS), MOST_JOBS);
+    int max = Math.min(page.limit().orElse(MAX_JOBS), MAX_JOBS);
     int total;
-    List<Long> wanted;
-    synchronized (places) {
-      ArchiveOffsetIndex all = places(CopyJob.KIND, account);
-      total = all.size();
-      wanted = all.newestFirst(page.offset().orElse(0), most);
+    List<Long> offsets;
+    synchronized (indexes) {
+      ArchiveOffsetIndex index = indexOf(CopyJob.KIND, account);
+      total = index.size();
+      offsets = index.newestFirst(page.offset().orElse(0), max);
     }
-    return new PageRequest.Slice<>(read(account, wanted), total);
+    return new PageRequest.Slice<>(read(account, offsets), total);
   }
 
   @Override
-  public Optional<String> omission(AccountId account) {
-    synchronized (places) {
-      return places(CopyJob.KIND, account).omission();
+  public Optional<String> truncationNotice(AccountId account) {
+    synchronized (indexes) {
+      return indexOf(CopyJob.KIND, account).truncationNotice();
     }
   }
 
-  private ArchiveOffsetIndex places(String kind, AccountId account) {
-    return places.getOrDefault(kind + account + "/", new ArchiveOffsetIndex());
+  private ArchiveOffsetIndex indexOf(String kind, AccountId account) {
+    return indexes.getOrDefault(kind + account + "/", new ArchiveOffsetIndex());
   }
 
   private void requireCaughtUp() {
     try {
-      reader.awaitCaughtUp(Duration.ZERO);
+      subscription.awaitCaughtUp(Duration.ZERO);
     } catch (TimeoutException e) {
       throw unavailable();
     } catch (InterruptedException e) {
@@ -165,8 +167,8 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
     properties.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, FETCH_BYTES);
     try (var consumer = kafka.consumer(properties)) {
       consumer.assign(List.of(PARTITION));
-      Map<Long, ArchivedJobOrOperation> found = read(consumer, new TreeSet<>(offsets));
-      return offsets.stream().flatMap(offset -> Stream.ofNullable(found.get(offset))).toList();
+      Map<Long, ArchivedJobOrOperation> byOffset = read(consumer, new TreeSet<>(offsets));
+      return offsets.stream().flatMap(offset -> Stream.ofNullable(byOffset.get(offset))).toList();
     } catch (KafkaException e) {
       LOGGER.atWarn().addKeyValue("reason", e.toString()).log("cannot read the archive");
       throw unavailable();
@@ -177,30 +179,30 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
 
   /** Returns the records at these offsets, without those that Kafka has deleted. */
   private Map<Long, ArchivedJobOrOperation> read(
-      Consumer<String, byte[]> consumer, NavigableSet<Long> wanted) {
-    Map<Long, ArchivedJobOrOperation> found = new HashMap<>();
+      Consumer<String, byte[]> consumer, NavigableSet<Long> remainingOffsets) {
+    Map<Long, ArchivedJobOrOperation> byOffset = new HashMap<>();
     long deadline = clock.nanoTime() + TIMEOUT.toNanos();
-    while (!wanted.isEmpty()) {
-      consumer.seek(PARTITION, wanted.first());
+    while (!remainingOffsets.isEmpty()) {
+      consumer.seek(PARTITION, remainingOffsets.first());
       List<ConsumerRecord<String, byte[]>> records = consumer.poll(TIMEOUT).records(PARTITION);
       if (records.isEmpty() || clock.nanoTime() - deadline > 0) {
         throw unavailable();
       }
       for (ConsumerRecord<String, byte[]> record : records) {
-        if (wanted.contains(record.offset())) {
-          decoded(record).ifPresent(work -> found.put(record.offset(), work));
+        if (remainingOffsets.contains(record.offset())) {
+          decode(record).ifPresent(archived -> byOffset.put(record.offset(), archived));
         }
       }
-      wanted.headSet(records.get(records.size() - 1).offset(), true).clear();
+      remainingOffsets.headSet(records.get(records.size() - 1).offset(), true).clear();
     }
-    return found;
+    return byOffset;
   }
 
-  private Optional<ArchivedJobOrOperation> decoded(ConsumerRecord<String, byte[]> record) {
+  private Optional<ArchivedJobOrOperation> decode(ConsumerRecord<String, byte[]> record) {
     try {
       return Optional.of(codec.decode(record.value()));
     } catch (MessageFormatException e) {
-      if (e.newer().isPresent()) {
+      if (e.newerReleaseCause().isPresent()) {
         throw RefusedException.conflict(
             "", "for this part of the archive, the head office " + e.getMessage());
       }
@@ -215,6 +217,6 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
 
   @Override
   public void close() {
-    reader.close();
+    subscription.close();
   }
 }

@@ -45,88 +45,91 @@ public final class KafkaJournal implements Journal {
 
   // The key of the no-op record that a new owner of the engine writes first. Readers ignore it,
   // because no entity or job has this key.
-  private static final String FENCE = "engine/fence";
+  private static final String FENCE_KEY = "engine/fence";
 
   // How long close() waits for unsent tasks. The next owner of the engine publishes the rest.
-  private static final Duration FAREWELL = Duration.ofSeconds(1);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(1);
 
   // The consumer group for committing input offsets. It has no member id, because Kafka would
   // refuse a member's offsets during a rebalance. The transactional id alone decides which owner
   // may write.
   @SuppressWarnings("removal") // This type becomes an interface in Kafka 5.0.
-  private static final ConsumerGroupMetadata INPUTS =
+  private static final ConsumerGroupMetadata INPUT_GROUP =
       new ConsumerGroupMetadata(Topics.ENGINE_GROUP);
 
   private final KafkaClients kafka;
-  private final JournalFollower journal;
-  private final JournalHighWaterMark mark;
+  private final JournalFollower follower;
+  private final JournalHighWaterMark highWaterMark;
   private final Time clock;
   private final Producer<String, byte[]> producer;
-  private final Producer<String, byte[]> tasks;
+  private final Producer<String, byte[]> taskProducer;
   private EngineGeneration generation = EngineGeneration.NONE;
 
   // Kafka's producer thread writes these fields before a commit returns.
-  private volatile long firstAppended;
-  private volatile long lastAppended;
-  private volatile long datedMillis;
-  private volatile long datedAtNanos;
+  private volatile long firstAppendedOffset;
+  private volatile long lastAppendedOffset;
+  private volatile long brokerTimeMillis;
+  private volatile long brokerTimeAtNanos;
 
   /**
    * Connects to Kafka. Earlier owners keep write access until {@link #claim}.
    *
-   * @param journal the journal's follower, which must keep running until this object is closed
+   * @param follower the journal's follower, which must keep running until this object is closed
    */
   public KafkaJournal(
-      KafkaClients kafka, JournalFollower journal, JournalHighWaterMark mark, Time clock) {
+      KafkaClients kafka,
+      JournalFollower follower,
+      JournalHighWaterMark highWaterMark,
+      Time clock) {
     this.kafka = kafka;
-    this.journal = journal;
-    this.mark = mark;
+    this.follower = follower;
+    this.highWaterMark = highWaterMark;
     this.clock = clock;
     this.producer =
         kafka.producer(kafka.settings().transactionalProducer(Topics.JOURNAL_TRANSACTIONAL_ID));
-    this.tasks = kafka.producer(kafka.settings().spreadingProducer());
+    this.taskProducer = kafka.producer(kafka.settings().roundRobinProducer());
   }
 
   @Override
   public ClaimResult claim(String coordinatorId) throws JournalAccessLostException {
     try {
       producer.initTransactions();
-      requireStart();
+      requireFirstRecords();
       fence();
-      return claimed(coordinatorId);
+      return completeClaim(coordinatorId);
     } catch (KafkaException | AppendRefusedException e) {
       throw new JournalAccessLostException("cannot claim the engine", e);
     }
   }
 
-  private ClaimResult claimed(String coordinatorId)
+  private ClaimResult completeClaim(String coordinatorId)
       throws AppendRefusedException, JournalAccessLostException {
-    journal.lock().lock();
+    follower.lock().lock();
     try {
-      journal.await(lastAppended, clock);
-      ClusterState state = journal.state();
-      Optional<String> problem = mark.problem(journal.generation());
+      follower.await(lastAppendedOffset, clock);
+      ClusterState state = follower.state();
+      Optional<String> problem = highWaterMark.problem(follower.generation());
       if (problem.isPresent()) {
         throw new UnusableJournalException(problem.get());
       }
 
-      generation = journal.generation().next();
+      generation = follower.generation().next();
       LinkedHashMap<String, Optional<Entity>> records = new LinkedHashMap<>();
       EngineClaim claim = new EngineClaim(generation, coordinatorId, clock.instant());
       records.put(claim.key(), Optional.of(claim));
       // Where a key's last record is an invalid one from a former owner, write the valid value
       // again, because Kafka's compaction keeps only the last record of each key.
-      journal.ignored().forEach(key -> records.put(key, state.find(key)));
+      follower.fencedKeys().forEach(key -> records.put(key, state.find(key)));
       append(records, Outbox.EMPTY);
       state.apply(claim.key(), claim);
       LOGGER.atInfo().addKeyValue("entities", state.size()).log("journal claimed");
-      return new ClaimResult(generation, state, journal.lock(), mark.position());
+      return new ClaimResult(generation, state, follower.lock(), highWaterMark.position());
     } finally {
-      journal.lock().unlock();
+      follower.lock().unlock();
     }
   }
 
-  private void requireStart() throws UnusableJournalException {
+  private void requireFirstRecords() throws UnusableJournalException {
     try (var consumer = kafka.consumer(kafka.settings().consumer())) {
       long first = consumer.beginningOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
       if (first > 0) {
@@ -150,13 +153,13 @@ public final class KafkaJournal implements Journal {
    * successful commit or got no answer. For the events topic, the next event does the same.
    */
   private void fence() throws UnusableJournalException {
-    long end = journal.end();
+    long end = follower.end();
     List<ProducerRecord<String, byte[]>> fences = new ArrayList<>();
     for (String topic : List.of(Topics.JOURNAL, Topics.DIRECTIVES, Topics.ARCHIVE)) {
-      fences.add(record(topic, FENCE, null, EngineGeneration.NONE));
+      fences.add(record(topic, FENCE_KEY, null, EngineGeneration.NONE));
     }
     commit(fences, Outbox.EMPTY);
-    requireWhole(end);
+    requireNotTruncated(end);
   }
 
   /**
@@ -165,17 +168,17 @@ public final class KafkaJournal implements Journal {
    */
   static Outbox ownershipProbe() {
     return new Outbox(
-        List.of(record(Topics.ARCHIVE, FENCE, null, EngineGeneration.NONE)),
+        List.of(record(Topics.ARCHIVE, FENCE_KEY, null, EngineGeneration.NONE)),
         List.of(),
         Map.of(),
         Instant.MAX);
   }
 
-  private void requireWhole(long end) throws UnusableJournalException {
-    if (firstAppended < end) {
+  private void requireNotTruncated(long end) throws UnusableJournalException {
+    if (firstAppendedOffset < end) {
       throw new UnusableJournalException(
           "the journal has lost records: it ended at offset %d, but new records start at offset %d. Stop all coordinators, and run sealift restore FILE"
-              .formatted(end, firstAppended));
+              .formatted(end, firstAppendedOffset));
     }
   }
 
@@ -189,31 +192,31 @@ public final class KafkaJournal implements Journal {
   @Override
   public void append(Map<String, Optional<Entity>> records, Outbox outbox)
       throws AppendRefusedException, JournalAccessLostException {
-    List<ProducerRecord<String, byte[]>> messages = new ArrayList<>(journaled(records));
+    List<ProducerRecord<String, byte[]>> messages = new ArrayList<>(encodeRecords(records));
     messages.addAll(outbox.messages());
     // Checks the deadline before the transaction begins, because an abort is unsafe: a stalled
     // broker can lose the abort marker, and the next commit would include the aborted records.
-    if (time().isAfter(outbox.deadline())) {
+    if (brokerTime().isAfter(outbox.deadline())) {
       throw new AppendRefusedException("a command has missed its deadline", null);
     }
     // Hold the lock during the commit, so that the JournalFollower does not apply these records to
     // the state a second time.
-    journal.lock().lock();
+    follower.lock().lock();
     try {
       commit(messages, outbox);
-      requireWhole(journal.end());
+      requireNotTruncated(follower.end());
       if (!records.isEmpty()) {
-        journal.appended(firstAppended, lastAppended, records);
+        follower.recordAppended(firstAppendedOffset, lastAppendedOffset, records);
       }
     } catch (KafkaException | IllegalStateException e) {
-      Optional<Throwable> fault = faultOfRecord(e);
+      Optional<Throwable> fault = recordRelatedCause(e);
       if (fault.isPresent()) {
         abort();
         throw new AppendRefusedException(String.valueOf(fault.get().getMessage()), e);
       }
       throw new JournalAccessLostException("cannot append to the journal", e);
     } finally {
-      journal.lock().unlock();
+      follower.lock().unlock();
     }
     outbox.tasks().forEach(this::publish);
   }
@@ -222,35 +225,35 @@ public final class KafkaJournal implements Journal {
    * Estimates the brokers' current time from the timestamp of the last appended record. Valid only
    * after {@link #claim}.
    */
-  Instant time() {
-    return Instant.ofEpochMilli(datedMillis).plusNanos(clock.nanoTime() - datedAtNanos);
+  Instant brokerTime() {
+    return Instant.ofEpochMilli(brokerTimeMillis).plusNanos(clock.nanoTime() - brokerTimeAtNanos);
   }
 
-  private List<ProducerRecord<String, byte[]>> journaled(Map<String, Optional<Entity>> records)
+  private List<ProducerRecord<String, byte[]>> encodeRecords(Map<String, Optional<Entity>> records)
       throws AppendRefusedException {
-    List<ProducerRecord<String, byte[]>> journaled = new ArrayList<>();
+    List<ProducerRecord<String, byte[]>> encoded = new ArrayList<>();
     for (Map.Entry<String, Optional<Entity>> entry : records.entrySet()) {
       try {
         byte @Nullable [] value = entry.getValue().map(JournalCodec::encode).orElse(null);
-        journaled.add(record(Topics.JOURNAL, entry.getKey(), value, generation));
+        encoded.add(record(Topics.JOURNAL, entry.getKey(), value, generation));
       } catch (IllegalStateException e) {
         throw new AppendRefusedException(entry.getKey() + " cannot be written", e);
       }
     }
-    return journaled;
+    return encoded;
   }
 
   private void commit(List<ProducerRecord<String, byte[]>> messages, Outbox outbox) {
-    firstAppended = Long.MAX_VALUE;
-    long begin = clock.nanoTime();
+    firstAppendedOffset = Long.MAX_VALUE;
+    long startNanos = clock.nanoTime();
     producer.beginTransaction();
     for (ProducerRecord<String, byte[]> message : messages) {
       // The future can be ignored, because a failed send also fails the commit.
       Future<RecordMetadata> unused =
-          producer.send(message, (at, problem) -> appended(at, problem, begin));
+          producer.send(message, (metadata, problem) -> onAppended(metadata, problem, startNanos));
     }
     if (!outbox.offsets().isEmpty()) {
-      producer.sendOffsetsToTransaction(outbox.offsets(), INPUTS);
+      producer.sendOffsetsToTransaction(outbox.offsets(), INPUT_GROUP);
     }
 
     producer.commitTransaction();
@@ -260,7 +263,7 @@ public final class KafkaJournal implements Journal {
    * Returns the cause if the failure is due to the record itself, so that retrying cannot help.
    * Returns empty for a Kafka outage.
    */
-  private static Optional<Throwable> faultOfRecord(Throwable problem) {
+  private static Optional<Throwable> recordRelatedCause(Throwable problem) {
     return Stream.iterate(problem, Objects::nonNull, Throwable::getCause)
         .filter(
             cause ->
@@ -278,27 +281,29 @@ public final class KafkaJournal implements Journal {
     }
   }
 
-  private void appended(@Nullable RecordMetadata at, @Nullable Exception problem, long begin) {
-    if (problem == null && at != null && at.topic().equals(Topics.JOURNAL)) {
-      firstAppended = Math.min(firstAppended, at.offset());
-      lastAppended = at.offset();
-      datedMillis = at.timestamp();
+  private void onAppended(
+      @Nullable RecordMetadata metadata, @Nullable Exception problem, long startNanos) {
+    if (problem == null && metadata != null && metadata.topic().equals(Topics.JOURNAL)) {
+      firstAppendedOffset = Math.min(firstAppendedOffset, metadata.offset());
+      lastAppendedOffset = metadata.offset();
+      brokerTimeMillis = metadata.timestamp();
       // Note the local time that matches datedMillis, for time(). Use the transaction's start, not
       // now: a broker with a slow disk responds long after it has set the timestamp.
-      datedAtNanos = begin;
+      brokerTimeAtNanos = startNanos;
     }
   }
 
   private void publish(ProducerRecord<String, byte[]> task) {
     try {
       Future<RecordMetadata> unused =
-          tasks.send(task, (sent, problem) -> tellIfLost(task, problem));
+          taskProducer.send(task, (metadata, problem) -> logIfUnsent(task, problem));
     } catch (KafkaException e) {
-      tellIfLost(task, e);
+      logIfUnsent(task, e);
     }
   }
 
-  private static void tellIfLost(ProducerRecord<String, byte[]> task, @Nullable Exception problem) {
+  private static void logIfUnsent(
+      ProducerRecord<String, byte[]> task, @Nullable Exception problem) {
     if (problem != null) {
       LOGGER
           .atWarn()
@@ -312,6 +317,6 @@ public final class KafkaJournal implements Journal {
   @Override
   public void close() {
     producer.close(Duration.ZERO);
-    tasks.close(FAREWELL);
+    taskProducer.close(SHUTDOWN_TIMEOUT);
   }
 }

@@ -45,7 +45,7 @@ public final class OneOwnerAssignor implements ConsumerPartitionAssignor {
     Map<String, Subscription> members = group.groupSubscription();
     Subscription owner = members.values().stream().min(OWNER_FIRST).orElseThrow();
     // Leave out partitions that other members still own: Kafka requires their release first.
-    Set<TopicPartition> taken =
+    Set<TopicPartition> ownedByOthers =
         members.values().stream()
             .filter(member -> !member.equals(owner))
             .map(Subscription::ownedPartitions)
@@ -56,7 +56,7 @@ public final class OneOwnerAssignor implements ConsumerPartitionAssignor {
         owner.topics().stream()
             .filter(topic -> cluster.topics().contains(topic))
             .map(topic -> new TopicPartition(topic, 0))
-            .filter(partition -> !taken.contains(partition))
+            .filter(partition -> !ownedByOthers.contains(partition))
             .toList();
     Map<String, Assignment> assignments = new HashMap<>();
     members.forEach(

@@ -49,23 +49,23 @@ import org.slf4j.LoggerFactory;
  */
 public final class OutboxMessageFactory {
   private static final Logger LOGGER = LoggerFactory.getLogger(OutboxMessageFactory.class);
-  private final JsonMessageCodec<TaskMessage> tasks = JsonMessageCodec.of(TaskMessage.class);
-  private final JsonMessageCodec<DirectiveMessage> controls =
+  private final JsonMessageCodec<TaskMessage> taskCodec = JsonMessageCodec.of(TaskMessage.class);
+  private final JsonMessageCodec<DirectiveMessage> directiveCodec =
       JsonMessageCodec.of(DirectiveMessage.class);
-  private final JsonMessageCodec<ArchivedJobOrOperation> archive =
+  private final JsonMessageCodec<ArchivedJobOrOperation> archiveCodec =
       JsonMessageCodec.of(ArchivedJobOrOperation.class);
   private final TicketSigner tickets;
-  private final TextSigner entries;
+  private final TextSigner signer;
   private final Administrator administrator;
   private final UserEventRouter events;
 
   public OutboxMessageFactory(
       UserEventRouter events,
       TicketSigner tickets,
-      TextSigner entries,
+      TextSigner signer,
       Administrator administrator) {
     this.events = events;
-    this.entries = entries;
+    this.signer = signer;
     this.tickets = tickets;
     this.administrator = administrator;
   }
@@ -86,19 +86,19 @@ public final class OutboxMessageFactory {
 
   /** Describes the loss of journal records that this batch has detected, if there is one. */
   static Optional<String> newLoss(BatchChanges changes) {
-    Optional<Instant> at = Restore.of(changes.state()).map(Restore::at);
+    Optional<Instant> restoredAt = Restore.of(changes.state()).map(Restore::at);
     return Restore.unconfirmedLoss(changes.state())
         .filter(
             loss ->
                 changes.before(BatchChanges.Savepoint.START, Restore.class).values().stream()
-                    .anyMatch(before -> !before.map(Restore::at).equals(at)));
+                    .anyMatch(before -> !before.map(Restore::at).equals(restoredAt)));
   }
 
   /**
    * Gives the administrator a new access key if the batch has detected lost journal records. The
    * old key cannot be trusted, because one of the lost records may have disabled it.
    */
-  void afterLoss(BatchChanges changes) {
+  void renewAdministratorKeyAfterLoss(BatchChanges changes) {
     Optional<String> loss = newLoss(changes);
     if (loss.isPresent()) {
       LOGGER
@@ -108,7 +108,7 @@ public final class OutboxMessageFactory {
               "decisions were lost; log in with this coordinator's new administrator.env, and run"
                   + " sealift confirm-restore");
       administrator.renewKey();
-      atClaim(changes);
+      ensureAdministrator(changes);
     }
   }
 
@@ -116,7 +116,7 @@ public final class OutboxMessageFactory {
    * Creates the administrator's account, or updates its access key, when this coordinator takes
    * over the engine.
    */
-  void atClaim(BatchChanges changes) {
+  void ensureAdministrator(BatchChanges changes) {
     String key = Account.KIND + administrator.accountId();
     changes.putIfChanged(administrator.account(changes.state().find(Account.class, key)));
   }
@@ -129,14 +129,15 @@ public final class OutboxMessageFactory {
     // Send the store confirmations last: an agent starts work as soon as its store is confirmed,
     // and needs the key directives before that.
     return Stream.of(
-            suspended(changes.state()),
+            suspendedKeyDirectives(changes.state()),
             removedKeys(changes),
             changes.state().all(Region.class, Region.KIND).stream()
-                .flatMap(region -> ofRegion(changes.state(), region)),
+                .flatMap(region -> regionDirectives(changes.state(), region)),
             changes.state().regions().stream()
-                .map(region -> control(RegionRateLimit.directive(changes.state(), region))),
-            KeyDirectiveFactory.all(changes.state()).stream().map(this::control),
-            changes.state().all(RegionStore.class, RegionStore.KIND).stream().map(this::accepted))
+                .map(region -> directiveRecord(RegionRateLimit.directive(changes.state(), region))),
+            KeyDirectiveFactory.all(changes.state()).stream().map(this::directiveRecord),
+            changes.state().all(RegionStore.class, RegionStore.KIND).stream()
+                .map(this::storeAcceptedDirective))
         .flatMap(messages -> messages)
         .toList();
   }
@@ -154,20 +155,21 @@ public final class OutboxMessageFactory {
    * the region is added again. They also clear the old store, key ring and rate limit of a removed
    * region, and the store of a replaced machine, so that new agents do not inherit them.
    */
-  private Stream<ProducerRecord<String, byte[]>> ofRegion(ClusterState state, Region region) {
+  private Stream<ProducerRecord<String, byte[]>> regionDirectives(
+      ClusterState state, Region region) {
     RegionId id = region.region();
     DirectiveMessage removed = new DirectiveMessage.RegionRemoved(id);
     if (region.replacedAt().isPresent() && RegionStore.of(state, id).isEmpty()) {
-      return Stream.of(tombstone(DirectiveMessage.StoreAccepted.KIND + id));
+      return Stream.of(tombstone(DirectiveMessage.StoreAccepted.KEY_PREFIX + id));
     }
     if (!region.isRemoved()) {
       return region.generation() > 1 ? Stream.of(tombstone(removed.key())) : Stream.empty();
     }
     return Stream.of(
-        control(removed),
-        tombstone(DirectiveMessage.StoreAccepted.KIND + id),
-        control(DirectiveMessage.KeyRingAccepted.none(id)),
-        control(
+        directiveRecord(removed),
+        tombstone(DirectiveMessage.StoreAccepted.KEY_PREFIX + id),
+        directiveRecord(DirectiveMessage.KeyRingAccepted.none(id)),
+        directiveRecord(
             new DirectiveMessage.RegionDirective(
                 id, Optional.empty(), Optional.empty(), Optional.empty())));
   }
@@ -176,10 +178,13 @@ public final class OutboxMessageFactory {
    * Returns directives that revoke the suspended access keys, because agents that ran before a
    * restore still accept their tickets.
    */
-  private Stream<ProducerRecord<String, byte[]>> suspended(ClusterState state) {
+  private Stream<ProducerRecord<String, byte[]>> suspendedKeyDirectives(ClusterState state) {
     return SuspendedRight.all(state).stream()
         .filter(SuspendedRight.AccessKey.class::isInstance)
-        .map(key -> told(AccessRight.accessKey(key.name()), BatchChanges.RightStatus.WITHDRAWN));
+        .map(
+            key ->
+                rightDirective(
+                    AccessRight.accessKey(key.name()), BatchChanges.RightStatus.WITHDRAWN));
   }
 
   /**
@@ -191,32 +196,35 @@ public final class OutboxMessageFactory {
       EngineDecider decider,
       List<ProducerRecord<String, byte[]>> deadLetters) {
     List<ProducerRecord<String, byte[]>> messages = new ArrayList<>(deadLetters);
-    for (CopyJobId over : JobDirectiveFactory.expired(changes)) {
-      messages.add(tombstone(over.value()));
+    for (CopyJobId expiredJob : JobDirectiveFactory.expired(changes)) {
+      messages.add(tombstone(expiredJob.value()));
     }
     addDirectives(messages, changes, changes.directedJobs(), decider.roster());
     Map<String, Optional<Entity>> records = changes.records();
     removedKeys(changes).forEach(messages::add);
     for (Optional<Entity> changed : records.values()) {
       if (changed.orElse(null) instanceof Region region) {
-        ofRegion(changes.state(), region).forEach(messages::add);
+        regionDirectives(changes.state(), region).forEach(messages::add);
       } else if (changed.orElse(null) instanceof RegionRateLimit rate) {
-        messages.add(control(RegionRateLimit.directive(changes.state(), rate.region())));
+        messages.add(directiveRecord(RegionRateLimit.directive(changes.state(), rate.region())));
       } else if (changed.orElse(null) instanceof RegionSettings settings) {
-        messages.add(control(RegionRateLimit.directive(changes.state(), settings.region())));
+        messages.add(
+            directiveRecord(RegionRateLimit.directive(changes.state(), settings.region())));
       }
     }
-    KeyDirectiveFactory.changed(changes).forEach(directive -> messages.add(control(directive)));
+    KeyDirectiveFactory.changed(changes)
+        .forEach(directive -> messages.add(directiveRecord(directive)));
     records.values().stream()
         .flatMap(Optional::stream)
         .filter(RegionStore.class::isInstance)
-        .map(store -> accepted((RegionStore) store))
+        .map(store -> storeAcceptedDirective((RegionStore) store))
         .forEach(messages::add);
-    changes.rights().forEach((right, status) -> messages.add(told(right, status)));
+    changes.rights().forEach((right, status) -> messages.add(rightDirective(right, status)));
     messages.addAll(events.records(changes));
-    for (ArchivedJobOrOperation work : changes.archived()) {
-      var record = new ProducerRecord<>(Topics.ARCHIVE, work.key(), archive.encode(work));
-      if (work.entities().get(0) instanceof CopyJob job && job.succeededForRule()) {
+    for (ArchivedJobOrOperation archived : changes.archived()) {
+      var record =
+          new ProducerRecord<>(Topics.ARCHIVE, archived.key(), archiveCodec.encode(archived));
+      if (archived.entities().get(0) instanceof CopyJob job && job.succeededForRule()) {
         record.headers().add(KafkaJobArchive.RULE_JOB_HEADER, new byte[0]);
       }
       messages.add(record);
@@ -233,20 +241,24 @@ public final class OutboxMessageFactory {
   }
 
   List<ProducerRecord<String, byte[]>> tasks(BatchChanges changes) {
-    TaskTicketIssuer fresh =
+    TaskTicketIssuer issuer =
         new TaskTicketIssuer(tickets::sign, tickets.now(), EnginePolicy.TICKET_VALIDITY);
-    TaskMessageFactory writer = new TaskMessageFactory(changes.state(), fresh, entries);
+    TaskMessageFactory factory = new TaskMessageFactory(changes.state(), issuer, signer);
     return changes.tasks().stream()
         .flatMap(
-            task -> writer.of(task).map(message -> record(changes.state(), task, message)).stream())
+            task ->
+                factory
+                    .of(task)
+                    .map(message -> taskRecord(changes.state(), task, message))
+                    .stream())
         .toList();
   }
 
-  private ProducerRecord<String, byte[]> record(
+  private ProducerRecord<String, byte[]> taskRecord(
       ClusterState state, AgentTask task, TaskMessage message) {
     ProducerRecord<String, byte[]> record =
         new ProducerRecord<>(
-            Topics.copyTasks(task.region()), task.taskId().value(), tasks.encode(message));
+            Topics.copyTasks(task.region()), task.taskId().value(), taskCodec.encode(message));
     JobTraces.of(state, task.jobId().value())
         .ifPresent(trace -> TraceHeader.put(record.headers(), trace));
     return record;
@@ -259,7 +271,7 @@ public final class OutboxMessageFactory {
       AgentRoster roster) {
     for (CopyJobId jobId : jobs) {
       JobDirectiveFactory.of(changes.state(), jobId, roster, changes.time())
-          .ifPresent(directives -> messages.add(control(directives)));
+          .ifPresent(directives -> messages.add(directiveRecord(directives)));
       if (JobDirectiveFactory.isUnrestricted(changes.state(), jobId)) {
         // The tombstone alone would not wake an attempt that waits for its old rate limit.
         messages.add(tombstone(jobId.value()));
@@ -267,19 +279,20 @@ public final class OutboxMessageFactory {
     }
   }
 
-  private ProducerRecord<String, byte[]> told(AccessRight right, BatchChanges.RightStatus status) {
+  private ProducerRecord<String, byte[]> rightDirective(
+      AccessRight right, BatchChanges.RightStatus status) {
     RightWithdrawn withdrawn = new RightWithdrawn(right);
     return status == BatchChanges.RightStatus.WITHDRAWN
-        ? control(withdrawn)
+        ? directiveRecord(withdrawn)
         : tombstone(withdrawn.key());
   }
 
-  private ProducerRecord<String, byte[]> accepted(RegionStore store) {
-    return control(
+  private ProducerRecord<String, byte[]> storeAcceptedDirective(RegionStore store) {
+    return directiveRecord(
         new DirectiveMessage.StoreAccepted(store.region(), store.storeId(), store.clusterId()));
   }
 
-  private ProducerRecord<String, byte[]> control(DirectiveMessage message) {
-    return new ProducerRecord<>(Topics.DIRECTIVES, message.key(), controls.encode(message));
+  private ProducerRecord<String, byte[]> directiveRecord(DirectiveMessage message) {
+    return new ProducerRecord<>(Topics.DIRECTIVES, message.key(), directiveCodec.encode(message));
   }
 }

@@ -16,15 +16,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 
 /**
- * Sends each site its list of peers and their addresses, when they change. Only {@link #recreated}
- * may be called from another thread.
+ * Sends each site its list of peers and their addresses, when they change. Only {@link
+ * #onTopicRecreated} may be called from another thread.
  */
 final class PeerPublisher {
   /**
    * Coordinators cannot read the sites' topics. So they repeat all records after this time, which
    * repairs a lost record, or a late one of an earlier owner of the engine.
    */
-  private static final Duration REPEAT = Duration.ofHours(1);
+  private static final Duration RESEND_INTERVAL = Duration.ofHours(1);
 
   private record Sent(Instant since, Map<String, ViewMessage> byKey) {}
 
@@ -39,10 +39,12 @@ final class PeerPublisher {
   /** Forgets what all other regions have received, so that they get everything on their return. */
   void retain(Set<RegionId> running, Instant now) {
     sent.keySet().retainAll(running);
-    sent.values().removeIf(old -> Duration.between(old.since(), now).abs().compareTo(REPEAT) >= 0);
+    sent.values()
+        .removeIf(
+            entry -> Duration.between(entry.since(), now).abs().compareTo(RESEND_INTERVAL) >= 0);
   }
 
-  void recreated(String topic) {
+  void onTopicRecreated(String topic) {
     sent.keySet().removeIf(region -> Topics.views(region).equals(topic));
   }
 
@@ -54,24 +56,24 @@ final class PeerPublisher {
    */
   void publish(
       RegionId region,
-      ViewMessage.PeerList list,
+      ViewMessage.PeerList peerList,
       Map<RegionId, List<AgentAddress>> addresses,
       Instant now) {
     List<ViewMessage> messages = new ArrayList<>();
-    for (RegionId peer : list.addressed()) {
+    for (RegionId peer : peerList.addressed()) {
       Optional.ofNullable(addresses.get(peer))
           .ifPresent(agents -> messages.add(new ViewMessage.PeerAddresses(peer, agents)));
     }
     // The list comes last, because it would make the outdated addresses of a former peer valid.
-    messages.add(list);
-    Map<String, ViewMessage> known =
+    messages.add(peerList);
+    Map<String, ViewMessage> sentByKey =
         sent.computeIfAbsent(region, any -> new Sent(now, new HashMap<>())).byKey();
     for (ViewMessage message : messages) {
-      if (!message.equals(known.get(message.key()))) {
+      if (!message.equals(sentByKey.get(message.key()))) {
         if (!sender.test(region, message)) {
           return;
         }
-        known.put(message.key(), message);
+        sentByKey.put(message.key(), message);
       }
     }
   }

@@ -20,22 +20,22 @@ import java.util.stream.Collectors;
  * state, so they add no record to the journal. Confined to the engine's thread.
  */
 final class ProgressEventEmitter {
-  private static final Duration ROUND = Duration.ofSeconds(1);
+  private static final Duration ROUND_INTERVAL = Duration.ofSeconds(1);
 
   /**
    * The time after which a slow copy gets another progress event, even if its percentage has not
    * changed.
    */
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+  private static final Duration MAX_EVENT_GAP = Duration.ofSeconds(30);
 
-  private static final int MOST_IN_ROUND = 100;
+  private static final int MAX_EVENTS_PER_ROUND = 100;
 
   private record ReportedProgress(int percent, long bytesDone, Instant at) {
     static final ReportedProgress NOTHING = new ReportedProgress(-1, -1, Instant.EPOCH);
 
     boolean isOutdatedBy(TargetProgress progress, Instant time) {
       return progress.percent() != percent
-          || (progress.bytesDone() != bytesDone && !time.isBefore(at.plus(LONGEST_PAUSE)));
+          || (progress.bytesDone() != bytesDone && !time.isBefore(at.plus(MAX_EVENT_GAP)));
     }
   }
 
@@ -53,30 +53,30 @@ final class ProgressEventEmitter {
   void addTo(BatchChanges changes, Instant now) {
     // Emit at most once per ROUND. abs() is needed because the engine's clock can resume at an
     // earlier time when this coordinator becomes the owner again.
-    if (Duration.between(lastRound, changes.time()).abs().compareTo(ROUND) < 0) {
+    if (Duration.between(lastRound, changes.time()).abs().compareTo(ROUND_INTERVAL) < 0) {
       return;
     }
     lastRound = changes.time();
     List<TargetCopy> running =
-        changes.state().work().openTargets().stream()
+        changes.state().openWork().openTargets().stream()
             .filter(target -> target.state() instanceof TargetState.Creating)
-            .sorted(Comparator.comparing(target -> last(target).at()))
+            .sorted(Comparator.comparing(target -> lastReported(target).at()))
             .toList();
     reported.keySet().retainAll(running.stream().map(TargetCopy::id).collect(Collectors.toSet()));
-    int room = MOST_IN_ROUND;
-    for (int i = 0; i < running.size() && room > 0; i++) {
+    int remainingEvents = MAX_EVENTS_PER_ROUND;
+    for (int i = 0; i < running.size() && remainingEvents > 0; i++) {
       TargetCopy target = running.get(i);
       TargetProgress progress = source.of(changes.state(), target, now);
-      if (last(target).isOutdatedBy(progress, lastRound)) {
+      if (lastReported(target).isOutdatedBy(progress, lastRound)) {
         reported.put(
             target.id(), new ReportedProgress(progress.percent(), progress.bytesDone(), lastRound));
         changes.emit(event(target, progress, now));
-        room--;
+        remainingEvents--;
       }
     }
   }
 
-  private ReportedProgress last(TargetCopy target) {
+  private ReportedProgress lastReported(TargetCopy target) {
     return reported.getOrDefault(target.id(), ReportedProgress.NOTHING);
   }
 
@@ -89,8 +89,8 @@ final class ProgressEventEmitter {
     data.put("bytesDone", progress.bytesDone());
     data.put("bytesTotal", progress.bytesTotal());
     progress.bytesPerSecond().ifPresent(rate -> data.put("bytesPerSecond", rate));
-    progress.etaSeconds().ifPresent(left -> data.put("etaSeconds", left));
+    progress.etaSeconds().ifPresent(seconds -> data.put("etaSeconds", seconds));
     return JobEventMessage.of(
-        "e-" + ids.next(), JobEventMessage.PROGRESS, target.jobId().value(), now, data);
+        "e-" + ids.next(), JobEventMessage.PROGRESS_TYPE, target.jobId().value(), now, data);
   }
 }

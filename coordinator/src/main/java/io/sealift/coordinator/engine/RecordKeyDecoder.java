@@ -19,7 +19,7 @@ final class RecordKeyDecoder {
   private RecordKeyDecoder() {}
 
   /** Returns the position of the record: {@code sealift.commands-0@17}. */
-  static String place(ConsumerRecord<?, ?> record) {
+  static String position(ConsumerRecord<?, ?> record) {
     return "%s-%d@%d".formatted(record.topic(), record.partition(), record.offset());
   }
 

@@ -23,22 +23,22 @@ public record SpaceCheckingCommandSender(
   @Override
   public CompletableFuture<CommandOutcome> send(
       AccountId account, TraceParent trace, Command command, Optional<String> accessKeyId) {
-    Optional<Refusal> noRoom =
+    Optional<Refusal> noSpaceRefusal =
         command.addsData()
             ? shortage.get().map(SpaceCheckingCommandSender::refusal)
             : Optional.empty();
-    if (noRoom.isEmpty()) {
+    if (noSpaceRefusal.isEmpty()) {
       return sender.send(account, trace, command, accessKeyId);
     }
     if (command instanceof Command.SubmitImport submit) {
       return sender.send(
           account,
           trace,
-          new Command.SubmitImport(submit.request(), submit.accessKeyId(), noRoom),
+          new Command.SubmitImport(submit.request(), submit.accessKeyId(), noSpaceRefusal),
           accessKeyId);
     }
     return CompletableFuture.completedFuture(
-        new CommandOutcome("refused", Optional.empty(), noRoom, clock.instant()));
+        new CommandOutcome("refused", Optional.empty(), noSpaceRefusal, clock.instant()));
   }
 
   private static Refusal refusal(String reason) {

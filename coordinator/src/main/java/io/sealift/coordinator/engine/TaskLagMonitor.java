@@ -42,7 +42,7 @@ public final class TaskLagMonitor implements AutoCloseable {
   private final Supplier<Set<RegionId>> regions;
   private final MultiGauge gauges;
   private final ClockStepSafeKafkaClient<Admin> admin;
-  private final Worker repeating = SystemRuntime.INSTANCE.worker("task-lag");
+  private final Worker worker = SystemRuntime.INSTANCE.worker("task-lag");
 
   private TaskLagMonitor(
       KafkaSettings settings, Supplier<Set<RegionId>> regions, MeterRegistry meters) {
@@ -53,9 +53,9 @@ public final class TaskLagMonitor implements AutoCloseable {
 
   public static TaskLagMonitor start(
       KafkaSettings settings, Supplier<Set<RegionId>> regions, MeterRegistry meters) {
-    TaskLagMonitor lag = new TaskLagMonitor(settings, regions, meters);
-    lag.repeating.repeat(Duration.ZERO, INTERVAL, lag::ask);
-    return lag;
+    TaskLagMonitor monitor = new TaskLagMonitor(settings, regions, meters);
+    monitor.worker.repeat(Duration.ZERO, INTERVAL, monitor::refresh);
+    return monitor;
   }
 
   private double valueOf(RegionId region) {
@@ -63,15 +63,15 @@ public final class TaskLagMonitor implements AutoCloseable {
   }
 
   // Each group is queried separately, because the query fails for a group that does not exist.
-  private void ask() throws InterruptedException {
-    Set<RegionId> all = regions.get();
+  private void refresh() throws InterruptedException {
+    Set<RegionId> regionIds = regions.get();
     gauges.register(
-        all.stream()
+        regionIds.stream()
             .<MultiGauge.Row<?>>map(
                 region ->
                     MultiGauge.Row.of(Tags.of("region", region.value()), () -> valueOf(region)))
             .toList());
-    for (RegionId region : all) {
+    for (RegionId region : regionIds) {
       String group = Topics.agentGroup(region);
       try {
         sum(admin
@@ -102,7 +102,7 @@ public final class TaskLagMonitor implements AutoCloseable {
 
   @Override
   public void close() {
-    repeating.close();
+    worker.close();
     // Do not wait for a running lag query, as nobody needs its result.
     admin.close(Duration.ZERO);
   }

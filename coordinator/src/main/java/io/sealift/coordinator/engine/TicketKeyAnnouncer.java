@@ -60,13 +60,13 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
       JsonMessageCodec.of(DirectiveMessage.class);
   private final TopicWriter producer;
   private final Supplier<TicketKey> ticketKey;
-  private final ExpiredDirectiveFinder leftovers;
+  private final ExpiredDirectiveFinder expiredDirectives;
   private final AgentAddressPublisher addresses = new AgentAddressPublisher(this::send);
-  private final List<TopicSubscription> readers;
-  private final Worker repeating;
+  private final List<TopicSubscription> subscriptions;
+  private final Worker worker;
   private final RoleRuntime runtime;
 
-  private long intervals;
+  private long quietIntervals;
   private volatile Consumer<String> onRecreated = topic -> {};
   private volatile BooleanSupplier replaced = () -> false;
 
@@ -80,10 +80,10 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
     producer.connect();
     this.ticketKey = ticketKey;
     this.runtime = runtime;
-    this.repeating = runtime.worker("ticket-key-announcer");
-    this.leftovers = new ExpiredDirectiveFinder(ticketKey.get().key(), runtime);
-    this.readers =
-        Stream.of(leftovers, addresses)
+    this.worker = runtime.worker("ticket-key-announcer");
+    this.expiredDirectives = new ExpiredDirectiveFinder(ticketKey.get().key(), runtime);
+    this.subscriptions =
+        Stream.of(expiredDirectives, addresses)
             .map(handler -> topics.read(Topics.DIRECTIVES, handler))
             .toList();
   }
@@ -98,7 +98,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   public static TicketKeyAnnouncer start(
       TopicClients topics,
       TicketSigner signer,
-      ClusterStateReplica view,
+      ClusterStateReplica replica,
       RoleRuntime runtime,
       Duration interval)
       throws IOException, InterruptedException {
@@ -107,7 +107,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
           Instant now = runtime.instant();
           return signer
               .announcement()
-              .with(now, view.read(all -> ClockReading.confirmed(all, now)));
+              .withTimes(now, replica.read(state -> ClockReading.confirmed(state, now)));
         };
     TicketKeyAnnouncer announcer = new TicketKeyAnnouncer(topics, key, runtime);
     boolean announced = false;
@@ -119,7 +119,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
         announcer.close();
       }
     }
-    announcer.repeating.repeat(interval, interval, announcer::repeat);
+    announcer.worker.repeat(interval, interval, announcer::tick);
     return announcer;
   }
 
@@ -141,7 +141,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   private void sendAll(List<String> keys, byte @Nullable [] value)
       throws IOException, InterruptedException {
     try {
-      List<CompletableFuture<?>> sent = new ArrayList<>();
+      List<CompletableFuture<?>> results = new ArrayList<>();
       for (String key : keys) {
 
         CompletableFuture<?> result =
@@ -149,9 +149,9 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
         if (result.isDone()) {
           result.get(); // Without a broker, each further record would block again.
         }
-        sent.add(result);
+        results.add(result);
       }
-      for (CompletableFuture<?> result : sent) {
+      for (CompletableFuture<?> result : results) {
         runtime.get(result, Duration.ofMillis(TIMEOUT_MILLIS));
       }
     } catch (ExecutionException e) {
@@ -165,11 +165,11 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   }
 
   /** Announces the key again if the directives topic was deleted and recreated. */
-  public void recreated(String topic) {
-    readers.forEach(reader -> reader.recreated(topic));
+  public void onTopicRecreated(String topic) {
+    subscriptions.forEach(subscription -> subscription.onTopicRecreated(topic));
     onRecreated.accept(topic);
     if (topic.equals(Topics.DIRECTIVES)) {
-      repeating.once(this::announceAgain);
+      worker.execute(this::announceAgain);
     }
   }
 
@@ -182,34 +182,37 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   }
 
   /**
-   * Starts publishing the agents' addresses and the sites' peers, while {@code isInCharge} is true.
+   * Starts publishing the agents' addresses and the sites' peers, while {@code ownsEngine} is true.
    *
-   * @param toSite writes to the topic of a region's view, and returns false if that has failed
+   * @param siteSender writes to the topic of a region's view, and returns false if that has failed
    */
   public void publishAddresses(
       LiveAgents agents,
-      ClusterStateReplica view,
-      BooleanSupplier isInCharge,
-      BiPredicate<RegionId, ViewMessage> toSite) {
-    PeerPublisher sites = new PeerPublisher(toSite);
-    onRecreated = sites::recreated;
+      ClusterStateReplica replica,
+      BooleanSupplier ownsEngine,
+      BiPredicate<RegionId, ViewMessage> siteSender) {
+    PeerPublisher publisher = new PeerPublisher(siteSender);
+    onRecreated = publisher::onTopicRecreated;
     Supplier<PeerPlan> plan =
-        () -> view.read(state -> agents.peers().plan(state, runtime.instant()));
-    repeating.repeat(
+        () -> replica.read(state -> agents.peers().plan(state, runtime.instant()));
+    worker.repeat(
         Duration.ZERO,
-        AgentAddressPublisher.STEP,
-        () -> addresses.step(agents, plan, sites, isInCharge.getAsBoolean(), runtime.instant()));
+        AgentAddressPublisher.CHECK_INTERVAL,
+        () ->
+            addresses.step(agents, plan, publisher, ownsEngine.getAsBoolean(), runtime.instant()));
   }
 
-  private void repeat() throws InterruptedException {
+  private void tick() throws InterruptedException {
     // Announce the key early after another directive or address, because a new agent needs the
     // coordinator's time from the announcement.
-    boolean hasNewAddress = addresses.takeNews();
-    if (leftovers.takeNews() || hasNewAddress || ++intervals >= QUIET_INTERVALS) {
-      intervals = 0;
+    boolean hasNewAddress = addresses.takeChanges();
+    if (expiredDirectives.takeNewDirective()
+        || hasNewAddress
+        || ++quietIntervals >= QUIET_INTERVALS) {
+      quietIntervals = 0;
       announceAgain();
     }
-    removeLeftovers();
+    removeExpiredDirectives();
   }
 
   // Repeats the announcement. A failure is harmless, because agents cache the ticket key.
@@ -224,9 +227,9 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
     }
   }
 
-  private void removeLeftovers() throws InterruptedException {
+  private void removeExpiredDirectives() throws InterruptedException {
     try {
-      List<String> expired = leftovers.find();
+      List<String> expired = expiredDirectives.find();
       sendAll(expired, null);
       for (String key : expired) {
         LOGGER.atInfo().addKeyValue("key", key).log("expired directive removed");
@@ -238,8 +241,8 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
 
   @Override
   public void close() {
-    repeating.close();
-    readers.forEach(TopicSubscription::close);
+    worker.close();
+    subscriptions.forEach(TopicSubscription::close);
     producer.close(Duration.ofSeconds(1));
   }
 }

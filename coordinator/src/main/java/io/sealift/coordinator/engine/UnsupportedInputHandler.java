@@ -34,10 +34,10 @@ final class UnsupportedInputHandler {
 
   static void refuseCommand(byte[] value, MessageFormatException problem, BatchChanges changes)
       throws MessageFormatException {
-    String reason = "for this request, the coordinator that decides " + needs(problem);
+    String reason = "for this request, the coordinator that decides " + upgradeMessage(problem);
     changes.put(
         new CommandOutcome(
-            JsonMessageCodec.outline(value, CommandEnvelope.class).commandId(),
+            JsonMessageCodec.decodePartially(value, CommandEnvelope.class).commandId(),
             Optional.empty(),
             Optional.of(Refusal.of(RefusalReason.UNAVAILABLE, "", reason)),
             changes.time()));
@@ -51,11 +51,14 @@ final class UnsupportedInputHandler {
   static Optional<ReportMessage> asFailure(
       ConsumerRecord<String, byte[]> record, MessageFormatException problem)
       throws MessageFormatException {
-    UntrustedText reason = new UntrustedText("for this report, the head office " + needs(problem));
-    ReportEnvelope report = JsonMessageCodec.outline(record.value(), ReportEnvelope.class);
+    UntrustedText reason =
+        new UntrustedText("for this report, the head office " + upgradeMessage(problem));
+    ReportEnvelope report = JsonMessageCodec.decodePartially(record.value(), ReportEnvelope.class);
     Class<?> otherFamily =
-        record.topic().startsWith(Topics.ALL_AGENTS) ? ReportMessage.class : AgentMessage.class;
-    if (StrictJson.typesOf(otherFamily).map(StrictJson::nameOf).anyMatch(report.type()::equals)) {
+        record.topic().startsWith(Topics.AGENTS_PREFIX) ? ReportMessage.class : AgentMessage.class;
+    if (StrictJson.subtypesOf(otherFamily)
+        .map(StrictJson::nameOf)
+        .anyMatch(report.type()::equals)) {
       throw new MessageFormatException("type: belongs to another topic");
     }
     if (report.head().isEmpty() || report.attempt().isEmpty()) {
@@ -73,7 +76,8 @@ final class UnsupportedInputHandler {
             reason));
   }
 
-  private static String needs(MessageFormatException problem) throws MessageFormatException {
-    return String.valueOf(problem.newer().orElseThrow(() -> problem).getMessage());
+  private static String upgradeMessage(MessageFormatException problem)
+      throws MessageFormatException {
+    return String.valueOf(problem.newerReleaseCause().orElseThrow(() -> problem).getMessage());
   }
 }

@@ -46,7 +46,7 @@ public final class UserEventRouter {
   }
 
   List<ProducerRecord<String, byte[]>> records(BatchChanges changes) {
-    Set<AccountId> readers =
+    Set<AccountId> accountsWithTopics =
         hasAccountTopics ? changes.state().accessKeys().withProducers() : Set.of();
     List<ProducerRecord<String, byte[]>> records = new ArrayList<>();
     Map<AccountId, List<CopyKeyRestrictions>> limitedKeys = new HashMap<>();
@@ -54,14 +54,15 @@ public final class UserEventRouter {
       records.add(record(Topics.JOB_EVENTS, event));
       if (event.data().get("account") instanceof String name) {
         AccountId account = new AccountId(name);
-        if (readers.contains(account)) {
+        if (accountsWithTopics.contains(account)) {
           records.add(record(Topics.jobEvents(account), event));
           limitedKeys.computeIfAbsent(account, id -> limitedKeys(changes.state(), id)).stream()
               .filter(key -> concerns(key, event))
               .forEach(
                   key -> records.add(record(Topics.jobEvents(account, key.accessKeyId()), event)));
         }
-      } else if (event.type().equals(JobEventMessage.REFUSAL) && !readers.isEmpty()) {
+      } else if (event.type().equals(JobEventMessage.REFUSAL_TYPE)
+          && !accountsWithTopics.isEmpty()) {
         records.add(record(Topics.UNAUTHENTICATED, withoutKey(event)));
       }
     }
@@ -79,7 +80,7 @@ public final class UserEventRouter {
   private static boolean concerns(CopyKeyRestrictions key, JobEventMessage event) {
     return key.accessKeyId().equals(event.data().get(RefusedRequest.RecordPosition.ACCESS_KEY_ID))
         || (event.data().get("jobId") instanceof String id
-            && key.state().job(id).filter(key::sees).isPresent());
+            && key.state().job(id).filter(key::canSee).isPresent());
   }
 
   /**

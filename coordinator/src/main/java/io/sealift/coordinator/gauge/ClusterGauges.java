@@ -39,30 +39,30 @@ import java.util.Set;
 public final class ClusterGauges {
   private static final int MAX_PROBLEMS = 100;
 
-  private final ClusterStateReplica view;
+  private final ClusterStateReplica replica;
   private final MeterRegistry registry;
-  private final MultiGaugeUpdater rows;
+  private final MultiGaugeUpdater gauges;
   private final RegionGauges regions;
   private final TargetGauges targets;
-  private final ReplicationLagGauges versions;
+  private final ReplicationLagGauges lagGauges;
 
   /** Creates the gauges, which have no values until the first {@link #refresh}. */
   public ClusterGauges(
-      ClusterStateReplica view,
+      ClusterStateReplica replica,
       LiveAgents agents,
       ProgressAggregator progress,
       MeterRegistry registry) {
-    this.view = view;
+    this.replica = replica;
     this.registry = registry;
-    this.rows = new MultiGaugeUpdater(registry);
-    this.regions = new RegionGauges(view, agents, rows);
-    this.versions = new ReplicationLagGauges(view, rows);
-    this.targets = new TargetGauges(view, progress, rows);
+    this.gauges = new MultiGaugeUpdater(registry);
+    this.regions = new RegionGauges(replica, agents, gauges);
+    this.lagGauges = new ReplicationLagGauges(replica, gauges);
+    this.targets = new TargetGauges(replica, progress, gauges);
   }
 
   public synchronized void refresh(
       Instant now, List<Problem> problems, List<BackupApi.MachineBackupJson> backups) {
-    rows.replace(
+    gauges.replace(
         () -> {
           add(now, problems);
           backups.forEach(backup -> addBackup(backup, now));
@@ -70,19 +70,19 @@ public final class ClusterGauges {
   }
 
   private void add(Instant now, List<Problem> problems) {
-    view.visit(state -> addJobs(state, now));
-    view.visit(state -> addTraffic(state, RegionTraffic.monthOf(now)));
-    view.visit(this::addRestore);
+    replica.visit(state -> addJobs(state, now));
+    replica.visit(state -> addTraffic(state, RegionTraffic.monthOf(now)));
+    replica.visit(this::addRestore);
     addProblems(problems);
     problems.stream()
         .sorted(Comparator.comparing(problem -> !problem.needsPerson()))
         .limit(MAX_PROBLEMS)
         .forEach(problem -> addAge(problem, now));
-    for (RegionId region : view.regions()) {
+    for (RegionId region : replica.regions()) {
       // Register the engine's meters at zero, or Prometheus would miss their first increase.
       registry.counter(MetricNames.DAMAGE_FOUND, "region", region.value());
       registry.timer(MetricNames.QUEUE_WAIT, "region", region.value());
-      for (Class<?> end :
+      for (Class<?> endState :
           List.of(
               TargetState.Available.class,
               TargetState.CreateFailed.class,
@@ -92,12 +92,12 @@ public final class ClusterGauges {
             "region",
             region.value(),
             "outcome",
-            StrictJson.nameOf(end));
+            StrictJson.nameOf(endState));
       }
       regions.add(region, now);
     }
     addAccounts(now);
-    versions.add(now);
+    lagGauges.add(now);
     targets.add(now);
   }
 
@@ -106,9 +106,10 @@ public final class ClusterGauges {
         .counts()
         .jobs()
         .forEach(
-            (each, count) -> rows.count(MetricNames.JOBS, Tags.of("state", each.name()), count));
+            (jobState, count) ->
+                gauges.count(MetricNames.JOBS, Tags.of("state", jobState.name()), count));
     Map<RegionId, Instant> oldest = new HashMap<>();
-    for (TargetCopy target : state.work().openTargets()) {
+    for (TargetCopy target : state.openWork().openTargets()) {
       if (target.state() instanceof TargetState.Waiting waiting) {
         oldest.merge(target.region(), waiting.since(), (a, b) -> a.isBefore(b) ? a : b);
       }
@@ -118,50 +119,50 @@ public final class ClusterGauges {
       Map<Class<?>, Long> byState = counts.getValue();
       byState.forEach(
           (type, count) ->
-              rows.count(
+              gauges.count(
                   MetricNames.TARGETS, tags.and("state", TargetStateName.of(type).name()), count));
-      rows.count(
+      gauges.count(
           MetricNames.QUEUE_DEPTH, tags, byState.getOrDefault(TargetState.Waiting.class, 0L));
-      rows.between(MetricNames.QUEUE_AGE, tags, oldest.getOrDefault(counts.getKey(), now), now);
+      gauges.between(MetricNames.QUEUE_AGE, tags, oldest.getOrDefault(counts.getKey(), now), now);
     }
   }
 
   private void addTraffic(ClusterState state, YearMonth month) {
-    Map<RegionId, Long> running = new HashMap<>();
-    for (TargetCopy target : state.work().openTargets()) {
+    Map<RegionId, Long> uncountedBytes = new HashMap<>();
+    for (TargetCopy target : state.openWork().openTargets()) {
       target
           .snapshots()
           .forEach(
               disk ->
-                  running.merge(
+                  uncountedBytes.merge(
                       target.region(), state.segments().uncountedTraffic(disk), Long::sum));
     }
     for (RegionId region : state.regions()) {
-      RegionTraffic ended = RegionTraffic.of(state, region);
+      RegionTraffic recorded = RegionTraffic.of(state, region);
       Tags tags = Tags.of("region", region.value());
-      rows.bytes(
+      gauges.bytes(
           SiteMetricNames.RECEIVED,
           tags.and("month", "current"),
-          ended.bytesIn(month) + running.getOrDefault(region, 0L));
-      rows.bytes(
+          recorded.bytesIn(month) + uncountedBytes.getOrDefault(region, 0L));
+      gauges.bytes(
           SiteMetricNames.RECEIVED,
           tags.and("month", "previous"),
-          ended.bytesIn(month.minusMonths(1)));
+          recorded.bytesIn(month.minusMonths(1)));
     }
   }
 
   private void addRestore(ClusterState state) {
-    long held =
+    long awaitingComparison =
         state.regions().stream().filter(region -> Restore.awaitsComparison(state, region)).count();
     boolean unconfirmed = UnconfirmedImageName.waitingSince(state).isPresent();
-    rows.count(MetricNames.RESTORE_PENDING, Tags.of("step", "comparison"), held);
-    rows.flag(MetricNames.RESTORE_PENDING, Tags.of("step", "confirmation"), unconfirmed);
+    gauges.count(MetricNames.RESTORE_PENDING, Tags.of("step", "comparison"), awaitingComparison);
+    gauges.flag(MetricNames.RESTORE_PENDING, Tags.of("step", "confirmation"), unconfirmed);
   }
 
   private void addBackup(BackupApi.MachineBackupJson backup, Instant now) {
     Tags tags = Tags.of("machine", backup.machine());
-    backup.lastAt().ifPresent(at -> rows.between(MetricNames.BACKUP_AGE, tags, at, now));
-    rows.flag(MetricNames.BACKUP_SAFE, tags, backup.state().is(BackupApi.BackupState.SAFE));
+    backup.lastAt().ifPresent(at -> gauges.between(MetricNames.BACKUP_AGE, tags, at, now));
+    gauges.flag(MetricNames.BACKUP_SAFE, tags, backup.state().is(BackupApi.BackupState.SAFE));
   }
 
   private void addAge(Problem problem, Instant now) {
@@ -170,7 +171,7 @@ public final class ClusterGauges {
             .and("subject", problem.subject())
             .and("region", problem.region().map(RegionId::value).orElse(""))
             .and("message", problem.message());
-    rows.between(SiteMetricNames.PROBLEM_AGE, tags, problem.since(), now);
+    gauges.between(SiteMetricNames.PROBLEM_AGE, tags, problem.since(), now);
   }
 
   /**
@@ -181,31 +182,33 @@ public final class ClusterGauges {
       for (Problem.Severity severity : Problem.Severity.values()) {
         long count =
             problems.stream()
-                .filter(one -> one.code().equals(code.name()) && one.severity().is(severity))
+                .filter(
+                    problem ->
+                        problem.code().equals(code.name()) && problem.severity().is(severity))
                 .count();
         Tags tags = Tags.of("code", code.name(), "severity", severity.name());
-        rows.count(MetricNames.PROBLEMS, tags, count);
+        gauges.count(MetricNames.PROBLEMS, tags, count);
       }
     }
   }
 
   /** Gauges of the accounts: stored data, quotas, received shares, and access keys that expire. */
   private void addAccounts(Instant now) {
-    for (StorageUsage usage : view.read(state -> state.usage().all())) {
+    for (StorageUsage usage : replica.read(state -> state.usage().all())) {
       Tags tags = Tags.of("account", usage.accountId().value(), "region", usage.region().value());
-      rows.bytes(MetricNames.ACCOUNT_STORED, tags, usage.storedBytes());
-      usage.quotaBytes().ifPresent(bytes -> rows.bytes(MetricNames.ACCOUNT_QUOTA, tags, bytes));
+      gauges.bytes(MetricNames.ACCOUNT_STORED, tags, usage.storedBytes());
+      usage.quotaBytes().ifPresent(bytes -> gauges.bytes(MetricNames.ACCOUNT_QUOTA, tags, bytes));
     }
     for (Account account :
-        view.read(state -> List.copyOf(state.all(Account.class, Account.KIND)))) {
+        replica.read(state -> List.copyOf(state.all(Account.class, Account.KIND)))) {
       Tags tags = Tags.of("account", account.accountId().value());
-      view.visit(state -> addShares(state, account.accountId(), tags));
+      replica.visit(state -> addShares(state, account.accountId(), tags));
       account.accessKeys().stream()
           .filter(Account.StoredAccessKey::enabled)
           .flatMap(key -> key.expiresAt().stream())
           .min(Comparator.naturalOrder())
-          .map(first -> Duration.between(now, first).toSeconds())
-          .ifPresent(seconds -> rows.seconds(MetricNames.ACCESS_KEY_REMAINING, tags, seconds));
+          .map(earliestExpiry -> Duration.between(now, earliestExpiry).toSeconds())
+          .ifPresent(seconds -> gauges.seconds(MetricNames.ACCESS_KEY_REMAINING, tags, seconds));
     }
   }
 
@@ -215,7 +218,7 @@ public final class ClusterGauges {
       int count =
           state.images().seenBy(account, region, shared, EnumSet.allOf(ImageStatus.class)).size();
       if (count > 0) {
-        rows.count(MetricNames.SHARED_IMAGES, tags.and("region", region.value()), count);
+        gauges.count(MetricNames.SHARED_IMAGES, tags.and("region", region.value()), count);
       }
     }
   }

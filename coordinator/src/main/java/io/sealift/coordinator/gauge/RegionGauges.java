@@ -28,30 +28,33 @@ import java.util.Optional;
 /**
  * Gauges of each region. A region without agents is exported too, so that monitoring can detect it.
  */
-record RegionGauges(ClusterStateReplica view, LiveAgents agents, MultiGaugeUpdater rows) {
+record RegionGauges(ClusterStateReplica replica, LiveAgents agents, MultiGaugeUpdater gauges) {
   void add(RegionId region, Instant now) {
     Tags tags = Tags.of("region", region.value());
     List<AgentRegistered> alive = agents.aliveIn(region, now);
     addAgents(region, tags, alive);
-    rows.flag(
+    gauges.flag(
         SiteMetricNames.OFFLINE, tags, agents.contacts().of(region, now) == SiteContact.OFFLINE);
     addLinks(region, tags, now);
     RegionJsonMapper.store(alive, false)
         .ifPresent(
             store -> addProblem(MetricNames.STORE_PROBLEM, tags, store.kind(), store.problem()));
-    Optional<WriteFailureCause> refusal =
+    Optional<WriteFailureCause> writeFailure =
         RegionJsonMapper.writeProblem(alive).map(WriteProblem::cause);
-    for (WriteFailureCause each : WriteFailureCause.values()) {
-      rows.flag(
+    for (WriteFailureCause cause : WriteFailureCause.values()) {
+      gauges.flag(
           MetricNames.WRITE_PROBLEM,
-          tags.and("reason", word(each.name())),
-          refusal.equals(Optional.of(each)));
+          tags.and("reason", kebabCase(cause.name())),
+          writeFailure.equals(Optional.of(cause)));
     }
-    view.visit(
+    replica.visit(
         state -> {
           RegionJsonMapper.program(state, agents, region, now)
-              .map(it -> tags.and("version", it.version(), "age", word(it.age().text())))
-              .ifPresent(named -> rows.count(MetricNames.REGION_PROGRAM, named, 1));
+              .map(
+                  program ->
+                      tags.and(
+                          "version", program.version(), "age", kebabCase(program.age().text())))
+              .ifPresent(programTags -> gauges.count(MetricNames.REGION_PROGRAM, programTags, 1));
           addKeys(state, region, tags, now);
           addKeyRing(state, region, tags, alive);
           addSnapshots(state, region, tags, now);
@@ -59,28 +62,28 @@ record RegionGauges(ClusterStateReplica view, LiveAgents agents, MultiGaugeUpdat
   }
 
   private void addAgents(RegionId region, Tags tags, List<AgentRegistered> alive) {
-    long known = agents.all().stream().filter(agent -> agent.region().equals(region)).count();
-    int free = alive.stream().mapToInt(AgentRegistered::freeSlots).sum();
-    int all = alive.stream().mapToInt(AgentRegistered::slots).sum();
-    rows.count(MetricNames.AGENTS, tags.and("state", "alive"), alive.size());
-    rows.count(MetricNames.AGENTS, tags.and("state", "silent"), known - alive.size());
-    rows.count(MetricNames.SLOTS, tags.and("state", "free"), free);
-    rows.count(MetricNames.SLOTS, tags.and("state", "busy"), all - free);
+    long agentCount = agents.all().stream().filter(agent -> agent.region().equals(region)).count();
+    int freeSlots = alive.stream().mapToInt(AgentRegistered::freeSlots).sum();
+    int totalSlots = alive.stream().mapToInt(AgentRegistered::slots).sum();
+    gauges.count(MetricNames.AGENTS, tags.and("state", "alive"), alive.size());
+    gauges.count(MetricNames.AGENTS, tags.and("state", "silent"), agentCount - alive.size());
+    gauges.count(MetricNames.SLOTS, tags.and("state", "free"), freeSlots);
+    gauges.count(MetricNames.SLOTS, tags.and("state", "busy"), totalSlots - freeSlots);
   }
 
   private void addLinks(RegionId region, Tags tags, Instant now) {
-    long closed =
+    long closedLinks =
         agents.links().probedBy(region, now).stream()
             .filter(source -> agents.links().whyClosed(source, region, now).isPresent())
             .count();
-    rows.count(MetricNames.LINKS_CLOSED, tags, closed);
-    RegionSettings settings = view.read(state -> RegionSettings.of(state, region));
+    gauges.count(MetricNames.LINKS_CLOSED, tags, closedLinks);
+    RegionSettings settings = replica.read(state -> RegionSettings.of(state, region));
     addLimit(MetricNames.REGION_LIMIT, tags, settings.calendar().rateAt(now));
     addLimit(MetricNames.REGION_SEND_LIMIT, tags, settings.sendRateAt(now));
   }
 
   private void addLimit(String name, Tags tags, Optional<Long> limit) {
-    rows.rate(name, tags, limit.map(Long::doubleValue).orElse(Double.POSITIVE_INFINITY));
+    gauges.rate(name, tags, limit.map(Long::doubleValue).orElse(Double.POSITIVE_INFINITY));
   }
 
   private void addKeys(ClusterState state, RegionId region, Tags tags, Instant now) {
@@ -89,15 +92,15 @@ record RegionGauges(ClusterStateReplica view, LiveAgents agents, MultiGaugeUpdat
             .filter(key -> !key.isDestroyed())
             .map(RegionKey::description)
             .toList();
-    for (KeyState each : KeyState.values()) {
-      long count = keys.stream().filter(key -> key.state() == each).count();
-      rows.count(MetricNames.KEYS, tags.and("state", word(each.name())), count);
+    for (KeyState keyState : KeyState.values()) {
+      long count = keys.stream().filter(key -> key.state() == keyState).count();
+      gauges.count(MetricNames.KEYS, tags.and("state", kebabCase(keyState.name())), count);
     }
     keys.stream()
         .filter(key -> key.state() == KeyState.PENDING_DELETION)
         .flatMap(key -> key.deletionAt().stream())
         .min(Instant::compareTo)
-        .ifPresent(at -> rows.between(MetricNames.KEY_DELETION, tags, now, at));
+        .ifPresent(at -> gauges.between(MetricNames.KEY_DELETION, tags, now, at));
   }
 
   private void addKeyRing(
@@ -105,31 +108,36 @@ record RegionGauges(ClusterStateReplica view, LiveAgents agents, MultiGaugeUpdat
 
     KeyRingCondition condition = KeyRingRecord.of(state, region).condition();
     for (KeyRingCondition problem : List.of(KeyRingCondition.OUTDATED, KeyRingCondition.MISSING)) {
-      Tags named = tags.and("problem", word(problem.name()));
-      rows.flag(MetricNames.KEY_RING_PROBLEM, named, condition == problem);
+      Tags problemTags = tags.and("problem", kebabCase(problem.name()));
+      gauges.flag(MetricNames.KEY_RING_PROBLEM, problemTags, condition == problem);
     }
     RegionJsonMapper.keyProtection(state, alive, account -> true)
         .ifPresent(
-            keys -> {
-              addProblem(MetricNames.KEY_PROTECTION_PROBLEM, tags, keys.kind(), keys.problem());
-              rows.count(MetricNames.SNAPSHOTS_UNPROTECTED, tags, keys.unprotectedSnapshots());
+            protection -> {
+              addProblem(
+                  MetricNames.KEY_PROTECTION_PROBLEM,
+                  tags,
+                  protection.kind(),
+                  protection.problem());
+              gauges.count(
+                  MetricNames.SNAPSHOTS_UNPROTECTED, tags, protection.unprotectedSnapshots());
             });
   }
 
   private void addSnapshots(ClusterState state, RegionId region, Tags tags, Instant now) {
-    rows.count(MetricNames.HOLDS, tags, state.counts().holds(region));
-    rows.count(MetricNames.SNAPSHOTS_DAMAGED, tags, state.health().damaged(region).size());
+    gauges.count(MetricNames.HOLDS, tags, state.counts().holds(region));
+    gauges.count(MetricNames.SNAPSHOTS_DAMAGED, tags, state.health().damaged(region).size());
     Scrub scrub = Scrub.of(state, region);
-    Instant next =
+    Instant lateAfter =
         state.health().dueAt(scrub).map(due -> due.plusSeconds(scrub.everySeconds())).orElse(now);
-    rows.between(MetricNames.SCRUB_LATE, tags, next, now);
+    gauges.between(MetricNames.SCRUB_LATE, tags, lateAfter, now);
   }
 
   private void addProblem(String name, Tags tags, OpenEnum<?> kind, Optional<String> problem) {
-    rows.flag(name, tags.and("kind", word(kind.text())), problem.isPresent());
+    gauges.flag(name, tags.and("kind", kebabCase(kind.text())), problem.isPresent());
   }
 
-  private static String word(String constant) {
+  private static String kebabCase(String constant) {
     return constant.toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

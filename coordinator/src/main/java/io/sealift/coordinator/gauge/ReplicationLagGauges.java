@@ -35,7 +35,7 @@ final class ReplicationLagGauges {
    * The maximum number of time series that are labelled with a missing version. It applies
    * separately to regions and to hosts. The counts per region are not limited.
    */
-  private static final int MAX_NAMED = 200;
+  private static final int MAX_LABELLED_SERIES = 200;
 
   /**
    * A version that a region or a host lacks. {@code host} is empty if the region itself lacks it.
@@ -57,47 +57,47 @@ final class ReplicationLagGauges {
   private record Backlog(RegionId region, Instant oldest, Optional<MissingVersion> latest) {}
 
   private final IncrementalRuleScanner<List<Backlog>> scan = new IncrementalRuleScanner<>();
-  private final ClusterStateReplica view;
-  private final MultiGaugeUpdater rows;
+  private final ClusterStateReplica replica;
+  private final MultiGaugeUpdater gauges;
 
-  ReplicationLagGauges(ClusterStateReplica view, MultiGaugeUpdater rows) {
-    this.view = view;
-    this.rows = rows;
+  ReplicationLagGauges(ClusterStateReplica replica, MultiGaugeUpdater gauges) {
+    this.replica = replica;
+    this.gauges = gauges;
   }
 
   void add(Instant now) {
     List<Backlog> backlogs =
-        view.read(state -> scan.next(state, ReplicationLagGauges::backlogs)).stream()
+        replica.read(state -> scan.next(state, ReplicationLagGauges::backlogs)).stream()
             .flatMap(List::stream)
             .toList();
-    List<MissingVersion> hosts = view.read(ReplicationLagGauges::gapsOfHosts);
-    for (RegionId region : view.regions()) {
+    List<MissingVersion> hostGaps = replica.read(ReplicationLagGauges::gapsOfHosts);
+    for (RegionId region : replica.regions()) {
       Tags tags = Tags.of("region", region.value());
-      List<Instant> since =
+      List<Instant> oldestTimes =
           backlogs.stream()
-              .filter(one -> one.region().equals(region))
+              .filter(backlog -> backlog.region().equals(region))
               .map(Backlog::oldest)
               .toList();
-      rows.count(SiteMetricNames.REPLICATION_BEHIND, tags, since.size());
-      rows.between(
+      gauges.count(SiteMetricNames.REPLICATION_BEHIND, tags, oldestTimes.size());
+      gauges.between(
           SiteMetricNames.REPLICATION_LAG,
           tags,
-          since.isEmpty() ? now : Collections.min(since),
+          oldestTimes.isEmpty() ? now : Collections.min(oldestTimes),
           now);
-      rows.count(
+      gauges.count(
           SiteMetricNames.HOSTS_BEHIND,
           tags,
-          hosts.stream()
+          hostGaps.stream()
               .filter(gap -> gap.region().equals(region))
               .map(MissingVersion::host)
               .distinct()
               .count());
     }
     addOldest(backlogs.stream().flatMap(backlog -> backlog.latest().stream()).toList(), now);
-    addOldest(hosts, now);
-    for (Version version : view.read(ReplicationLagGauges::unapproved)) {
+    addOldest(hostGaps, now);
+    for (Version version : replica.read(ReplicationLagGauges::unapproved)) {
       ImageNameId name = version.id().nameId();
-      rows.between(
+      gauges.between(
           SiteMetricNames.VERSION_UNAPPROVED,
           Tags.of("account", name.account().value(), "image", name.name()),
           version.readyAt().orElseThrow(),
@@ -108,48 +108,53 @@ final class ReplicationLagGauges {
   private static List<Version> unapproved(ClusterState state) {
     return state.names().withRules().stream()
         .map(id -> new ImageVersions(state, id))
-        .filter(named -> named.rule().orElseThrow().manual())
-        .flatMap(named -> named.ready().stream())
+        .filter(versions -> versions.rule().orElseThrow().manual())
+        .flatMap(versions -> versions.ready().stream())
         .filter(version -> version.readyAt().isPresent())
         .sorted(Comparator.comparing(version -> version.readyAt().orElseThrow()))
-        .limit(MAX_NAMED)
+        .limit(MAX_LABELLED_SERIES)
         .toList();
   }
 
   /**
-   * Exports how long each version has been missing, for the {@link #MAX_NAMED} oldest gaps. Skips
-   * gaps with the same metric tags, which occur if a host keeps one image in several places.
+   * Exports how long each version has been missing, for the {@link #MAX_LABELLED_SERIES} oldest
+   * gaps. Skips gaps with the same metric tags, which occur if a host keeps one image in several
+   * places.
    */
   private void addOldest(List<MissingVersion> gaps, Instant now) {
-    Set<Tags> named = new HashSet<>();
+    Set<Tags> exportedTags = new HashSet<>();
     for (MissingVersion gap :
         gaps.stream().sorted(Comparator.comparing(MissingVersion::since)).toList()) {
-      if (named.size() < MAX_NAMED && named.add(gap.tags())) {
-        rows.between(SiteMetricNames.VERSION_MISSING, gap.tags(), gap.since(), now);
+      if (exportedTags.size() < MAX_LABELLED_SERIES && exportedTags.add(gap.tags())) {
+        gauges.between(SiteMetricNames.VERSION_MISSING, gap.tags(), gap.since(), now);
       }
     }
   }
 
-  private static Optional<List<Backlog>> backlogs(ImageVersions named, RetainedVersions kept) {
+  private static Optional<List<Backlog>> backlogs(
+      ImageVersions imageVersions, RetainedVersions retained) {
     Map<RegionId, List<VersionId>> wanted = new TreeMap<>();
-    for (VersionId version : kept.wanted()) {
-      kept.regions(version)
+    for (VersionId version : retained.wanted()) {
+      retained
+          .regions(version)
           .forEach(region -> wanted.computeIfAbsent(region, any -> new ArrayList<>()).add(version));
     }
     List<Backlog> backlogs = new ArrayList<>();
     wanted.forEach(
         (region, versions) ->
-            backlog(named, region, versions)
-                .or(() -> missedRollback(named, region))
+            backlog(imageVersions, region, versions)
+                .or(() -> missedRollback(imageVersions, region))
                 .ifPresent(backlogs::add));
     return backlogs.isEmpty() ? Optional.empty() : Optional.of(backlogs);
   }
 
   private static Optional<Backlog> backlog(
-      ImageVersions named, RegionId region, List<VersionId> wanted) {
-    Predicate<VersionId> lacks = version -> !named.seenLacking(version, List.of(region)).isEmpty();
-    Optional<Instant> oldest = firstCreated(named, wanted.stream().filter(lacks));
-    if (oldest.isEmpty() || AwaitedRegions.unjoinedOnRouteTo(named.state(), region).isPresent()) {
+      ImageVersions versions, RegionId region, List<VersionId> wanted) {
+    Predicate<VersionId> lacks =
+        version -> !versions.regionsSeemingToLack(version, List.of(region)).isEmpty();
+    Optional<Instant> oldest = firstCreated(versions, wanted.stream().filter(lacks));
+    if (oldest.isEmpty()
+        || AwaitedRegions.unjoinedOnRouteTo(versions.state(), region).isPresent()) {
       return Optional.empty();
     }
     // Report the newest version as missing even if it is not released yet, because the release
@@ -157,17 +162,17 @@ final class ReplicationLagGauges {
     VersionId newest = Collections.max(wanted);
     // A settled version is not among the wanted ones, but it also ends the gap.
     Stream<VersionId> gap =
-        named
+        versions
             .newestFirst()
             .dropWhile(version -> version.number() > newest.number())
             .takeWhile(
                 version ->
                     lacks.test(version.id())
-                        || !(named.isReleased(version) || wanted.contains(version.id())))
+                        || !(versions.isReleased(version) || wanted.contains(version.id())))
             .map(Version::id)
             .filter(Set.copyOf(wanted)::contains);
     Optional<MissingVersion> latest =
-        firstCreated(named, gap).map(since -> new MissingVersion(region, "", newest, since));
+        firstCreated(versions, gap).map(since -> new MissingVersion(region, "", newest, since));
     return Optional.of(new Backlog(region, oldest.get(), latest));
   }
 
@@ -175,41 +180,43 @@ final class ReplicationLagGauges {
    * Reports an offline region as behind if it has missed a rollback, because it may still serve the
    * withdrawn version.
    */
-  private static Optional<Backlog> missedRollback(ImageVersions named, RegionId region) {
-    Optional<Instant> unheard =
-        RegionAbsence.of(named.state(), region)
+  private static Optional<Backlog> missedRollback(ImageVersions versions, RegionId region) {
+    Optional<Instant> missedDecisionAt =
+        RegionAbsence.of(versions.state(), region)
             .map(absence -> absence.lastContact().orElse(Instant.EPOCH))
             .flatMap(
-                contact -> lastDecision(named).filter(at -> at.plusSeconds(1).isAfter(contact)));
+                contact -> lastDecision(versions).filter(at -> at.plusSeconds(1).isAfter(contact)));
     boolean hasWithdrawn =
-        unheard.isPresent()
-            && named
+        missedDecisionAt.isPresent()
+            && versions
                 .newestFirst()
-                .takeWhile(version -> !named.isReleased(version))
+                .takeWhile(version -> !versions.isReleased(version))
                 .anyMatch(
                     version ->
                         version.has(Version.Status.WITHDRAWN)
-                            && named
+                            && versions
                                 .in(version.id(), region)
                                 .filter(Image::isFinished)
                                 .isPresent());
     if (!hasWithdrawn) {
       return Optional.empty();
     }
-    return unheard.map(
+    return missedDecisionAt.map(
         since ->
             new Backlog(
                 region,
                 since,
-                named.latest().map(latest -> new MissingVersion(region, "", latest.id(), since))));
+                versions
+                    .latest()
+                    .map(latest -> new MissingVersion(region, "", latest.id(), since))));
   }
 
   /**
    * Returns the time of the image name's last decision, such as a release or rollback. The
    * decision's sequence number doubles as its time in epoch seconds.
    */
-  private static Optional<Instant> lastDecision(ImageVersions named) {
-    return ImageNameRecord.of(named.state(), named.id())
+  private static Optional<Instant> lastDecision(ImageVersions versions) {
+    return ImageNameRecord.of(versions.state(), versions.id())
         .decided()
         .map(last -> Instant.ofEpochSecond(last.sequence()));
   }
@@ -217,37 +224,40 @@ final class ReplicationLagGauges {
   private static List<MissingVersion> gapsOfHosts(ClusterState state) {
     List<MissingVersion> gaps = new ArrayList<>();
     for (FollowingHost host : state.all(FollowingHost.class, FollowingHost.KIND)) {
-      ImageVersions named = new ImageVersions(state, host.nameId(), host.account());
-      int has = host.report().version().orElse(0);
-      named
+      ImageVersions versions = new ImageVersions(state, host.nameId(), host.account());
+      int hostVersion = host.report().version().orElse(0);
+      versions
           .offeredIn(host.report().region())
           .map(Version::id)
-          .filter(latest -> latest.number() != has)
+          .filter(latest -> latest.number() != hostVersion)
           .map(
               latest ->
                   new MissingVersion(
                       host.report().region(),
                       host.report().host(),
                       latest,
-                      since(named, has, latest, host.report().region())))
+                      missingSince(versions, hostVersion, latest, host.report().region())))
           .ifPresent(gaps::add);
     }
     return gaps;
   }
 
-  private static Instant since(ImageVersions named, int has, VersionId latest, RegionId region) {
-    if (has == 0) {
-      return named.createdAt(latest);
+  private static Instant missingSince(
+      ImageVersions versions, int hostVersion, VersionId latest, RegionId region) {
+    if (hostVersion == 0) {
+      return versions.createdAt(latest);
     }
     return firstCreated(
-            named,
-            named.offeredAfter(named.id().version(has), region).stream().map(named.id()::version))
+            versions,
+            versions.offeredAfter(versions.id().version(hostVersion), region).stream()
+                .map(versions.id()::version))
         // If nothing newer was released, the host has missed a rollback, so count from that.
-        .or(() -> lastDecision(named))
-        .orElseGet(() -> named.createdAt(latest));
+        .or(() -> lastDecision(versions))
+        .orElseGet(() -> versions.createdAt(latest));
   }
 
-  private static Optional<Instant> firstCreated(ImageVersions named, Stream<VersionId> versions) {
-    return versions.map(named::createdAt).min(Comparator.naturalOrder());
+  private static Optional<Instant> firstCreated(
+      ImageVersions imageVersions, Stream<VersionId> versions) {
+    return versions.map(imageVersions::createdAt).min(Comparator.naturalOrder());
   }
 }

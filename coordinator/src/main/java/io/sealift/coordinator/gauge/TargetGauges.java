@@ -31,23 +31,23 @@ final class TargetGauges {
   private record LastProgress(TargetState state, long bytesDone, Instant since) {}
 
   private final ProgressAggregator progress;
-  private final ClusterStateReplica view;
-  private final MultiGaugeUpdater rows;
-  private final Map<TargetId, LastProgress> seen = new HashMap<>();
+  private final ClusterStateReplica replica;
+  private final MultiGaugeUpdater gauges;
+  private final Map<TargetId, LastProgress> lastProgress = new HashMap<>();
 
-  TargetGauges(ClusterStateReplica view, ProgressAggregator progress, MultiGaugeUpdater rows) {
-    this.view = view;
+  TargetGauges(ClusterStateReplica replica, ProgressAggregator progress, MultiGaugeUpdater gauges) {
+    this.replica = replica;
     this.progress = progress;
-    this.rows = rows;
+    this.gauges = gauges;
   }
 
   void add(Instant now) {
-    view.visit(state -> add(state, now));
+    replica.visit(state -> add(state, now));
   }
 
   private void add(ClusterState state, Instant now) {
     List<TargetCopy> running =
-        state.work().openTargets().stream()
+        state.openWork().openTargets().stream()
             .filter(target -> target.state().isRunning())
             .sorted(
                 Comparator.comparing((TargetCopy target) -> target.state().since())
@@ -58,42 +58,48 @@ final class TargetGauges {
     for (TargetCopy target : running) {
       add(state, target, positions.merge(target.region(), 1, Integer::sum), now);
     }
-    seen.keySet().retainAll(running.stream().map(TargetCopy::id).toList());
+    lastProgress.keySet().retainAll(running.stream().map(TargetCopy::id).toList());
   }
 
   private void add(ClusterState state, TargetCopy target, int position, Instant now) {
     Tags tags = Tags.of("position", Integer.toString(position), "region", target.region().value());
-    TargetProgress done = progress.of(state, target, now);
+    TargetProgress targetProgress = progress.of(state, target, now);
     SegmentIndex segments = state.segments();
-    rows.bytes(TargetMetricNames.SIZE, tags, done.bytesTotal());
-    rows.bytes(TargetMetricNames.DONE, tags, done.bytesDone());
-    rows.bytes(TargetMetricNames.SEALED, tags, segments.plainBytes(target.snapshots()));
-    rows.bytes(TargetMetricNames.TRANSFERRED, tags, segments.transferredBytes(target.snapshots()));
-    done.bytesPerSecond().ifPresent(speed -> rows.rate(TargetMetricNames.SPEED, tags, speed));
-    done.etaSeconds().ifPresent(left -> rows.seconds(TargetMetricNames.REMAINING, tags, left));
+    gauges.bytes(TargetMetricNames.SIZE, tags, targetProgress.bytesTotal());
+    gauges.bytes(TargetMetricNames.DONE, tags, targetProgress.bytesDone());
+    gauges.bytes(TargetMetricNames.SEALED, tags, segments.plainBytes(target.snapshots()));
+    gauges.bytes(
+        TargetMetricNames.TRANSFERRED, tags, segments.transferredBytes(target.snapshots()));
+    targetProgress
+        .bytesPerSecond()
+        .ifPresent(speed -> gauges.rate(TargetMetricNames.SPEED, tags, speed));
+    targetProgress
+        .etaSeconds()
+        .ifPresent(seconds -> gauges.seconds(TargetMetricNames.REMAINING, tags, seconds));
     state
         .job(target.jobId())
         .flatMap(CopyJob::maxBytesPerSecond)
-        .ifPresent(limit -> rows.rate(TargetMetricNames.LIMIT, tags, limit));
-    Map<String, Long> stages = new HashMap<>(progress.trace(target.id()).times().byStage());
-    stages.put("queue", TargetHistory.of(state, target.id()).queued().toMillis());
+        .ifPresent(limit -> gauges.rate(TargetMetricNames.LIMIT, tags, limit));
+    Map<String, Long> stages = new HashMap<>(progress.statistics(target.id()).times().byStage());
+    stages.put("queue", TargetHistory.of(state, target.id()).queuedTime().toMillis());
     stages.forEach(
         (stage, millis) ->
-            rows.seconds(TargetMetricNames.STAGE, tags.and("stage", stage), millis / 1000.0));
+            gauges.seconds(TargetMetricNames.STAGE, tags.and("stage", stage), millis / 1000.0));
     if (!target.imported()) {
-      LastProgress last = lastChange(target, done.bytesDone(), now);
-      seen.put(target.id(), last);
-      rows.between(TargetMetricNames.STALLED, tags, last.since(), now);
-      rows.between(TargetMetricNames.RUNNING, tags, target.state().since(), now);
+      LastProgress last = lastChange(target, targetProgress.bytesDone(), now);
+      lastProgress.put(target.id(), last);
+      gauges.between(TargetMetricNames.STALLED, tags, last.since(), now);
+      gauges.between(TargetMetricNames.RUNNING, tags, target.state().since(), now);
     }
   }
 
   // Returns when the target's state or byte count last changed. For a target not seen before, that
   // is now, or the first scrape after a restart or long pause would report a false stall.
   private LastProgress lastChange(TargetCopy target, long bytesDone, Instant now) {
-    LastProgress fresh = new LastProgress(target.state(), bytesDone, now);
-    LastProgress known = seen.getOrDefault(target.id(), fresh);
-    boolean same = known.state().equals(fresh.state()) && known.bytesDone() == bytesDone;
-    return same ? known : fresh;
+    LastProgress current = new LastProgress(target.state(), bytesDone, now);
+    LastProgress previous = lastProgress.getOrDefault(target.id(), current);
+    boolean isUnchanged =
+        previous.state().equals(current.state()) && previous.bytesDone() == bytesDone;
+    return isUnchanged ? previous : current;
   }
 }

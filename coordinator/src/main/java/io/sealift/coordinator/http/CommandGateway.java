@@ -15,30 +15,31 @@ import java.util.function.Function;
  */
 public record CommandGateway(CommandSender sender, Executor workers) {
   /**
-   * Sends the command. If it is accepted, {@code answer} converts the id of the affected object to
-   * the response. Otherwise, the stage fails with a {@link RefusedException}.
+   * Sends the command. If it is accepted, {@code toResponse} converts the id of the affected object
+   * to the response. Otherwise, the stage fails with a {@link RefusedException}.
    */
   public <T> CompletionStage<T> send(
-      AuthenticatedRequest request, Command command, Function<String, T> answer) {
-    return decide(request, command, outcome -> answer.apply(subject(outcome)));
+      AuthenticatedRequest request, Command command, Function<String, T> toResponse) {
+    return decide(request, command, outcome -> toResponse.apply(subject(outcome)));
   }
 
   /**
-   * Sends the command to the engine. If it is accepted, {@code answer} converts the whole {@link
-   * CommandOutcome} to the response. Otherwise, the stage fails with a {@link RefusedException}.
+   * Sends the command to the engine. If it is accepted, {@code toResponse} converts the whole
+   * {@link CommandOutcome} to the response. Otherwise, the stage fails with a {@link
+   * RefusedException}.
    */
   public <T> CompletionStage<T> decide(
-      AuthenticatedRequest request, Command command, Function<CommandOutcome, T> answer) {
+      AuthenticatedRequest request, Command command, Function<CommandOutcome, T> toResponse) {
     return sender
         .send(
             request.account(),
             request.trace(),
             command,
             Optional.of(request.identity().accessKeyId()))
-        .thenApplyAsync(outcome -> answer.apply(accepted(outcome)), workers);
+        .thenApplyAsync(outcome -> toResponse.apply(requireAccepted(outcome)), workers);
   }
 
-  private static CommandOutcome accepted(CommandOutcome outcome) {
+  private static CommandOutcome requireAccepted(CommandOutcome outcome) {
     if (outcome.refusal().isPresent()) {
       throw new RefusedException(outcome.refusal().get());
     }

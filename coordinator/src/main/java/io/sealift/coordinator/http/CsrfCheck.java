@@ -22,8 +22,8 @@ final class CsrfCheck {
 
   private CsrfCheck() {}
 
-  static void require(SignedRequest head) {
-    Map<String, String> headers = head.headers();
+  static void require(SignedRequest request) {
+    Map<String, String> headers = request.headers();
     if (!headers.containsKey(HEADER)) {
       throw RefusedException.notPermitted(HEADER, "must be present in requests of browsers");
     }

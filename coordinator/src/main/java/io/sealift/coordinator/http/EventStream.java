@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  */
 final class EventStream {
   private static final Logger LOGGER = LoggerFactory.getLogger(EventStream.class);
-  private static final int LOOK_EVERY_MILLIS = 200;
-  private static final int WRITE_EVERY_LOOKS = 5;
+  private static final int POLL_INTERVAL_MILLIS = 200;
+  private static final int POLLS_PER_REPEAT = 5;
 
   private enum PollState {
     IDLE,
@@ -34,45 +34,46 @@ final class EventStream {
   private final HttpServerResponse response;
   private final Response.Events events;
   private final Executor workers;
-  private final Runnable whenOver;
-  private PollState look = PollState.IDLE;
+  private final Runnable onClose;
+  private PollState pollState = PollState.IDLE;
   private String lastText = "";
-  private int looksSinceWrite;
-  private long timer;
+  private int pollsSinceWrite;
+  private long timerId;
 
   EventStream(
       Context context,
       HttpServerResponse response,
       Response.Events events,
       Executor workers,
-      Runnable whenOver) {
+      Runnable onClose) {
     this.context = context;
     this.response = response;
     this.events = events;
     this.workers = workers;
-    this.whenOver = whenOver;
+    this.onClose = onClose;
   }
 
   void start() {
     response.putHeader("content-type", "text/event-stream");
     response.setChunked(true);
-    response.closeHandler(closed -> over());
-    response.exceptionHandler(broken -> over());
-    timer = context.owner().setPeriodic(LOOK_EVERY_MILLIS, tick -> look());
-    look();
+    response.closeHandler(closed -> stopPolling());
+    response.exceptionHandler(broken -> stopPolling());
+    timerId = context.owner().setPeriodic(POLL_INTERVAL_MILLIS, tick -> poll());
+    poll();
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // The callback handles success and failure.
-  private void look() {
-    if (look != PollState.IDLE) {
+  private void poll() {
+    if (pollState != PollState.IDLE) {
       return;
     }
     try {
       CompletableFuture<Optional<Frame>> frame =
           CompletableFuture.supplyAsync(
               () -> events.source().get().map(EventStream::frame), workers);
-      look = PollState.UNDER_WAY;
-      frame.whenComplete((found, problem) -> context.runOnContext(ignored -> seen(found, problem)));
+      pollState = PollState.UNDER_WAY;
+      frame.whenComplete(
+          (result, problem) -> context.runOnContext(ignored -> onPolled(result, problem)));
     } catch (RejectedExecutionException e) {
       LOGGER.atDebug().log("event stream skips an event because all workers are busy");
     }
@@ -84,42 +85,42 @@ final class EventStream {
     return new Frame("event: " + event.name() + "\ndata: " + data + "\n\n", event.position());
   }
 
-  private void seen(Optional<Frame> frame, Throwable problem) {
-    if (look == PollState.OVER) {
+  private void onPolled(Optional<Frame> frame, Throwable problem) {
+    if (pollState == PollState.OVER) {
       return;
     }
-    look = PollState.IDLE;
+    pollState = PollState.IDLE;
     if (problem != null) {
       LOGGER.atError().setCause(problem).log("event stream failed");
       end();
       return;
     }
-    looksSinceWrite++;
+    pollsSinceWrite++;
     frame.ifPresentOrElse(this::write, this::end);
   }
 
   private void write(Frame frame) {
-    boolean isDue = !frame.text().equals(lastText) || looksSinceWrite >= WRITE_EVERY_LOOKS;
+    boolean isDue = !frame.text().equals(lastText) || pollsSinceWrite >= POLLS_PER_REPEAT;
     if (frame.position() == StreamPosition.LAST) {
       response.write(frame.text());
       end();
     } else if (isDue && !response.writeQueueFull()) {
       response.write(frame.text());
       lastText = frame.text();
-      looksSinceWrite = 0;
+      pollsSinceWrite = 0;
     }
   }
 
   private void end() {
-    over();
+    stopPolling();
     response.end();
   }
 
-  private void over() {
-    if (look != PollState.OVER) {
-      look = PollState.OVER;
-      context.owner().cancelTimer(timer);
-      whenOver.run();
+  private void stopPolling() {
+    if (pollState != PollState.OVER) {
+      pollState = PollState.OVER;
+      context.owner().cancelTimer(timerId);
+      onClose.run();
     }
   }
 }

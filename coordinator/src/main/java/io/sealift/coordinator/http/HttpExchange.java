@@ -23,11 +23,11 @@ public record HttpExchange(
    * The header in which the server notes the sender's IP address. It replaces any value from the
    * sender.
    */
-  public static final String SENDER = "sealift-sender";
+  public static final String SENDER_HEADER = "sealift-sender";
 
   public String address() {
     return Objects.requireNonNullElse(
-        request.headers().get(SENDER), request.remoteAddress().hostAddress());
+        request.headers().get(SENDER_HEADER), request.remoteAddress().hostAddress());
   }
 
   /**
@@ -35,14 +35,14 @@ public record HttpExchange(
    * covers only one value.
    */
   public Map<String, String> headers() {
-    MultiMap all = request.headers();
-    Map<String, String> single = new HashMap<>();
-    for (String name : all.names()) {
-      List<String> values = all.getAll(name);
+    MultiMap requestHeaders = request.headers();
+    Map<String, String> singleValued = new HashMap<>();
+    for (String name : requestHeaders.names()) {
+      List<String> values = requestHeaders.getAll(name);
       if (values.size() == 1) {
-        single.put(name.toLowerCase(Locale.ROOT), values.get(0));
+        singleValued.put(name.toLowerCase(Locale.ROOT), values.get(0));
       }
     }
-    return single;
+    return singleValued;
   }
 }

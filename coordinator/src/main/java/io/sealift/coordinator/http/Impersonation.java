@@ -23,15 +23,15 @@ final class Impersonation {
   private Impersonation() {}
 
   /**
-   * Returns the call with its account switched to the {@code named} account, or else to the owner
-   * of the object in its path. Only administrators may switch, and the audit log still records them
-   * as the caller.
+   * Returns the call with its account switched to the {@code requestedAccount} account, or else to
+   * the owner of the object in its path. Only administrators may switch, and the audit log still
+   * records them as the caller.
    */
-  static RestCall forOwner(RestCall call, Optional<String> named) {
+  static RestCall forOwner(RestCall call, Optional<String> requestedAccount) {
     if (!AccessKeyRestrictions.allowsImpersonation(call.audit().action())) {
       return call;
     }
-    Optional<AccountId> owner = named.map(Impersonation::account);
+    Optional<AccountId> owner = requestedAccount.map(Impersonation::parseAccount);
     if (owner.isEmpty() && call.isAdministrator()) {
       owner = call.read(state -> ownerInPath(state, call));
       owner
@@ -52,11 +52,11 @@ final class Impersonation {
     if (call.audit().action().equals(ImageApi.DELETE_IMAGE.toString())) {
       String id = call.pathParameters().getOrDefault("imageId", "");
       throw RefusedException.notFound("imageId", "%s belongs to account %s".formatted(id, owner))
-          .remedy("to delete it anyway", "image delete", id, Remedy.ACCOUNT, owner);
+          .remedy("to delete it anyway", "image delete", id, Remedy.ACCOUNT_OPTION, owner);
     }
   }
 
-  private static AccountId account(String name) {
+  private static AccountId parseAccount(String name) {
     try {
       return new AccountId(name);
     } catch (IllegalArgumentException e) {
@@ -66,15 +66,19 @@ final class Impersonation {
 
   private static Optional<AccountId> ownerInPath(ClusterState state, RestCall call) {
     Map<String, String> path = call.pathParameters();
-    String work = path.getOrDefault("jobId", path.getOrDefault("operationId", ""));
-    boolean isLook = call.audit().action().startsWith("GET");
+    String jobOrOperationId = path.getOrDefault("jobId", path.getOrDefault("operationId", ""));
+    boolean isGet = call.audit().action().startsWith("GET");
     return state
         .image(path.getOrDefault("imageId", ""))
         // Do not switch to the owner for a GET of an image that the administrator owns or has a
         // share of. Under their own account, they can still export it.
-        .filter(image -> !isLook || state.images().relation(call.account(), image).isEmpty())
+        .filter(image -> !isGet || state.images().relation(call.account(), image).isEmpty())
         .map(Image::account)
-        .or(() -> state.job(work).map(CopyJob::account))
-        .or(() -> state.find(Operation.class, Operation.KIND + work).map(Operation::account));
+        .or(() -> state.job(jobOrOperationId).map(CopyJob::account))
+        .or(
+            () ->
+                state
+                    .find(Operation.class, Operation.KIND + jobOrOperationId)
+                    .map(Operation::account));
   }
 }

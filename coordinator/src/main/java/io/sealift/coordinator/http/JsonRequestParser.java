@@ -15,12 +15,12 @@ final class JsonRequestParser {
   private static final String BODY = "body";
 
   // Converts texts to numbers, because every query parameter arrives as a text.
-  private static final JsonMapper PARAMETERS =
+  private static final JsonMapper PARAMETER_MAPPER =
       StrictJson.mapper()
           .rebuild()
           .enable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
           .withCoercionConfigDefaults(
-              empty -> empty.setCoercion(CoercionInputShape.EmptyString, CoercionAction.Fail))
+              coercion -> coercion.setCoercion(CoercionInputShape.EmptyString, CoercionAction.Fail))
           .build();
 
   private JsonRequestParser() {}
@@ -33,19 +33,19 @@ final class JsonRequestParser {
     try {
       return StrictJson.mapper().readValue(text, type);
     } catch (JsonProcessingException e) {
-      throw refused(e);
+      throw toRefusal(e);
     }
   }
 
   static <T> T ofParameters(Map<String, String> parameters, Class<T> type) {
     try {
-      return PARAMETERS.treeToValue(PARAMETERS.valueToTree(parameters), type);
+      return PARAMETER_MAPPER.treeToValue(PARAMETER_MAPPER.valueToTree(parameters), type);
     } catch (JsonProcessingException e) {
-      throw refused(e);
+      throw toRefusal(e);
     }
   }
 
-  private static RefusedException refused(JsonProcessingException problem) {
+  private static RefusedException toRefusal(JsonProcessingException problem) {
     String line = JsonErrorMessages.explain(problem);
     int colon = line.indexOf(": ");
     return colon < 0

@@ -34,9 +34,10 @@ public record QueryString(List<Map.Entry<String, String>> pairs) {
     List<Map.Entry<String, String>> pairs = new ArrayList<>();
     for (String pair : raw == null ? new String[0] : raw.split("&", -1)) {
       if (!pair.isEmpty()) {
-        int equals = pair.indexOf('=');
-        String name = equals < 0 ? pair : pair.substring(0, equals);
-        pairs.add(Map.entry(decode(name), equals < 0 ? "" : decode(pair.substring(equals + 1))));
+        int separator = pair.indexOf('=');
+        String name = separator < 0 ? pair : pair.substring(0, separator);
+        pairs.add(
+            Map.entry(decode(name), separator < 0 ? "" : decode(pair.substring(separator + 1))));
       }
     }
     return new QueryString(pairs);
@@ -55,15 +56,16 @@ public record QueryString(List<Map.Entry<String, String>> pairs) {
   }
 
   /** Returns the parameters by name. Refuses unknown and repeated ones. */
-  Map<String, String> only(Set<String> known) {
+  Map<String, String> toMapAllowing(Set<String> allowedNames) {
     Map<String, String> values = new HashMap<>();
     for (Map.Entry<String, String> pair : pairs) {
-      if (!known.contains(pair.getKey())) {
+      if (!allowedNames.contains(pair.getKey())) {
         throw RefusedException.invalid(
             "query",
-            known.isEmpty()
+            allowedNames.isEmpty()
                 ? "this request takes no parameters"
-                : "parameters can only be " + String.join(", ", known.stream().sorted().toList()));
+                : "parameters can only be "
+                    + String.join(", ", allowedNames.stream().sorted().toList()));
       }
       if (values.put(pair.getKey(), pair.getValue()) != null) {
         throw RefusedException.invalid(pair.getKey(), "is given twice");

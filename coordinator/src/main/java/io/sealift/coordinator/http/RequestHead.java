@@ -26,11 +26,11 @@ public record RequestHead(SignedRequest signed, QueryString query) {
     FORM("application/x-www-form-urlencoded");
 
     private final String mediaType;
-    private final Pattern accepted;
+    private final Pattern contentTypePattern;
 
     BodyFormat(String mediaType) {
       this.mediaType = mediaType;
-      this.accepted =
+      this.contentTypePattern =
           Pattern.compile(
               Pattern.quote(mediaType) + " *(; *charset=\"?utf-8\"? *)?", Pattern.CASE_INSENSITIVE);
     }
@@ -71,7 +71,7 @@ public record RequestHead(SignedRequest signed, QueryString query) {
   }
 
   /** Returns whether this is a GET request, and so changes nothing. */
-  boolean isLook() {
+  boolean isGet() {
     return signed.method().equals("GET");
   }
 
@@ -82,7 +82,7 @@ public record RequestHead(SignedRequest signed, QueryString query) {
    */
   public static void requireFormat(HttpExchange exchange, BodyFormat format) {
     List<String> types = exchange.request().headers().getAll("content-type");
-    if (types.size() != 1 || !format.accepted.matcher(types.get(0)).matches()) {
+    if (types.size() != 1 || !format.contentTypePattern.matcher(types.get(0)).matches()) {
       throw unsupported("content-type", "must be %s in UTF-8".formatted(format.mediaType));
     }
   }
@@ -103,14 +103,14 @@ public record RequestHead(SignedRequest signed, QueryString query) {
     }
   }
 
-  private static long contentLength(List<String> given) {
-    if (given.isEmpty()) {
+  private static long contentLength(List<String> values) {
+    if (values.isEmpty()) {
       return 0;
     }
-    if (given.size() > 1 || !LENGTH.matcher(given.get(0)).matches()) {
+    if (values.size() > 1 || !LENGTH.matcher(values.get(0)).matches()) {
       throw RefusedException.invalid("content-length", "must be one number");
     }
-    return Long.parseLong(given.get(0));
+    return Long.parseLong(values.get(0));
   }
 
   private static RefusedException unsupported(String header, String text) {

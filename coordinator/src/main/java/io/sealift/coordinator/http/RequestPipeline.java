@@ -53,10 +53,10 @@ public final class RequestPipeline {
    */
   public record Services(
       Executor workers,
-      ClusterStateReplica view,
+      ClusterStateReplica replica,
       CommandGateway commands,
       RoleRuntime runtime,
-      CoordinatorAuditLogger audits,
+      CoordinatorAuditLogger auditLogger,
       int maxEventStreams) {}
 
   public Services services() {
@@ -83,7 +83,7 @@ public final class RequestPipeline {
   /** Authenticates and executes one request on the given executor, and produces its response. */
   @FunctionalInterface
   public interface RequestProcessor {
-    CompletionStage<Response> run(Executor scoped, RequestAuditRecorder audit);
+    CompletionStage<Response> run(Executor tracedExecutor, RequestAuditRecorder audit);
   }
 
   public HttpExchange begin(HttpServerRequest request, String requestId) {
@@ -99,40 +99,42 @@ public final class RequestPipeline {
   /**
    * Reads the body.
    *
-   * @param limit gets the length that has arrived so far; throws to refuse the request
+   * @param lengthCheck gets the length that has arrived so far; throws to refuse the request
    */
-  public CompletableFuture<Buffer> body(HttpExchange exchange, IntConsumer limit) {
-    CompletableFuture<Buffer> whole = new CompletableFuture<>();
-    exchange.context().runOnContext(ignored -> read(exchange.request(), limit, whole));
-    return whole;
+  public CompletableFuture<Buffer> body(HttpExchange exchange, IntConsumer lengthCheck) {
+    CompletableFuture<Buffer> completeBody = new CompletableFuture<>();
+    exchange.context().runOnContext(ignored -> read(exchange.request(), lengthCheck, completeBody));
+    return completeBody;
   }
 
-  private void read(HttpServerRequest request, IntConsumer limit, CompletableFuture<Buffer> whole) {
+  private void read(
+      HttpServerRequest request, IntConsumer lengthCheck, CompletableFuture<Buffer> completeBody) {
     if (request.headers().contains("expect")) {
       request.response().writeContinue();
     }
     Buffer body = Buffer.buffer();
     request
         .handler(
-            part -> {
-              if (whole.isDone()) {
+            chunk -> {
+              if (completeBody.isDone()) {
                 return;
               }
               try {
-                limit.accept(body.length() + part.length());
-                body.appendBuffer(part);
+                lengthCheck.accept(body.length() + chunk.length());
+                body.appendBuffer(chunk);
               } catch (RefusedException e) {
-                whole.completeExceptionally(e);
+                completeBody.completeExceptionally(e);
               }
             })
-        .exceptionHandler(whole::completeExceptionally)
+        .exceptionHandler(completeBody::completeExceptionally)
         .endHandler(
             end -> {
-              if (!whole.isDone()) {
-                ConnectionGuard.GuardedConnection place = ConnectionGuard.connectionOf(request);
-                place.requestReceived();
-                place.working();
-                whole.complete(body);
+              if (!completeBody.isDone()) {
+                ConnectionGuard.GuardedConnection connection =
+                    ConnectionGuard.connectionOf(request);
+                connection.requestReceived();
+                connection.markWorking();
+                completeBody.complete(body);
               }
             });
     request.resume();
@@ -145,32 +147,32 @@ public final class RequestPipeline {
    */
   @SuppressWarnings("FutureReturnValueIgnored") // The last step handles success and failure.
   public void handle(
-      HttpExchange exchange, String action, RequestProcessor steps, ErrorMapper errors) {
+      HttpExchange exchange, String action, RequestProcessor processor, ErrorMapper errors) {
     RequestAuditRecorder audit =
         services
-            .audits()
+            .auditLogger()
             .begin(action, exchange.requestId(), Optional.of(exchange.address()))
             .setTrace(exchange.trace());
-    Executor scoped = TraceScope.over(services.workers(), exchange.trace());
-    CompletableFuture<Response> running;
+    Executor tracedExecutor = TraceScope.wrap(services.workers(), exchange.trace());
+    CompletableFuture<Response> result;
     try {
-      running =
-          CompletableFuture.supplyAsync(() -> steps.run(scoped, audit), scoped)
+      result =
+          CompletableFuture.supplyAsync(() -> processor.run(tracedExecutor, audit), tracedExecutor)
               .thenCompose(Function.identity())
-              .thenApply(this::admitted);
+              .thenApply(this::prepareResponse);
     } catch (RejectedExecutionException e) {
-      running = CompletableFuture.failedFuture(e);
+      result = CompletableFuture.failedFuture(e);
     }
-    running
+    result
         .thenApply(
             response -> {
-              audit.accepted();
+              audit.recordAccepted();
               return response;
             })
         .exceptionally(
             failure -> {
               ErrorResponse error = errors.of(unwrap(failure));
-              audit.refused(
+              audit.recordRefused(
                   unwrap(failure) instanceof RefusedException refused
                       ? refused.refusal().reason()
                       : RefusalReason.INTERNAL,
@@ -180,7 +182,7 @@ public final class RequestPipeline {
         .thenAccept(response -> write(exchange, response));
   }
 
-  private Response admitted(Response response) {
+  private Response prepareResponse(Response response) {
     if (response instanceof Response.Events events && !writer.reserveStream(events.account())) {
       throw RefusedException.unavailable("server", "has too many event streams");
     }
@@ -203,12 +205,12 @@ public final class RequestPipeline {
       Function<Instant, AuthenticationResult> check) {
     authenticator.requireCurrent();
     Instant now = services.runtime().instant();
-    AuthenticationResult authentication = authentic(exchange, audit, check, now);
+    AuthenticationResult authentication = verifyCaller(exchange, audit, check, now);
     authenticator.authorize(authentication.identity(), audit.action(), now);
     return authentication;
   }
 
-  private AuthenticationResult authentic(
+  private AuthenticationResult verifyCaller(
       HttpExchange exchange,
       RequestAuditRecorder audit,
       Function<Instant, AuthenticationResult> check,
@@ -216,12 +218,12 @@ public final class RequestPipeline {
     try {
       AuthenticationResult authentication = check.apply(now);
       CallerIdentity identity = authentication.identity();
-      ConnectionGuard.connectionOf(exchange.request()).authenticated(identity.accessKeyId());
+      ConnectionGuard.connectionOf(exchange.request()).markAuthenticated(identity.accessKeyId());
       audit.setCaller(identity.account().value(), identity.role().name());
       return authentication;
     } catch (RefusedException e) {
-      audit.deny();
-      throw authenticator.refusals().counted(e, exchange.address(), now);
+      audit.markAsDenied();
+      throw authenticator.failureLimiter().recordRefusal(e, exchange.address(), now);
     }
   }
 
@@ -231,9 +233,9 @@ public final class RequestPipeline {
     return authenticator
         .checkReplay(authentication, effect)
         .whenComplete(
-            (admitted, failure) -> {
+            (result, failure) -> {
               if (unwrap(failure) instanceof RefusedException) {
-                audit.deny();
+                audit.markAsDenied();
               }
             });
   }

@@ -32,21 +32,21 @@ final class ResponseWriter {
 
   void write(HttpExchange exchange, Response response) {
     ConnectionGuard.connectionOf(exchange.request()).responseStarted();
-    boolean isGone = exchange.request().response().closed();
+    boolean isClosed = exchange.request().response().closed();
     if (response instanceof Response.Events events) {
-      if (isGone) {
+      if (isClosed) {
         eventStreams.release(events.account());
       } else {
         stream(exchange, events);
       }
-    } else if (!isGone) {
+    } else if (!isClosed) {
       end(exchange, (Response.Raw) response.serialized());
     }
   }
 
   private void end(HttpExchange exchange, Response.Raw raw) {
     HttpServerRequest request = exchange.request();
-    HttpServerResponse response = head(exchange).setStatusCode(raw.status());
+    HttpServerResponse response = withCommonHeaders(exchange).setStatusCode(raw.status());
     String retryAfter = RETRY_AFTER_SECONDS.get(raw.status());
     if (retryAfter != null) {
       response.putHeader("retry-after", retryAfter);
@@ -65,17 +65,18 @@ final class ResponseWriter {
   }
 
   private void stream(HttpExchange exchange, Response.Events events) {
-    Runnable whenOver =
+    Runnable onClose =
         () -> {
           eventStreams.release(events.account());
           ConnectionGuard.connectionOf(exchange.request()).responseSent();
         };
-    new EventStream(exchange.context(), head(exchange), events, workers, whenOver).start();
+    new EventStream(exchange.context(), withCommonHeaders(exchange), events, workers, onClose)
+        .start();
   }
 
-  private static HttpServerResponse head(HttpExchange exchange) {
+  private static HttpServerResponse withCommonHeaders(HttpExchange exchange) {
     if (exchange.request().headers().contains(ReleaseHeader.NAME)) {
-      exchange.request().response().putHeader(ReleaseHeader.NAME, ReleaseHeader.OWN);
+      exchange.request().response().putHeader(ReleaseHeader.NAME, ReleaseHeader.CURRENT_VALUE);
     }
     return exchange
         .request()

@@ -30,7 +30,7 @@ record RestAuthenticator(
     SessionCookie cookie,
     InstantSource clock,
     IdSource ids) {
-  private static final Set<RefusalReason> WRONG_KEY =
+  private static final Set<RefusalReason> WRONG_KEY_REASONS =
       Set.of(
           RefusalReason.UNKNOWN_ACCESS_KEY,
           RefusalReason.WRONG_SIGNATURE,
@@ -58,7 +58,7 @@ record RestAuthenticator(
     static final Caller UNKNOWN = new Caller(Optional.empty(), Optional.empty(), "");
 
     CallerIdentity identity() {
-      return authentication.map(AuthenticationResult::identity).orElse(CallerIdentity.NOBODY);
+      return authentication.map(AuthenticationResult::identity).orElse(CallerIdentity.ANONYMOUS);
     }
   }
 
@@ -85,16 +85,20 @@ record RestAuthenticator(
       return Caller.UNKNOWN;
     }
     boolean bySession = authorization(head).isEmpty() && cookie.isIn(cookies(head));
-    Caller caller = bySession ? ofSession(exchange, head, audit) : ofHeader(exchange, head, audit);
-    if (access == Access.SIGNED && !head.isLook() && !caller.identity().mayChange()) {
+    Caller caller =
+        bySession
+            ? authenticateBySession(exchange, head, audit)
+            : authenticateByHeader(exchange, head, audit);
+    if (access == Access.SIGNED && !head.isGet() && !caller.identity().mayChange()) {
       throw new RefusedException(RefusalReason.READ_ONLY_ACCOUNT, "account");
     }
     return caller;
   }
 
-  private Caller ofHeader(HttpExchange exchange, RequestHead head, RequestAuditRecorder audit) {
+  private Caller authenticateByHeader(
+      HttpExchange exchange, RequestHead head, RequestAuditRecorder audit) {
     String authorization = authorization(head);
-    audit.setClaimedKey(Authenticator.claimedKey(authorization));
+    audit.setClaimedKey(Authenticator.claimedKeyId(authorization));
     AuthenticationResult authentication =
         pipeline.authenticate(
             exchange,
@@ -102,7 +106,7 @@ record RestAuthenticator(
             now ->
                 TokenAuthenticator.isToken(authorization)
                     ? authenticator.tokens().authenticate(authorization, now)
-                    : ofSignature(head, now));
+                    : authenticateBySignature(head, now));
     return new Caller(Optional.of(authentication), Optional.empty(), authorization);
   }
 
@@ -110,11 +114,11 @@ record RestAuthenticator(
    * Authenticates by signature. An error also quotes the {@code Host} header, because the signature
    * covers that header, and a proxy that rewrites it makes a correct key look wrong.
    */
-  private AuthenticationResult ofSignature(RequestHead head, Instant now) {
+  private AuthenticationResult authenticateBySignature(RequestHead head, Instant now) {
     try {
       return authenticator.authenticate(head.signed(), Set.of(), now);
     } catch (RefusedException e) {
-      if (!WRONG_KEY.contains(e.refusal().reason())) {
+      if (!WRONG_KEY_REASONS.contains(e.refusal().reason())) {
         throw e;
       }
       throw new RefusedException(
@@ -124,17 +128,18 @@ record RestAuthenticator(
     }
   }
 
-  private Caller ofSession(HttpExchange exchange, RequestHead head, RequestAuditRecorder audit) {
+  private Caller authenticateBySession(
+      HttpExchange exchange, RequestHead head, RequestAuditRecorder audit) {
     SessionToken token =
         cookie
             .read(cookies(head))
-            .orElseGet(() -> SessionAuthenticator.claim(NO_KEY, "", Instant.EPOCH));
+            .orElseGet(() -> SessionAuthenticator.unverifiedToken(NO_KEY, "", Instant.EPOCH));
     audit.setClaimedKey(token.accessKeyId());
-    String pageSecret = head.signed().headers().getOrDefault(CsrfCheck.HEADER, "");
+    String csrfSecret = head.signed().headers().getOrDefault(CsrfCheck.HEADER, "");
     AuthenticationResult authentication =
         pipeline.authenticate(
-            exchange, audit, now -> authenticator.sessions().authenticate(token, pageSecret, now));
-    if (!head.isLook()) {
+            exchange, audit, now -> authenticator.sessions().authenticate(token, csrfSecret, now));
+    if (!head.isGet()) {
       CsrfCheck.require(head.signed());
     }
     return new Caller(Optional.of(authentication), Optional.of(token), "");
@@ -144,20 +149,20 @@ record RestAuthenticator(
     try {
       authenticator.authorize(caller.identity(), path);
     } catch (RefusedException e) {
-      audit.deny();
+      audit.markAsDenied();
       throw e;
     }
   }
 
   CompletionStage<Caller> signIn(HttpExchange exchange, byte[] body, RequestAuditRecorder audit) {
-    NewSession given = JsonRequestParser.read(body, NewSession.class);
-    if (given.linkToken().isEmpty()) {
-      return CompletableFuture.completedFuture(ofAccessKey(exchange, given, audit));
+    NewSession credentials = JsonRequestParser.read(body, NewSession.class);
+    if (credentials.linkToken().isEmpty()) {
+      return CompletableFuture.completedFuture(signInWithAccessKey(exchange, credentials, audit));
     }
-    if (given.accessKeyId().isPresent() || given.accessKeySecret().isPresent()) {
+    if (credentials.accessKeyId().isPresent() || credentials.accessKeySecret().isPresent()) {
       throw RefusedException.invalid("linkToken", "not together with an access key");
     }
-    String link = given.linkToken().get();
+    String link = credentials.linkToken().get();
     audit.setClaimedKey(SignInLink.parse(link).map(SignInLink::accessKeyId).orElse(""));
     SessionAuthenticator sessions = authenticator.sessions();
     AuthenticationResult authentication =
@@ -167,28 +172,30 @@ record RestAuthenticator(
             authentication, sessions.start(authentication.identity(), ids.next(), clock.instant()));
     return pipeline
         .checkReplay(authentication, Authenticator.ReplayEffect.SOME, audit)
-        .thenApply(first -> caller);
+        .thenApply(checked -> caller);
   }
 
-  private Caller ofAccessKey(HttpExchange exchange, NewSession given, RequestAuditRecorder audit) {
+  private Caller signInWithAccessKey(
+      HttpExchange exchange, NewSession credentials, RequestAuditRecorder audit) {
     String id =
-        given
+        credentials
             .accessKeyId()
             .orElseThrow(() -> RefusedException.invalid("accessKeyId", "is missing"));
     audit.setClaimedKey(id);
-    String secret = given.accessKeySecret().orElse("");
+    String secret = credentials.accessKeySecret().orElse("");
     if (secret.isEmpty()) {
       throw RefusedException.invalid("accessKeySecret", "must not be empty");
     }
     SessionToken token =
-        SessionAuthenticator.claim(new AccessKey(id, secret), ids.next(), clock.instant());
+        SessionAuthenticator.unverifiedToken(
+            new AccessKey(id, secret), ids.next(), clock.instant());
     return signedIn(
         pipeline.authenticate(exchange, audit, now -> authenticator.sessions().signIn(token)),
         token);
   }
 
   private static Caller signedIn(AuthenticationResult authentication, SessionToken token) {
-    if (!SessionToken.canName(token.accessKeyId())) {
+    if (!SessionToken.supportsKeyId(token.accessKeyId())) {
       throw RefusedException.invalid("accessKeyId", "has characters that a cookie cannot contain");
     }
     return new Caller(Optional.of(authentication), Optional.of(token), "");
@@ -196,7 +203,8 @@ record RestAuthenticator(
 
   /** Refuses a body that differs from the signed one. Tokens and sessions do not sign bodies. */
   void requireSignedBody(RequestHead head, Caller caller, byte[] body) {
-    boolean isSigned = caller.authentication().flatMap(AuthenticationResult::signed).isPresent();
+    boolean isSigned =
+        caller.authentication().flatMap(AuthenticationResult::signatureInfo).isPresent();
     if (isSigned && !authenticator.bodyMatches(head.signed(), body)) {
       throw new RefusedException(
           RefusalReason.UNAUTHENTICATED, "x-acs-content-sha256", "is not the body's SHA-256");
@@ -219,7 +227,7 @@ record RestAuthenticator(
     Instant now = clock.instant();
     return caller
         .session()
-        .flatMap(token -> authenticator.sessions().renewed(token, now))
+        .flatMap(token -> authenticator.sessions().renewIfDue(token, now))
         .map(token -> cookie.set(token, now));
   }
 

@@ -59,16 +59,16 @@ public record RestCall(
    * Computes a result from the cluster's state. The function runs under the lock of {@link
    * ClusterStateReplica#read}, so it must be fast.
    */
-  public <T> T read(Function<ClusterState, T> question) {
-    return services.view().read(question);
+  public <T> T read(Function<ClusterState, T> reader) {
+    return services.replica().read(reader);
   }
 
   /**
-   * Sends a command to the engine. {@code answer} builds the result from the id of the affected
+   * Sends a command to the engine. {@code toResponse} builds the result from the id of the affected
    * object.
    */
-  public <T> CompletionStage<T> send(Command command, Function<String, T> answer) {
-    return services.commands().send(this, command, answer);
+  public <T> CompletionStage<T> send(Command command, Function<String, T> toResponse) {
+    return services.commands().send(this, command, toResponse);
   }
 
   /**
@@ -85,14 +85,15 @@ public record RestCall(
    *
    * @throws RefusedException with {@code NOT_ADMINISTRATOR} or {@code NO_SUCH_ACCOUNT}
    */
-  public void requireAccessTo(Optional<AccountId> wanted) {
-    if (wanted.equals(Optional.of(account))) {
+  public void requireAccessTo(Optional<AccountId> requestedAccount) {
+    if (requestedAccount.equals(Optional.of(account))) {
       return;
     }
     requireAdministrator();
-    audit.markCrossAccount(wanted);
-    if (wanted.isPresent() && read(state -> state.account(wanted.get())).isEmpty()) {
-      throw new RefusedException(RefusalReason.NO_SUCH_ACCOUNT, "account", wanted.get());
+    audit.markCrossAccount(requestedAccount);
+    if (requestedAccount.isPresent()
+        && read(state -> state.account(requestedAccount.get())).isEmpty()) {
+      throw new RefusedException(RefusalReason.NO_SUCH_ACCOUNT, "account", requestedAccount.get());
     }
   }
 
@@ -122,11 +123,11 @@ public record RestCall(
   /**
    * Parses a path parameter.
    *
-   * @throws RefusedException with {@code INVALID} if {@code form} rejects the value
+   * @throws RefusedException with {@code INVALID} if {@code parser} rejects the value
    */
-  public <I> I id(String name, Function<String, I> form) {
+  public <I> I id(String name, Function<String, I> parser) {
     try {
-      return form.apply(pathParameters.getOrDefault(name, ""));
+      return parser.apply(pathParameters.getOrDefault(name, ""));
     } catch (IllegalArgumentException e) {
       throw RefusedException.invalid(name, String.valueOf(e.getMessage()));
     }

@@ -50,17 +50,17 @@ record RestRequestDispatcher(
       HttpServerRequest request,
       Map<String, String> path,
       EndpointSpec spec,
-      RouteHandler endpoint) {
+      RouteHandler handler) {
     HttpExchange exchange = pipeline.begin(request, ids.next());
     Map<String, String> query;
     RequestHead head;
     try {
       head = RequestHead.of(exchange, BodyFormat.JSON, spec.maxBodyBytes());
-      Set<String> known = new HashSet<>(spec.query());
+      Set<String> allowedParameters = new HashSet<>(spec.query());
       if (AccessKeyRestrictions.allowsImpersonation(spec.action())) {
-        known.add(Impersonation.PARAMETER);
+        allowedParameters.add(Impersonation.PARAMETER);
       }
-      query = head.query().only(known);
+      query = head.query().toMapAllowing(allowedParameters);
     } catch (RefusedException e) {
       pipeline.write(exchange, response(exchange, e.refusal()));
       return;
@@ -69,11 +69,11 @@ record RestRequestDispatcher(
         exchange,
         spec.action(),
         (workers, audit) -> {
-          if (!head.isLook()) {
+          if (!head.isGet()) {
             audit.markAsChange();
           }
           path.forEach(audit::addIds);
-          return run(new Request(exchange, head, spec, workers, audit), path, query, endpoint);
+          return run(new Request(exchange, head, spec, workers, audit), path, query, handler);
         },
         failure -> {
           Refusal refusal = RequestPipeline.refusal(exchange, failure);
@@ -89,20 +89,20 @@ record RestRequestDispatcher(
       RequestAuditRecorder audit) {}
 
   private CompletionStage<Response> run(
-      Request request, Map<String, String> path, Map<String, String> query, RouteHandler endpoint) {
+      Request request, Map<String, String> path, Map<String, String> query, RouteHandler handler) {
     HttpExchange exchange = request.exchange();
     RequestAuditRecorder audit = request.audit();
     Caller sender =
         authenticator.authenticate(exchange, request.head(), request.spec().access(), audit);
     authenticator.requireInScope(sender, path, audit);
-    authenticator.renewedCookie(sender).ifPresent(cookie -> renew(exchange, cookie));
+    authenticator.renewedCookie(sender).ifPresent(cookie -> setCookie(exchange, cookie));
     return pipeline
         .body(exchange, length -> {})
-        .thenComposeAsync(body -> admitted(request, sender, body), request.workers())
+        .thenComposeAsync(body -> admit(request, sender, body), request.workers())
         // Switch back to a worker thread, because the replay check may complete on a Kafka thread.
         .thenComposeAsync(
             admitted ->
-                answer(call(admitted, request, path, query), endpoint)
+                runEndpoint(toRestCall(admitted, request, path, query), handler)
                     .thenApply(response -> whileAccepted(admitted.caller(), response)),
             request.workers())
         .thenApply(
@@ -118,9 +118,9 @@ record RestRequestDispatcher(
    * Runs the endpoint. If the request is refused with a suggested command, adapts that suggestion
    * to the caller's permissions.
    */
-  private static CompletionStage<Response> answer(RestCall call, RouteHandler endpoint) {
+  private static CompletionStage<Response> runEndpoint(RestCall call, RouteHandler handler) {
     return CompletableFuture.completedFuture(call)
-        .thenCompose(endpoint::handle)
+        .thenCompose(handler::handle)
         .exceptionallyCompose(
             failure -> {
               if (RequestPipeline.unwrap(failure) instanceof RefusedException refused
@@ -139,12 +139,12 @@ record RestRequestDispatcher(
 
   private record AdmittedRequest(Caller caller, Buffer body) {}
 
-  private CompletionStage<AdmittedRequest> admitted(Request request, Caller sender, Buffer body) {
+  private CompletionStage<AdmittedRequest> admit(Request request, Caller sender, Buffer body) {
     byte[] bytes = body.getBytes();
     RequestAuditRecorder audit = request.audit();
     authenticator.requireSignedBody(request.head(), sender, bytes);
     authenticator.requireStillAccepted(sender);
-    JsonNode fields = request.head().isLook() ? MissingNode.getInstance() : fields(bytes);
+    JsonNode fields = request.head().isGet() ? MissingNode.getInstance() : parseBody(bytes);
     if (request.spec().access() == Access.SIGN_IN) {
       return authenticator
           .signIn(request.exchange(), bytes, audit)
@@ -157,9 +157,7 @@ record RestRequestDispatcher(
     // Reads and requests with an idempotency token are harmless to replay, so they need not wait
     // for the cluster-wide replay check.
     ReplayEffect effect =
-        request.head().isLook() || fields.has(REQUEST_TOKEN)
-            ? ReplayEffect.NONE
-            : ReplayEffect.SOME;
+        request.head().isGet() || fields.has(REQUEST_TOKEN) ? ReplayEffect.NONE : ReplayEffect.SOME;
     return pipeline
         .checkReplay(sender.authentication().get(), effect, audit)
         .thenApply(authentication -> new AdmittedRequest(sender, body));
@@ -167,7 +165,7 @@ record RestRequestDispatcher(
 
   // Parses the body as JSON. Returns a missing node for a malformed body, which the endpoint
   // refuses later.
-  private static JsonNode fields(byte[] body) {
+  private static JsonNode parseBody(byte[] body) {
     try {
       return StrictJson.mapper().readTree(body);
     } catch (IOException e) {
@@ -175,14 +173,14 @@ record RestRequestDispatcher(
     }
   }
 
-  private RestCall call(
+  private RestCall toRestCall(
       AdmittedRequest admitted,
       Request request,
       Map<String, String> path,
       Map<String, String> query) {
     Caller caller = admitted.caller();
-    Map<String, String> own = new HashMap<>(query);
-    own.keySet().retainAll(request.spec().query());
+    Map<String, String> endpointQuery = new HashMap<>(query);
+    endpointQuery.keySet().retainAll(request.spec().query());
     RestCall call =
         new RestCall(
             caller.identity(),
@@ -191,7 +189,7 @@ record RestRequestDispatcher(
             caller.session(),
             request.exchange(),
             path,
-            own,
+            endpointQuery,
             admitted.body(),
             request.audit(),
             pipeline.services());
@@ -207,7 +205,7 @@ record RestRequestDispatcher(
         : response;
   }
 
-  private static void renew(HttpExchange exchange, String cookie) {
+  private static void setCookie(HttpExchange exchange, String cookie) {
     exchange
         .context()
         .runOnContext(ignored -> exchange.request().response().putHeader("set-cookie", cookie));
@@ -238,11 +236,12 @@ record RestRequestDispatcher(
         : refusal;
   }
 
-  private static Response response(HttpExchange exchange, Refusal plain) {
+  private static Response response(HttpExchange exchange, Refusal original) {
     Refusal refusal =
-        ReleaseHeader.advice("the head office", exchange.request().getHeader(ReleaseHeader.NAME))
-            .map(advice -> forNewerClient(plain, advice))
-            .orElse(plain);
+        ReleaseHeader.upgradeHint(
+                "the head office", exchange.request().getHeader(ReleaseHeader.NAME))
+            .map(advice -> forNewerClient(original, advice))
+            .orElse(original);
     int status = refusal.code().status();
     return new Response.Json(
         status,

@@ -45,7 +45,7 @@ public final class Routes {
 
   private final Map<ApiRoute<?, ?>, Route> routes = new LinkedHashMap<>();
   private final Map<String, Refusal> refusals = new LinkedHashMap<>();
-  private final RestRequestDispatcher endpoints;
+  private final RestRequestDispatcher dispatcher;
   private final Map<String, List<String>> methods = new LinkedHashMap<>();
 
   /**
@@ -57,7 +57,7 @@ public final class Routes {
   public Routes(
       RequestPipeline pipeline, Authenticator authenticator, SessionCookie cookie, IdSource ids) {
 
-    this.endpoints =
+    this.dispatcher =
         new RestRequestDispatcher(
             pipeline,
             new RestAuthenticator(
@@ -71,20 +71,20 @@ public final class Routes {
    */
   public Routes get(
       ApiRoute<?, ?> route, Function<RestCall, Response> endpoint, Class<?>... query) {
-    return getLater(route, atOnce(endpoint), query);
+    return getAsync(route, synchronous(endpoint), query);
   }
 
   /** Adds an authenticated GET endpoint that responds asynchronously. */
-  public Routes getLater(ApiRoute<?, ?> route, RouteHandler endpoint, Class<?>... query) {
-    return add(route, Access.SIGNED, 0, parameters(query), endpoint);
+  public Routes getAsync(ApiRoute<?, ?> route, RouteHandler handler, Class<?>... query) {
+    return add(route, Access.SIGNED, 0, parameters(query), handler);
   }
 
   /**
    * Adds an authenticated DELETE endpoint. The components of the {@code query} record classes name
    * its query parameters.
    */
-  public Routes delete(ApiRoute<?, ?> route, RouteHandler endpoint, Class<?>... query) {
-    return add(route, Access.SIGNED, 0, parameters(query), endpoint);
+  public Routes delete(ApiRoute<?, ?> route, RouteHandler handler, Class<?>... query) {
+    return add(route, Access.SIGNED, 0, parameters(query), handler);
   }
 
   private static Set<String> parameters(Class<?>... records) {
@@ -101,12 +101,12 @@ public final class Routes {
     return names;
   }
 
-  public Routes post(ApiRoute<?, ?> route, RouteHandler endpoint) {
-    return post(route, MAX_BODY_BYTES, endpoint);
+  public Routes post(ApiRoute<?, ?> route, RouteHandler handler) {
+    return post(route, MAX_BODY_BYTES, handler);
   }
 
-  public Routes post(ApiRoute<?, ?> route, int maxBodyBytes, RouteHandler endpoint) {
-    return add(route, Access.SIGNED, maxBodyBytes, Set.of(), endpoint);
+  public Routes post(ApiRoute<?, ?> route, int maxBodyBytes, RouteHandler handler) {
+    return add(route, Access.SIGNED, maxBodyBytes, Set.of(), handler);
   }
 
   /** Refuses every request below a path. The path does not appear in the OpenAPI document. */
@@ -116,41 +116,41 @@ public final class Routes {
   }
 
   /** Adds an authenticated POST endpoint that read-only callers (viewers) may use too. */
-  public Routes forViewersToo(ApiRoute<?, ?> route, RouteHandler endpoint) {
-    return add(route, Access.SIGNED_BY_ANYBODY, MAX_BODY_BYTES, Set.of(), endpoint);
+  public Routes postForViewersToo(ApiRoute<?, ?> route, RouteHandler handler) {
+    return add(route, Access.SIGNED_BY_ANYBODY, MAX_BODY_BYTES, Set.of(), handler);
   }
 
   /**
    * Adds an authenticated DELETE endpoint that read-only callers (viewers) may use too, for example
    * to end their session.
    */
-  public Routes deleteForViewersToo(ApiRoute<?, ?> route, RouteHandler endpoint) {
-    return add(route, Access.SIGNED_BY_ANYBODY, 0, Set.of(), endpoint);
+  public Routes deleteForViewersToo(ApiRoute<?, ?> route, RouteHandler handler) {
+    return add(route, Access.SIGNED_BY_ANYBODY, 0, Set.of(), handler);
   }
 
   /** Adds a POST that authenticates the caller by an access key in its body. */
-  public Routes signIn(ApiRoute<?, ?> route, RouteHandler endpoint) {
-    return add(route, Access.SIGN_IN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
+  public Routes signIn(ApiRoute<?, ?> route, RouteHandler handler) {
+    return add(route, Access.SIGN_IN, MAX_SIGN_IN_BYTES, Set.of(), handler);
   }
 
   /**
    * Adds a POST endpoint that needs no signature. Its handler must authenticate the caller from the
    * request body.
    */
-  public Routes openPost(ApiRoute<?, ?> route, RouteHandler endpoint) {
-    return add(route, Access.OPEN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
+  public Routes openPost(ApiRoute<?, ?> route, RouteHandler handler) {
+    return add(route, Access.OPEN, MAX_SIGN_IN_BYTES, Set.of(), handler);
   }
 
   public Routes open(ApiRoute<?, ?> route, Function<RestCall, Response> endpoint) {
-    return openLater(route, atOnce(endpoint));
+    return openAsync(route, synchronous(endpoint));
   }
 
   /** Adds an endpoint that needs no authentication, takes no body, and responds asynchronously. */
-  public Routes openLater(ApiRoute<?, ?> route, RouteHandler endpoint) {
-    return add(route, Access.OPEN, 0, Set.of(), endpoint);
+  public Routes openAsync(ApiRoute<?, ?> route, RouteHandler handler) {
+    return add(route, Access.OPEN, 0, Set.of(), handler);
   }
 
-  private static RouteHandler atOnce(Function<RestCall, Response> endpoint) {
+  private static RouteHandler synchronous(Function<RestCall, Response> endpoint) {
     return call -> CompletableFuture.completedFuture(endpoint.apply(call));
   }
 
@@ -159,9 +159,9 @@ public final class Routes {
       Access access,
       int maxBodyBytes,
       Set<String> query,
-      RouteHandler endpoint) {
+      RouteHandler handler) {
     EndpointSpec spec = new EndpointSpec(access, maxBodyBytes, query, route.toString());
-    routes.put(route, new Route(spec, endpoint));
+    routes.put(route, new Route(spec, handler));
     methods.computeIfAbsent(route.path(), key -> new ArrayList<>()).add(route.method());
     return this;
   }
@@ -183,12 +183,12 @@ public final class Routes {
                     .handler(routing -> dispatch(routing, route)));
     refusals.forEach(
         (path, refusal) ->
-            router.route(path).handler(routing -> endpoints.refuse(routing.request(), refusal)));
-    router.route().order(-1).handler(this::onlyPlainPaths);
+            router.route(path).handler(routing -> dispatcher.refuse(routing.request(), refusal)));
+    router.route().order(-1).handler(this::requirePlainPath);
     methods.forEach(
-        (path, allowed) -> router.route(path).handler(routing -> wrongMethod(routing, allowed)));
+        (path, allowed) -> router.route(path).handler(routing -> refuseMethod(routing, allowed)));
     router.route().handler(routing -> routing.fail(404));
-    router.route().failureHandler(this::failed);
+    router.route().failureHandler(this::handleFailure);
     return router;
   }
 
@@ -199,11 +199,11 @@ public final class Routes {
   }
 
   private void dispatch(RoutingContext routing, Route route) {
-    endpoints.handle(
+    dispatcher.handle(
         routing.request(), Map.copyOf(routing.pathParams()), route.spec(), route.handler());
   }
 
-  private void onlyPlainPaths(RoutingContext routing) {
+  private void requirePlainPath(RoutingContext routing) {
     String path = routing.request().path();
     if (path != null && (PATH.matcher(path).matches() || methods.containsKey(path))) {
       routing.next();
@@ -212,24 +212,24 @@ public final class Routes {
     }
   }
 
-  private void wrongMethod(RoutingContext routing, List<String> allowed) {
+  private void refuseMethod(RoutingContext routing, List<String> allowed) {
     String names = String.join(", ", allowed);
     routing.response().putHeader("allow", names);
-    endpoints.refuse(
+    dispatcher.refuse(
         routing.request(), Refusal.of(RefusalReason.METHOD_NOT_ALLOWED, "method", names));
   }
 
-  private void failed(RoutingContext routing) {
+  private void handleFailure(RoutingContext routing) {
     if (routing.statusCode() == 400) {
-      endpoints.refuse(
+      dispatcher.refuse(
           routing.request(),
           Refusal.of(RefusalReason.INVALID, "request", "its host or its path is malformed"));
     } else if (routing.failure() != null) {
       LOGGER.atError().setCause(routing.failure()).log("request failed with an unexpected error");
-      endpoints.refuse(
+      dispatcher.refuse(
           routing.request(), Refusal.of(RefusalReason.INTERNAL, "server", "internal error"));
     } else {
-      endpoints.refuse(
+      dispatcher.refuse(
           routing.request(), Refusal.of(RefusalReason.NOT_FOUND, "path", "there is no such path"));
     }
   }

@@ -15,35 +15,35 @@ public enum SessionCookie {
   /** For HTTP without TLS. */
   IN_THE_CLEAR("sealift-session", "");
 
-  private static final String RULES = "; Path=/; HttpOnly; SameSite=Strict";
+  private static final String ATTRIBUTES = "; Path=/; HttpOnly; SameSite=Strict";
 
-  private final String cookie;
-  private final String secure;
+  private final String cookieName;
+  private final String secureAttribute;
 
-  SessionCookie(String cookie, String secure) {
-    this.cookie = cookie;
-    this.secure = secure;
+  SessionCookie(String cookieName, String secureAttribute) {
+    this.cookieName = cookieName;
+    this.secureAttribute = secureAttribute;
   }
 
   /** Reads the token from a {@code Cookie} header. Empty if the cookie is missing or repeated. */
   Optional<SessionToken> read(String header) {
-    Optional<SessionToken> found = Optional.empty();
+    Optional<SessionToken> token = Optional.empty();
     for (String pair : header.split(";", -1)) {
       String stripped = pair.strip();
-      if (stripped.startsWith(cookie + "=")) {
-        if (found.isPresent()) {
+      if (stripped.startsWith(cookieName + "=")) {
+        if (token.isPresent()) {
           return Optional.empty();
         }
-        found = SessionToken.parse(stripped.substring(cookie.length() + 1));
+        token = SessionToken.parse(stripped.substring(cookieName.length() + 1));
       }
     }
-    return found;
+    return token;
   }
 
   /** Returns whether a {@code Cookie} header contains the cookie, valid or not. */
   boolean isIn(String header) {
     for (String pair : header.split(";", -1)) {
-      if (pair.strip().startsWith(cookie + "=")) {
+      if (pair.strip().startsWith(cookieName + "=")) {
         return true;
       }
     }
@@ -52,10 +52,11 @@ public enum SessionCookie {
 
   public String set(SessionToken token, Instant now) {
     long seconds = Math.max(0, Duration.between(now, token.expires()).toSeconds());
-    return "%s=%s; Max-Age=%d%s%s".formatted(cookie, token.text(), seconds, RULES, secure);
+    return "%s=%s; Max-Age=%d%s%s"
+        .formatted(cookieName, token.text(), seconds, ATTRIBUTES, secureAttribute);
   }
 
   public String cleared() {
-    return "%s=; Max-Age=0%s%s".formatted(cookie, RULES, secure);
+    return "%s=; Max-Age=0%s%s".formatted(cookieName, ATTRIBUTES, secureAttribute);
   }
 }

@@ -12,37 +12,39 @@ import java.util.function.Predicate;
 /** Finds the problems of backups and of the recovery key. Only administrators see them. */
 final class BackupChecks {
   private static final String CLUSTER = "cluster";
-  private static final Remedy AGAIN = Remedy.of("to try again now", "backup create");
+  private static final Remedy RETRY_REMEDY = Remedy.of("to try again now", "backup create");
 
   private BackupChecks() {}
 
   /**
-   * Adds the problems of backups and of the recovery key to {@code found}.
+   * Adds the problems of backups and of the recovery key to {@code findings}.
    *
-   * @param branches the remote sites that could receive the head office's backup; their outages can
-   *     explain why it is unsent
-   * @param hasNoOtherPlace whether no backup can leave the head office's machine; this stays a
+   * @param remoteSites the remote sites that could receive the head office's backup; their outages
+   *     can explain why it is unsent
+   * @param hasNoOtherLocation whether no backup can leave the head office's machine; this stays a
    *     problem while the next backup is pending
    */
   static void check(
       BackupApi.BackupsJson backups,
-      List<RegionId> branches,
-      boolean hasNoOtherPlace,
-      List<ProblemFinding> found) {
+      List<RegionId> remoteSites,
+      boolean hasNoOtherLocation,
+      List<ProblemFinding> findings) {
     for (MachineBackupJson machine : backups.machines()) {
 
       Optional<ProblemFinding> finding =
-          ofMachine(machine)
+          checkMachine(machine)
               .or(
                   () ->
                       machine.region().isEmpty()
-                          ? ofCluster(machine, branches, hasNoOtherPlace)
+                          ? checkCluster(machine, remoteSites, hasNoOtherLocation)
                           : Optional.empty());
-      finding.map(one -> machine.region().map(one::in).orElse(one)).ifPresent(found::add);
+      finding
+          .map(problem -> machine.region().map(problem::in).orElse(problem))
+          .ifPresent(findings::add);
     }
     if (backups.recoveryKey().isPresent() && backups.checkedAt().isEmpty()) {
 
-      found.add(
+      findings.add(
           new ProblemFinding(
                   ProblemCode.RECOVERY_KEY_UNCHECKED, CLUSTER, "The recovery key is unchecked")
               .detail("Without it, no backup opens.")
@@ -52,19 +54,19 @@ final class BackupChecks {
     }
   }
 
-  private static Optional<ProblemFinding> ofMachine(MachineBackupJson machine) {
+  private static Optional<ProblemFinding> checkMachine(MachineBackupJson machine) {
     if (machine.state().is(BackupState.FAILED)) {
       return Optional.of(
           finding(ProblemCode.BACKUP_FAILED, machine, "fails")
-              .remedy(AGAIN)
-              .causedBy(atItsSite(machine, ProblemCode.SITE_CANNOT_WRITE)));
+              .remedy(RETRY_REMEDY)
+              .causedBy(causesAtSite(machine, ProblemCode.SITE_CANNOT_WRITE)));
     }
     if (machine.state().is(BackupState.OUTDATED)) {
       return Optional.of(
           finding(ProblemCode.BACKUP_OUTDATED, machine, "is outdated")
-              .remedy(AGAIN)
+              .remedy(RETRY_REMEDY)
               .causedBy(
-                  atItsSite(machine, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)
+                  causesAtSite(machine, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)
                       .or(ProblemFinding::cutsOffAll)));
     }
     if (machine.state().is(BackupState.OTHER_KEY)) {
@@ -86,7 +88,7 @@ final class BackupChecks {
    * Matches the problems at the machine's site that can explain a backup problem: those with the
    * given codes, and unavailable or missing keys.
    */
-  private static Predicate<ProblemFinding> atItsSite(
+  private static Predicate<ProblemFinding> causesAtSite(
       MachineBackupJson machine, ProblemCode... codes) {
     return machine
         .region()
@@ -104,19 +106,19 @@ final class BackupChecks {
    * has nowhere to go but this machine, or is turned off. The regions' backups suffer from the same
    * cause, so they get no problems of their own.
    */
-  private static Optional<ProblemFinding> ofCluster(
-      MachineBackupJson headOffice, List<RegionId> branches, boolean hasNoOtherPlace) {
+  private static Optional<ProblemFinding> checkCluster(
+      MachineBackupJson headOffice, List<RegionId> remoteSites, boolean hasNoOtherLocation) {
     if (headOffice.state().is(BackupState.UNSENT)) {
       ProblemFinding unsent = finding(ProblemCode.BACKUP_LOCAL, headOffice, "is not sent");
 
-      branches.forEach(
-          branch ->
+      remoteSites.forEach(
+          remoteSite ->
               unsent.causedBy(
                   RootCauseAnalysis.in(
-                      branch, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)));
+                      remoteSite, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)));
       return Optional.of(unsent);
     }
-    if (hasNoOtherPlace) {
+    if (hasNoOtherLocation) {
       return Optional.of(
           new ProblemFinding(
                   ProblemCode.BACKUP_LOCAL, CLUSTER, "The backups are only on this machine")

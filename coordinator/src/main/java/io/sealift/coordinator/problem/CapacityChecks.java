@@ -27,10 +27,10 @@ final class CapacityChecks {
   private static final String CLUSTER = "cluster";
 
   /** A store's growth in this past period is the forecast for the next one. */
-  private static final Duration FORECAST = Duration.ofDays(30);
+  private static final Duration FORECAST_PERIOD = Duration.ofDays(30);
 
   /** Any rule keeps about this many versions, so only further ones count as growth. */
-  private static final int USUAL_VERSIONS = 3;
+  private static final int BASELINE_VERSIONS = 3;
 
   private static final int HEAP_BYTES_PER_JOB = 3 << 10;
 
@@ -49,18 +49,21 @@ final class CapacityChecks {
   }
 
   /** Measures a name that has a rule. The result counts until the name is measured again. */
-  void measure(ImageVersions named, Instant now) {
-    rules.remove(named.id());
-    Optional<VersionGrowth> growth = VersionGrowth.of(named, named.rule().orElseThrow());
-    if (growth.isPresent() && growth.get().versions() > USUAL_VERSIONS) {
-      long recent =
-          named
+  void measure(ImageVersions versions, Instant now) {
+    rules.remove(versions.id());
+    Optional<VersionGrowth> growth = VersionGrowth.of(versions, versions.rule().orElseThrow());
+    if (growth.isPresent() && growth.get().versions() > BASELINE_VERSIONS) {
+      long recentVersions =
+          versions
               .newestFirst()
-              .limit(growth.get().versions() - USUAL_VERSIONS)
-              .takeWhile(version -> named.createdAt(version.id()).plus(FORECAST).isAfter(now))
-              .filter(named::isFinished)
+              .limit(growth.get().versions() - BASELINE_VERSIONS)
+              .takeWhile(
+                  version -> versions.createdAt(version.id()).plus(FORECAST_PERIOD).isAfter(now))
+              .filter(versions::isFinished)
               .count();
-      rules.put(named.id(), new GrowingRule(growth.get(), recent * growth.get().storedBytes()));
+      rules.put(
+          versions.id(),
+          new GrowingRule(growth.get(), recentVersions * growth.get().storedBytes()));
     }
   }
 
@@ -70,30 +73,33 @@ final class CapacityChecks {
    * @param backupBytes the size of the backup that the branches must take, or 0
    */
   void check(
-      ClusterState state, List<RegionJson> regions, long backupBytes, List<ProblemFinding> found) {
+      ClusterState state,
+      List<RegionJson> regions,
+      long backupBytes,
+      List<ProblemFinding> findings) {
     rules.keySet().retainAll(state.names().withRules());
-    stores(regions).ifPresent(found::add);
+    checkStores(regions).ifPresent(findings::add);
     Optional<GrowingRule> largest =
         rules.values().stream().max(Comparator.comparingLong(GrowingRule::images));
-    long limit = ViewMessage.BackupPiece.MAX_SIZE;
+    long limit = ViewMessage.BackupPiece.MAX_BACKUP_BYTES;
     if (backupBytes > limit / 2) {
       String detail =
           "It has %s, and branches take at most %s. Keep fewer images, or set coordinator.backup-directory to another drive."
-              .formatted(ByteSize.rounded(backupBytes), ByteSize.rounded(limit));
-      found.add(
+              .formatted(ByteSize.formatRounded(backupBytes), ByteSize.formatRounded(limit));
+      findings.add(
           warning(ProblemCode.BACKUP_LARGE, "The head office's backup is large", detail, largest)
               .causedBy(cause -> backupBytes > limit && cause.code == ProblemCode.BACKUP_LOCAL));
     }
     // An estimate from counts, because the used heap includes garbage, and so would flap.
     long jobs = state.counts().jobs().values().stream().mapToLong(Long::longValue).sum();
-    long heap =
+    long heapBytes =
         state.counts().finishedImages() * VersionGrowth.HEAP_BYTES_PER_IMAGE
             + jobs * HEAP_BYTES_PER_JOB;
-    if (heap > maxHeapBytes / 2) {
+    if (heapBytes > maxHeapBytes / 2) {
       String detail =
           "Images and jobs take about %s of its %s. Keep fewer images, or raise -Xmx in SEALIFT_JAVA_OPTS."
-              .formatted(ByteSize.rounded(heap), ByteSize.rounded(maxHeapBytes));
-      found.add(
+              .formatted(ByteSize.formatRounded(heapBytes), ByteSize.formatRounded(maxHeapBytes));
+      findings.add(
           warning(
               ProblemCode.COORDINATOR_MEMORY_LOW,
               "The coordinator's memory is over half full",
@@ -102,16 +108,17 @@ final class CapacityChecks {
     }
   }
 
-  private Optional<ProblemFinding> stores(List<RegionJson> regions) {
-    Map<RegionId, Long> added = new HashMap<>();
+  private Optional<ProblemFinding> checkStores(List<RegionJson> regions) {
+    Map<RegionId, Long> addedBytes = new HashMap<>();
     for (GrowingRule rule : rules.values()) {
-      rule.growth().regions().forEach(id -> added.merge(id, rule.recentBytes(), Long::sum));
+      rule.growth().regions().forEach(id -> addedBytes.merge(id, rule.recentBytes(), Long::sum));
     }
     // The free space of an offline site is unknown.
     List<RegionJson> filling =
         regions.stream()
-            .filter(one -> one.storeTotalBytes() > 0)
-            .filter(one -> one.storeFreeBytes() < added.getOrDefault(one.region(), 0L))
+            .filter(region -> region.storeTotalBytes() > 0)
+            .filter(
+                region -> region.storeFreeBytes() < addedBytes.getOrDefault(region.region(), 0L))
             .toList();
     if (filling.isEmpty()) {
       return Optional.empty();
@@ -126,9 +133,9 @@ final class CapacityChecks {
         "In %s, new versions took about %s within %d days, and only %s is free. Keep fewer versions, or add space."
             .formatted(
                 id,
-                ByteSize.rounded(added.getOrDefault(id, 0L)),
-                FORECAST.toDays(),
-                ByteSize.rounded(fullest.storeFreeBytes()));
+                ByteSize.formatRounded(addedBytes.getOrDefault(id, 0L)),
+                FORECAST_PERIOD.toDays(),
+                ByteSize.formatRounded(fullest.storeFreeBytes()));
     Optional<GrowingRule> fastest =
         rules.values().stream()
             .filter(rule -> rule.growth().regions().contains(id))

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** The differences between chats: their URLs, request bodies, markup and size limits. */
 final class ChatFormats {
-  private static final int MOST_EVENTS = 10;
+  private static final int MAX_EVENTS = 10;
 
   /** The space reserved for an ellipsis, and for the line that counts the omitted events. */
   private static final int FOOTER_BYTES = 60;
@@ -26,7 +26,7 @@ final class ChatFormats {
 
   /** Recognizes a chat by its URL. Returns {@code JSON} for all other URLs. */
   static WebhookFormat detect(URI url) {
-    String query = Urls.decoded(Objects.toString(url.getRawQuery(), ""));
+    String query = Urls.decode(Objects.toString(url.getRawQuery(), ""));
     String address = (url.getHost() + url.getPath() + "?" + query).toLowerCase(Locale.ROOT);
     return Stream.of(WebhookFormat.values())
         .filter(format -> address.matches(urlPattern(format)))
@@ -63,7 +63,9 @@ final class ChatFormats {
    * @param texts the unescaped text of each event
    */
   static byte[] body(WebhookFormat format, List<String> texts, List<Event> events) {
-    String text = fit(texts.stream().map(one -> escape(format, one)).toList(), maxBytes(format));
+    String text =
+        joinWithinLimit(
+            texts.stream().map(eventText -> escape(format, eventText)).toList(), maxBytes(format));
     return switch (format) {
       case JSON -> StrictJson.bytes(Map.of("text", text, "events", events));
       case SLACK, GOOGLE, TELEGRAM -> StrictJson.bytes(Map.of("text", text));
@@ -81,8 +83,9 @@ final class ChatFormats {
   private static Map<String, ?> adaptiveCard(String text) {
     var blocks = text.lines().map(line -> Map.of("type", "TextBlock", "text", line, "wrap", true));
     var card = Map.of("type", "AdaptiveCard", "version", "1.2", "body", blocks.toList());
-    var file = Map.of("contentType", "application/vnd.microsoft.card.adaptive", "content", card);
-    return Map.of("type", "message", "attachments", List.of(file));
+    var attachment =
+        Map.of("contentType", "application/vnd.microsoft.card.adaptive", "content", card);
+    return Map.of("type", "message", "attachments", List.of(attachment));
   }
 
   /**
@@ -104,16 +107,18 @@ final class ChatFormats {
    * Joins as many texts as fit, and counts the others. A chat would refuse a longer message at each
    * retry, and so block all later events.
    */
-  private static String fit(List<String> texts, int maxBytes) {
-    for (int count = Math.min(texts.size(), MOST_EVENTS); ; count--) {
+  private static String joinWithinLimit(List<String> texts, int maxBytes) {
+    for (int count = Math.min(texts.size(), MAX_EVENTS); ; count--) {
       CharBuffer text = CharBuffer.wrap(String.join("\n", texts.subList(0, count)));
-      ByteBuffer room = ByteBuffer.allocate(maxBytes - FOOTER_BYTES);
-      boolean fits = UTF_8.newEncoder().encode(text, room, true).isUnderflow();
+      ByteBuffer buffer = ByteBuffer.allocate(maxBytes - FOOTER_BYTES);
+      boolean fits = UTF_8.newEncoder().encode(text, buffer, true).isUnderflow();
       if (fits || count == 1) {
-        int more = texts.size() - count;
+        int omitted = texts.size() - count;
         return text.flip()
             + (fits ? "" : "…")
-            + (more > 0 ? "\nSealift: %d more events. See sealift status.".formatted(more) : "");
+            + (omitted > 0
+                ? "\nSealift: %d more events. See sealift status.".formatted(omitted)
+                : "");
       }
     }
   }

@@ -43,34 +43,34 @@ final class ClusterChecks {
 
   private ClusterChecks() {}
 
-  static void clocks(
+  static void checkClocks(
       ClusterState state,
       LiveAgents agents,
       Instant now,
-      Instant steady,
-      List<ProblemFinding> found) {
+      Instant monotonicNow,
+      List<ProblemFinding> findings) {
     Duration jump = ClockReading.of(state).map(ClockReading::jump).orElse(Duration.ZERO);
     // True if the clock jumped while this process ran. Otherwise a forward jump of less than a day
     // is not reported, because it could just be the time for which the cluster was down.
-    boolean wasSeen = isLarge(Duration.between(steady, now));
-    if (isLarge(jump) && (wasSeen || jump.isNegative() || jump.toDays() > 0)) {
+    boolean jumpedWhileRunning = isLarge(Duration.between(monotonicNow, now));
+    if (isLarge(jump) && (jumpedWhileRunning || jump.isNegative() || jump.toDays() > 0)) {
       String message =
           "The coordinator's clock is %s the time that the cluster has counted. Correct it if it is"
               + " wrong. After a correction or a long stop, this warning ends by itself.";
-      found.add(
+      findings.add(
           new ProblemFinding(
                   ProblemCode.CLOCK_JUMPED, CLUSTER, "The coordinator's clock is in doubt")
-              .detail(message.formatted(words(jump)))
+              .detail(message.formatted(describeSkew(jump)))
               .warning());
     }
     for (RegionId region : state.regions()) {
-      for (var heard : agents.of(region)) {
-        Duration error = Duration.between(heard.at(), heard.agent().at());
-        if (isLarge(error) && agents.isAlive(heard.agent().name(), now)) {
+      for (var registration : agents.of(region)) {
+        Duration skew = Duration.between(registration.at(), registration.agent().at());
+        if (isLarge(skew) && agents.isAlive(registration.agent().qualifiedId(), now)) {
           String message =
               "The clock of agent %s in region %s is %s the coordinator's. Correct the wrong one."
-                  .formatted(heard.agent().agentId(), region, words(error));
-          found.add(
+                  .formatted(registration.agent().agentId(), region, describeSkew(skew));
+          findings.add(
               new ProblemFinding(
                       ProblemCode.CLOCK_WRONG, region, "The clock of %s differs".formatted(region))
                   .detail(message)
@@ -78,7 +78,7 @@ final class ClusterChecks {
                   // Blame the agent's clock skew on a jump of the coordinator's clock only if the
                   // jump accounts for that skew.
                   .causedBy(
-                      isLarge(error.plus(jump))
+                      isLarge(skew.plus(jump))
                           ? RootCauseAnalysis.NONE
                           : RootCauseAnalysis.any(ProblemCode.CLOCK_JUMPED)));
           break;
@@ -87,42 +87,44 @@ final class ClusterChecks {
     }
   }
 
-  private static boolean isLarge(Duration error) {
-    return error.abs().compareTo(CLOCK_TOLERANCE) > 0;
+  private static boolean isLarge(Duration skew) {
+    return skew.abs().compareTo(CLOCK_TOLERANCE) > 0;
   }
 
-  private static String words(Duration error) {
-    Duration size = error.abs().plusSeconds(30);
+  private static String describeSkew(Duration skew) {
+    Duration size = skew.abs().plusSeconds(30);
     return (size.toDays() > 1 ? size.toDays() + " days" : size.toMinutes() + " minutes")
-        + (error.isNegative() ? " behind" : " ahead of");
+        + (skew.isNegative() ? " behind" : " ahead of");
   }
 
-  static void headOfficeLink(ClusterState state, LiveAgents agents, List<ProblemFinding> found) {
+  static void checkHeadOfficeLink(
+      ClusterState state, LiveAgents agents, List<ProblemFinding> findings) {
     agents
         .contacts()
         .cutOffSince()
         .ifPresent(
             since ->
-                found.add(
+                findings.add(
                     new ProblemFinding(
                             ProblemCode.HEAD_OFFICE_CUT_OFF,
                             CLUSTER,
                             "The head office is cut off from its sites")
                         .detail(
-                            whySilent(state, agents.links()) + " Hosts still read at their sites.")
+                            silenceReason(state, agents.links())
+                                + " Hosts still read at their sites.")
                         .since(since)
                         .causedBy(ProblemFinding::cutsOffAll)
                         .shownTo(caller -> true)));
   }
 
-  private static String whySilent(ClusterState state, LinkProbeResults links) {
+  private static String silenceReason(ClusterState state, LinkProbeResults links) {
     boolean areSuspended =
         state.regions().stream()
             .anyMatch(region -> SuspendedRight.SuspendedRegion.isSet(state, region));
     return areSuspended
         ? "They get access again when an administrator confirms the restore."
         : "They fell silent together, so check the head office's link, and its firewall."
-            + directPorts(
+            + directPortAdvice(
                 links,
                 state.regions().stream()
                     .filter(region -> RegionStore.of(state, region).isPresent())
@@ -133,20 +135,20 @@ final class ClusterChecks {
    * Returns advice for the regions that do not use the head office's one port, with a leading
    * space. Empty if there is none, or if the cluster has no tunnels at all.
    */
-  static String directPorts(LinkProbeResults links, List<RegionId> regions) {
+  static String directPortAdvice(LinkProbeResults links, List<RegionId> regions) {
     List<RegionId> direct = regions.stream().filter(region -> !links.hasTunnel(region)).toList();
     return direct.isEmpty() || !links.hasAnyTunnel()
         ? ""
         : " Kafka's own port must be open for %s. %s"
-            .formatted(ShortList.of(direct), toOnePort(direct));
+            .formatted(ShortList.of(direct), singlePortAdvice(direct));
   }
 
-  private static String toOnePort(List<RegionId> direct) {
+  private static String singlePortAdvice(List<RegionId> direct) {
     return "To use the head office's port, upgrade Sealift at %s, and repeat 'sealift join URL' there."
         .formatted(ShortList.of(direct));
   }
 
-  static void restore(ClusterState state, List<ProblemFinding> found) {
+  static void checkRestore(ClusterState state, List<ProblemFinding> findings) {
     Optional<Instant> unconfirmed = UnconfirmedImageName.waitingSince(state);
     if (unconfirmed.isPresent()) {
       String message =
@@ -157,7 +159,7 @@ final class ClusterChecks {
                           + " Releases, access keys and shares wait for confirmation. Log in with"
                           + " the coordinator's new administrator.env.")
               .orElse("Releases, and access keys and shares from a backup, wait for confirmation.");
-      found.add(
+      findings.add(
           new ProblemFinding(
                   ProblemCode.RESTORE_UNCONFIRMED,
                   CLUSTER,
@@ -168,14 +170,15 @@ final class ClusterChecks {
               .since(unconfirmed.get())
               .remedy(Remedy.of("to review and confirm them", "confirm-restore")));
     }
-    List<String> held =
+    List<String> awaitingComparison =
         state.regions().stream()
             .filter(region -> Restore.awaitsComparison(state, region))
             .map(RegionId::value)
             .toList();
-    if (!held.isEmpty()) {
+    if (!awaitingComparison.isEmpty()) {
       String message =
-          "Jobs wait until agents have checked the store of %s.".formatted(String.join(", ", held));
+          "Jobs wait until agents have checked the store of %s."
+              .formatted(String.join(", ", awaitingComparison));
       ProblemFinding finding =
           new ProblemFinding(
                   ProblemCode.RESTORE_COMPARING,
@@ -184,46 +187,50 @@ final class ClusterChecks {
               .detail(message)
               .since(Restore.of(state).orElseThrow().at())
               .warning();
-      held.forEach(region -> finding.causedBy(RootCauseAnalysis.outageOf(new RegionId(region))));
-      found.add(finding);
+      awaitingComparison.forEach(
+          region -> finding.causedBy(RootCauseAnalysis.outageOf(new RegionId(region))));
+      findings.add(finding);
     }
   }
 
-  static void webhooks(ClusterState state, List<ProblemFinding> found) {
-    for (Webhook hook : Webhook.all(state)) {
-      Remedy test = Remedy.of("to test it", "notify test", hook.webhookId());
-      hook.failure()
-          .map(why -> "Messages to %s fail: %s.".formatted(hook.origin(), why))
+  static void checkWebhooks(ClusterState state, List<ProblemFinding> findings) {
+    for (Webhook webhook : Webhook.all(state)) {
+      Remedy test = Remedy.of("to test it", "notify test", webhook.webhookId());
+      webhook
+          .failure()
+          .map(reason -> "Messages to %s fail: %s.".formatted(webhook.origin(), reason))
           .map(
               message ->
                   new ProblemFinding(
-                          ProblemCode.WEBHOOK_FAILING, hook.webhookId(), "A webhook fails")
+                          ProblemCode.WEBHOOK_FAILING, webhook.webhookId(), "A webhook fails")
                       .detail(message))
-          .ifPresent(finding -> found.add(finding.warning().remedy(test)));
+          .ifPresent(finding -> findings.add(finding.warning().remedy(test)));
     }
   }
 
-  static void certificates(ClusterCertificates all, Instant now, List<ProblemFinding> found) {
-    all.apiProblem()
+  static void checkCertificates(
+      ClusterCertificates certificates, Instant now, List<ProblemFinding> findings) {
+    certificates
+        .apiProblem()
         .map(
             reason ->
                 "The reason: %s. Correct the files; the coordinator needs no restart."
                     .formatted(reason))
         .ifPresent(
             message ->
-                found.add(
+                findings.add(
                     new ProblemFinding(
                             ProblemCode.CERTIFICATE_UNUSABLE,
                             "the API",
                             "The API cannot use its certificate")
                         .detail(message)));
-    all.watched().stream()
-        .filter(one -> one.json().needsUser())
-        .forEach(one -> found.add(expiring(one, now)));
+    certificates.inUse().stream()
+        .filter(certificate -> certificate.json().needsUser())
+        .forEach(certificate -> findings.add(expiring(certificate, now)));
   }
 
-  private static ProblemFinding expiring(CertificateInUse watched, Instant now) {
-    CertificateJson certificate = watched.json();
+  private static ProblemFinding expiring(CertificateInUse certificateInUse, Instant now) {
+    CertificateJson certificate = certificateInUse.json();
     String message =
         "The certificate of %s %s. %s"
             .formatted(
@@ -234,7 +241,8 @@ final class ClusterChecks {
                         + " 'certificate'."
                     : "Replace its files; Sealift's processes need no restart.");
     boolean hasExpired = !certificate.expiresAt().isAfter(now);
-    String holder = certificate.region().map(RegionId::value).orElse(watched.holder().words());
+    String holder =
+        certificate.region().map(RegionId::value).orElse(certificateInUse.holder().displayName());
     String headline =
         "A certificate of %s is %s".formatted(holder, hasExpired ? "expired" : "expiring");
     ProblemFinding finding =
@@ -242,9 +250,9 @@ final class ClusterChecks {
             .detail(message);
     if (hasExpired) {
       finding.exactlySince(certificate.expiresAt());
-      if (certificate.region().isPresent() || watched.holder() == Holder.BROKER) {
+      if (certificate.region().isPresent() || certificateInUse.holder() == Holder.BROKER) {
         finding.cuttingOff();
-      } else if (watched.holder() == Holder.API) {
+      } else if (certificateInUse.holder() == Holder.API) {
         finding.causedBy(RootCauseAnalysis.any(ProblemCode.CERTIFICATE_UNUSABLE));
       }
     } else {
@@ -267,16 +275,16 @@ final class ClusterChecks {
     return finding;
   }
 
-  private record ClosedLink(RegionId source, RegionId target, String why) {}
+  private record ClosedLink(RegionId source, RegionId target, String reason) {}
 
   /**
    * Reports links on which the target region cannot reach the source, but only while a copy is
    * waiting for the link. An unreachable site is otherwise normal, for example behind NAT.
    */
-  static void links(
-      ClusterState state, RegionReader regions, Instant now, List<ProblemFinding> found) {
-    Map<ClosedLink, Set<AccountId>> waiting = new LinkedHashMap<>();
-    for (TargetCopy copy : state.work().openTargets()) {
+  static void checkLinks(
+      ClusterState state, RegionReader regions, Instant now, List<ProblemFinding> findings) {
+    Map<ClosedLink, Set<AccountId>> ownersByLink = new LinkedHashMap<>();
+    for (TargetCopy copy : state.openWork().openTargets()) {
       copy.fetchesFrom(state)
           .flatMap(
               source ->
@@ -284,33 +292,34 @@ final class ClusterChecks {
                       .agents()
                       .links()
                       .whyClosed(source, copy.region(), now)
-                      .map(why -> new ClosedLink(source, copy.region(), why)))
+                      .map(reason -> new ClosedLink(source, copy.region(), reason)))
           // Skip copies that make progress although the last connectivity probe failed.
           .filter(link -> regions.progress().of(state, copy, now).bytesPerSecond().isEmpty())
           .ifPresent(
-              link -> waiting.computeIfAbsent(link, any -> new HashSet<>()).add(copy.account()));
+              link ->
+                  ownersByLink.computeIfAbsent(link, any -> new HashSet<>()).add(copy.account()));
     }
-    waiting.forEach(
+    ownersByLink.forEach(
         (link, owners) ->
-            found.add(advise(closedLink(link, owners), link, regions.agents().links(), now)));
-    waiting.keySet().stream()
+            findings.add(addAdvice(closedLink(link, owners), link, regions.agents().links(), now)));
+    ownersByLink.keySet().stream()
         .collect(Collectors.groupingBy(ClosedLink::source, TreeMap::new, Collectors.toList()))
         .values()
         .stream()
         .filter(links -> blamesSource(state, links))
-        .forEach(links -> found.add(closedSource(links, waiting)));
+        .forEach(links -> findings.add(closedSource(links, ownersByLink)));
   }
 
   /** Whether several sites cannot reach one source, and they are most of those that need it now. */
   private static boolean blamesSource(ClusterState state, List<ClosedLink> links) {
     Optional<RegionId> source = Optional.of(links.get(0).source());
-    long needing =
-        state.work().openTargets().stream()
+    long regionsNeedingSource =
+        state.openWork().openTargets().stream()
             .filter(copy -> copy.fetchesFrom(state).equals(source))
             .map(TargetCopy::region)
             .distinct()
             .count();
-    return links.size() > 1 && 2L * links.size() > needing;
+    return links.size() > 1 && 2L * links.size() > regionsNeedingSource;
   }
 
   private static ProblemFinding closedSource(
@@ -344,31 +353,31 @@ final class ClusterChecks {
   }
 
   /** Adds the way out of a closed link. Suggests a hub only if some region can reach the source. */
-  private static ProblemFinding advise(
+  private static ProblemFinding addAdvice(
       ProblemFinding finding, ClosedLink link, LinkProbeResults links, Instant now) {
-    String cause = "Copies wait, because %s. ".formatted(link.why());
+    String cause = "Copies wait, because %s. ".formatted(link.reason());
     List<RegionId> withoutTunnel =
-        Stream.of(link.source(), link.target()).filter(end -> !links.hasTunnel(end)).toList();
+        Stream.of(link.source(), link.target()).filter(region -> !links.hasTunnel(region)).toList();
     if (withoutTunnel.isEmpty()) {
       return finding
           .detail(cause + "They need no other port.")
           .remedy(Remedy.of("to check the path, run at both sites", "doctor"));
     }
-    String byHand =
+    String exportAdvice =
         "run 'sealift image export NAME:VERSION --region %1$s --output FILE' at %1$s"
             .formatted(link.source());
-    String repair =
+    String repairAdvice =
         links.hasAnyTunnel()
-            ? toOnePort(withoutTunnel) + " Or "
+            ? singlePortAdvice(withoutTunnel) + " Or "
             : "Open that port or repair the path, or ";
     return links.isOpen(link.source(), now)
         ? finding
-            .detail(cause + repair + "cancel the copies and use a hub.")
+            .detail(cause + repairAdvice + "cancel the copies and use a hub.")
             .remedy(
                 Remedy.of(
                     "to choose a hub for new copies", "region set", link.target(), "--via", "HUB"))
         : finding
-            .detail(cause + repair + byHand + ".")
+            .detail(cause + repairAdvice + exportAdvice + ".")
             .remedy(
                 Remedy.of(
                     "to bring an exported file",

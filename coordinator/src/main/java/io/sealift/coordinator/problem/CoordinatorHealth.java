@@ -20,9 +20,9 @@ public final class CoordinatorHealth {
    * The grace period before a coordinator that is not ready is reported as a problem. It is long
    * enough for a failover, or for adding a region.
    */
-  private static final Duration DISTURBANCE = Duration.ofSeconds(30);
+  private static final Duration NOT_READY_GRACE_PERIOD = Duration.ofSeconds(30);
 
-  private static final String CHANGES = "the last change";
+  private static final String CHANGES_COMPONENT = "the last change";
 
   private final KafkaHealth kafka;
   private final Supplier<Optional<String>> failure;
@@ -65,21 +65,21 @@ public final class CoordinatorHealth {
             .whenComplete(
                 (outcome, problem) -> {
                   if (problem == null) {
-                    kafka.resolved(CHANGES);
+                    kafka.markResolved(CHANGES_COMPONENT);
                   } else {
-                    kafka.report(CHANGES, "was not decided in time");
+                    kafka.report(CHANGES_COMPONENT, "was not decided in time");
                   }
                 });
   }
 
   /** Inserts the problems of this coordinator and of Kafka at the front of the list. */
-  synchronized void check(Instant now, List<ProblemFinding> found) {
+  synchronized void check(Instant now, List<ProblemFinding> findings) {
     Optional<String> reason = whyNotReady();
     notReadySince = reason.isPresent() ? Optional.of(notReadySince.orElse(now)) : Optional.empty();
     Predicate<ProblemFinding> causes =
         RootCauseAnalysis.any(ProblemCode.KAFKA_DISK_FULL).or(ProblemFinding::cutsOffAll);
     if (kafka.isUnreachable()) {
-      found.add(
+      findings.add(
           0,
           finding(ProblemCode.KAFKA_UNAVAILABLE, "Kafka does not answer")
               .detail(
@@ -87,8 +87,8 @@ public final class CoordinatorHealth {
                       + " 'sealift doctor' on Kafka's machine.")
               .cuttingOff()
               .causedBy(causes));
-    } else if (notReadySince.orElse(now).plus(DISTURBANCE).isBefore(now)) {
-      found.add(
+    } else if (notReadySince.orElse(now).plus(NOT_READY_GRACE_PERIOD).isBefore(now)) {
+      findings.add(
           0,
           finding(ProblemCode.COORDINATOR_NOT_READY, "This coordinator is not ready")
               .detail(
@@ -100,11 +100,11 @@ public final class CoordinatorHealth {
         .get()
         .map("No copy or import starts: %s. Free some space."::formatted)
         .map(finding(ProblemCode.KAFKA_DISK_FULL, "Kafka's disk is full")::detail)
-        .ifPresent(full -> found.add(0, full));
+        .ifPresent(finding -> findings.add(0, finding));
   }
 
   /** Whether this problem is an outage during which other problems may go undetected. */
-  static boolean blinds(Problem problem) {
+  static boolean masksOtherProblems(Problem problem) {
     return Stream.concat(
             Stream.of(problem.code()),
             problem.consequences().stream().map(Problem.Consequence::code))

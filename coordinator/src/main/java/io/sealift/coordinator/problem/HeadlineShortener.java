@@ -9,18 +9,18 @@ final class HeadlineShortener {
   private HeadlineShortener() {}
 
   /**
-   * Shortens the longest words until the message fits {@link Problem#MAX_MESSAGE}. An ellipsis
-   * replaces their middle, because similar names tend to differ at the start or the end.
+   * Shortens the longest words until the message fits {@link Problem#MAX_MESSAGE_LENGTH}. An
+   * ellipsis replaces their middle, because similar names tend to differ at the start or the end.
    */
-  static String fitted(String message) {
-    String fitted = message;
-    for (int most = Problem.MAX_MESSAGE;
-        fitted.length() > Problem.MAX_MESSAGE && most > 0;
-        most--) {
-      fitted =
+  static String shorten(String message) {
+    String shortened = message;
+    for (int max = Problem.MAX_MESSAGE_LENGTH;
+        shortened.length() > Problem.MAX_MESSAGE_LENGTH && max > 0;
+        max--) {
+      shortened =
           message.replaceAll(
-              "(\\S{%d})\\S{2,}(\\S{%d})".formatted(most / 2, (most - 1) / 2), "$1…$2");
+              "(\\S{%d})\\S{2,}(\\S{%d})".formatted(max / 2, (max - 1) / 2), "$1…$2");
     }
-    return fitted;
+    return shortened;
   }
 }

@@ -33,7 +33,7 @@ final class HostChecks {
    * How long a host may lack the latest version before that is a problem. It allows for the host's
    * next poll, the download, and the import into its hypervisor.
    */
-  static final Duration ALLOWED = Duration.ofHours(1);
+  static final Duration MAX_LAG = Duration.ofHours(1);
 
   /**
    * When each host was first seen to lack the latest version, by the engine's clock. The map key is
@@ -43,12 +43,12 @@ final class HostChecks {
   private Map<String, Instant> behindSince = Map.of();
 
   /**
-   * Adds the hosts' problems to {@code found}. Hosts are grouped by kind of problem, account and
+   * Adds the hosts' problems to {@code findings}. Hosts are grouped by kind of problem, account and
    * image name, to keep the list short.
    */
-  void check(ClusterState state, List<ProblemFinding> found) {
-    Map<List<Object>, List<FollowingHost>> unknown = new LinkedHashMap<>();
-    Map<String, Instant> behind = new HashMap<>();
+  void check(ClusterState state, List<ProblemFinding> findings) {
+    Map<List<Object>, List<FollowingHost>> unknownGroups = new LinkedHashMap<>();
+    Map<String, Instant> stillBehindSince = new HashMap<>();
     Map<List<Object>, List<FollowingHost>> groups = new LinkedHashMap<>();
     for (FollowingHost host : state.all(FollowingHost.class, FollowingHost.KIND)) {
       if (new ImageVersions(state, host.nameId(), host.account())
@@ -57,7 +57,7 @@ final class HostChecks {
           .isEmpty()) {
         continue;
       }
-      FollowerState now = HostVersionStatusResolver.lastKnownState(state, host);
+      FollowerState followerState = HostVersionStatusResolver.lastKnownState(state, host);
       RegionId region = host.report().region();
       boolean isAbsent = RegionAbsence.of(state, region).isPresent();
       // While the site is offline, judge the host as of the moment the site went offline, so that
@@ -65,49 +65,50 @@ final class HostChecks {
       Instant time = host.knownUntil(state);
       boolean isLate =
           host.report().error().isPresent() && !(isAbsent && host.heardAt().isAfter(time));
-      if (now == FollowerState.BEHIND) {
+      if (followerState == FollowerState.BEHIND) {
         String id = host.key() + host.report().version();
         Instant since = behindSince.getOrDefault(id, time);
-        isLate |= since.plus(ALLOWED).isBefore(time);
+        isLate |= since.plus(MAX_LAG).isBefore(time);
         if (isLate || !isAbsent) {
-          behind.put(id, since);
+          stillBehindSince.put(id, since);
         }
       }
-      if (now == FollowerState.SILENT || isLate) {
+      if (followerState == FollowerState.SILENT || isLate) {
         groups
             .computeIfAbsent(
-                List.of(now == FollowerState.SILENT, host.account(), host.nameId()),
+                List.of(followerState == FollowerState.SILENT, host.account(), host.nameId()),
                 any -> new ArrayList<>())
             .add(host);
       } else if (isAbsent
-          && found.stream().anyMatch(RootCauseAnalysis.in(region, ProblemCode.NO_AGENT))) {
-        unknown
+          && findings.stream().anyMatch(RootCauseAnalysis.in(region, ProblemCode.NO_AGENT))) {
+        unknownGroups
             .computeIfAbsent(
                 List.of(region, host.account(), host.nameId()), any -> new ArrayList<>())
             .add(host);
       }
     }
-    behindSince = behind;
-    groups.values().forEach(hosts -> found.add(finding(state, hosts)));
-    unknown.values().forEach(hosts -> found.add(unknown(hosts)));
-    checkWithdrawn(state, found);
+    behindSince = stillBehindSince;
+    groups.values().forEach(hosts -> findings.add(finding(state, hosts)));
+    unknownGroups.values().forEach(hosts -> findings.add(unknownFinding(hosts)));
+    checkWithdrawn(state, findings);
   }
 
-  private static ProblemFinding unknown(List<FollowingHost> hosts) {
+  private static ProblemFinding unknownFinding(List<FollowingHost> hosts) {
     FollowingHost first = hosts.get(0);
     RegionId region = first.report().region();
     String subject = "%s/%s/%s".formatted(first.account(), imageOf(first), region);
-    String message = "The version of %s on %s is unknown".formatted(imageOf(first), briefly(hosts));
-    return forTheirAccount(
+    String message =
+        "The version of %s on %s is unknown".formatted(imageOf(first), hostSummary(hosts));
+    return restrictToAccount(
         new ProblemFinding(ProblemCode.HOST_UNKNOWN, subject, message)
             .in(region)
             .warning()
             .causedBy(RootCauseAnalysis.in(region, ProblemCode.NO_AGENT))
-            .wordedBelow(any -> Optional.of(message)),
+            .textUnderCause(any -> Optional.of(message)),
         hosts);
   }
 
-  private static String briefly(List<FollowingHost> hosts) {
+  private static String hostSummary(List<FollowingHost> hosts) {
     return hosts.size() > 1 ? hosts.size() + " hosts" : "host " + hosts.get(0).report().host();
   }
 
@@ -115,7 +116,7 @@ final class HostChecks {
    * Reports hosts with a withdrawn version, including the hosts of an absent site. Otherwise a site
    * could hide them by going silent.
    */
-  private static void checkWithdrawn(ClusterState state, List<ProblemFinding> found) {
+  private static void checkWithdrawn(ClusterState state, List<ProblemFinding> findings) {
     state.all(FollowingHost.class, FollowingHost.KIND).stream()
         .filter(host -> HostVersionStatusResolver.hasWithdrawn(state, host))
         .filter(
@@ -130,28 +131,28 @@ final class HostChecks {
                 LinkedHashMap::new,
                 Collectors.toList()))
         .values()
-        .forEach(hosts -> found.add(withdrawn(state, hosts)));
+        .forEach(hosts -> findings.add(withdrawnFinding(state, hosts)));
   }
 
-  private static ProblemFinding withdrawn(ClusterState state, List<FollowingHost> hosts) {
+  private static ProblemFinding withdrawnFinding(ClusterState state, List<FollowingHost> hosts) {
     FollowingHost first = hosts.get(0);
     HostReport report = first.report();
     String image = imageOf(first);
     String message =
         "%s has reported %s:%d, which is withdrawn. New VMs there may still start from it."
-            .formatted(who(report, hosts), image, report.version().orElseThrow());
-    var gone =
+            .formatted(describeHosts(report, hosts), image, report.version().orElseThrow());
+    var removal =
         new HostReportApi.HostRemoval(image, report.region(), report.host(), Optional.empty());
     Remedy remedy =
         report.hasTimer()
                 && HostVersionStatusResolver.lastKnownState(state, first) != FollowerState.SILENT
             ? Remedy.of("to see all hosts", "image list", image)
-            : gone.remedy("make a pass on the host; or, if it is gone");
-    return forTheirAccount(
+            : removal.remedy("make a pass on the host; or, if it is gone");
+    return restrictToAccount(
         new ProblemFinding(
                 ProblemCode.HOST_WITHDRAWN,
                 first.account() + "/" + image,
-                "A withdrawn %s is on %s".formatted(image, briefly(hosts)))
+                "A withdrawn %s is on %s".formatted(image, hostSummary(hosts)))
             .detail(message)
             .remedy(remedy),
         hosts);
@@ -162,7 +163,7 @@ final class HostChecks {
     return nameId.account().equals(host.account()) ? nameId.name() : nameId.toString();
   }
 
-  private static String who(HostReport report, List<FollowingHost> hosts) {
+  private static String describeHosts(HostReport report, List<FollowingHost> hosts) {
     return "Host %s in %s%s"
         .formatted(
             report.host(),
@@ -171,18 +172,18 @@ final class HostChecks {
   }
 
   private static ProblemFinding finding(ClusterState state, List<FollowingHost> hosts) {
-    Optional<FollowingHost> lacking =
+    Optional<FollowingHost> firstBehind =
         hosts.stream()
             .filter(
                 host ->
                     HostVersionStatusResolver.lastKnownState(state, host) == FollowerState.BEHIND)
             .findFirst();
-    FollowingHost first = lacking.orElse(hosts.get(0));
+    FollowingHost first = firstBehind.orElse(hosts.get(0));
     HostReport report = first.report();
     String image = imageOf(first);
-    String who = who(report, hosts);
+    String hostDescription = describeHosts(report, hosts);
     String subject = first.account() + "/" + image;
-    var gone =
+    var removal =
         new HostReportApi.HostRemoval(image, report.region(), report.host(), Optional.empty());
     ProblemFinding finding;
     if (HostVersionStatusResolver.lastKnownState(state, first) == FollowerState.SILENT) {
@@ -192,21 +193,21 @@ final class HostChecks {
           new ProblemFinding(
                   ProblemCode.HOST_SILENT,
                   subject,
-                  "%s has no report from %s".formatted(image, briefly(hosts)))
-              .detail(message.formatted(who, image))
+                  "%s has no report from %s".formatted(image, hostSummary(hosts)))
+              .detail(message.formatted(hostDescription, image))
               // Hosts cannot report during an unconfirmed restore, which suspends their access
               // keys.
               .causedBy(
                   Restore.isUnconfirmed(state)
                       ? RootCauseAnalysis.any(ProblemCode.RESTORE_UNCONFIRMED)
                       : RootCauseAnalysis.NONE)
-              .remedy(gone.remedy("if the host is gone"));
+              .remedy(removal.remedy("if the host is gone"));
     } else {
       String message =
           "%s %s %s: %s."
               .formatted(
-                  who,
-                  lacking.isPresent()
+                  hostDescription,
+                  firstBehind.isPresent()
                       ? "lacks the %s version of"
                           .formatted(isTesting(state, first, report.region()) ? "pilot" : "latest")
                       : "cannot follow",
@@ -219,25 +220,25 @@ final class HostChecks {
                   "%s %s on %s"
                       .formatted(
                           image,
-                          lacking.isPresent() ? "is outdated" : "cannot update",
-                          briefly(hosts)))
+                          firstBehind.isPresent() ? "is outdated" : "cannot update",
+                          hostSummary(hosts)))
               .detail(message)
               .remedy(
                   report.hasTimer()
                       ? Remedy.of("to see all hosts", "image list", image)
-                      : gone.remedy("it has no timer; to forget it"));
+                      : removal.remedy("it has no timer; to forget it"));
       for (RegionId region :
           hosts.stream().map(host -> host.report().region()).distinct().toList()) {
-        finding.causedBy(whyLate(state, first, region));
+        finding.causedBy(lateCauses(state, first, region));
       }
       // Downgrade to a warning if the hosts report errors but none of them lacks the latest
       // version.
-      finding = lacking.isPresent() ? finding : finding.warning();
+      finding = firstBehind.isPresent() ? finding : finding.warning();
     }
-    return forTheirAccount(finding, hosts);
+    return restrictToAccount(finding, hosts);
   }
 
-  private static Predicate<ProblemFinding> whyLate(
+  private static Predicate<ProblemFinding> lateCauses(
       ClusterState state, FollowingHost host, RegionId region) {
     return RootCauseAnalysis.in(region, ProblemCode.STORE_UNAVAILABLE, ProblemCode.KEYS_UNAVAILABLE)
         .or(
@@ -253,7 +254,8 @@ final class HostChecks {
         .isPresent();
   }
 
-  private static ProblemFinding forTheirAccount(ProblemFinding finding, List<FollowingHost> hosts) {
+  private static ProblemFinding restrictToAccount(
+      ProblemFinding finding, List<FollowingHost> hosts) {
     FollowingHost first = hosts.get(0);
     ImageNameId nameId = first.nameId();
     String image = imageOf(first);

@@ -25,18 +25,18 @@ public record HttpWebhookTransport(ProxySettings proxies) implements WebhookClie
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
-  private static final int MAX_ANSWER_BYTES = 1 << 20;
+  private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
   @Override
   public CompletableFuture<BufferedResponse> send(URI url, String contentType, byte[] body) {
     Map<String, String> headers = new HashMap<>(Map.of("content-type", contentType));
     if (url.getRawUserInfo() != null) {
-      headers.put("Authorization", Urls.basic(Urls.credentials(url.getRawUserInfo())));
+      headers.put("Authorization", Urls.basicAuthorization(Urls.credentials(url.getRawUserInfo())));
     }
     try {
-      var server = HttpTarget.of(url, Optional.empty(), proxiesFor(url));
-      return new HttpCall("POST", url, headers, server, TIMEOUT)
-          .fetch(body, MAX_ANSWER_BYTES)
+      var target = HttpTarget.of(url, Optional.empty(), proxiesFor(url));
+      return new HttpCall("POST", url, headers, target, TIMEOUT)
+          .sendAsync(body, MAX_RESPONSE_BYTES)
           .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
@@ -46,9 +46,9 @@ public record HttpWebhookTransport(ProxySettings proxies) implements WebhookClie
   /** Java's properties, such as {@code https.proxyHost}, override the environment. */
   private ProxySettings proxiesFor(URI url) {
     Proxy proxy = ProxySelector.getDefault().select(url).get(0);
-    return proxy.type() == Proxy.Type.HTTP && proxy.address() instanceof InetSocketAddress at
+    return proxy.type() == Proxy.Type.HTTP && proxy.address() instanceof InetSocketAddress address
         ? new ProxySettings(
-            Map.of(url.getScheme() + "_proxy", at.getHostString() + ":" + at.getPort()))
+            Map.of(url.getScheme() + "_proxy", address.getHostString() + ":" + address.getPort()))
         : proxies;
   }
 }

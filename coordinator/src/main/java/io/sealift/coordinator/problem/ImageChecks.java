@@ -33,35 +33,36 @@ import java.util.stream.Stream;
  * @param isLinkClosed tests whether the link from a source region to a target region is closed
  */
 record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClosed) {
-  private static final int MOST_NAMED = 10;
+  private static final int MAX_LISTED = 10;
 
-  void checkRegion(RegionJson shown, List<ProblemFinding> found) {
-    RegionId region = shown.region();
+  void checkRegion(RegionJson regionJson, List<ProblemFinding> findings) {
+    RegionId region = regionJson.region();
     state.health().damaged(region).stream()
         .flatMap(id -> state.snapshot(id).stream())
         .collect(groupingBy(Snapshot::account, TreeMap::new, toList()))
-        .forEach((owner, disks) -> found.add(damaged(region, owner, disks)));
+        .forEach((owner, disks) -> findings.add(damagedFinding(region, owner, disks)));
     state.images().ownedBy(owner -> true, region, ImageStatus.LOST).stream()
-        .filter(this::isMissed)
+        .filter(this::isStillNeeded)
         .collect(groupingBy(Image::account, TreeMap::new, toList()))
-        .forEach((owner, images) -> found.add(lost(region, owner, images)));
-    if (shown.keyProtection().filter(keys -> keys.unprotectedSnapshots() > 0).isPresent()) {
+        .forEach((owner, images) -> findings.add(lostFinding(region, owner, images)));
+    if (regionJson.keyProtection().filter(keys -> keys.unprotectedSnapshots() > 0).isPresent()) {
       for (Account account : state.all(Account.class, Account.KIND)) {
-        unprotected(region, account.accountId()).ifPresent(found::add);
+        unprotectedFinding(region, account.accountId()).ifPresent(findings::add);
       }
     }
   }
 
-  private ProblemFinding damaged(RegionId region, AccountId owner, List<Snapshot> disks) {
+  private ProblemFinding damagedFinding(RegionId region, AccountId owner, List<Snapshot> disks) {
     List<Image> images = state.images().ownedBy(owner::equals, region, ImageStatus.DAMAGED);
-    String what = Plurals.of(disks.size(), "damaged disk");
-    ProblemFinding finding = owned(ProblemCode.DISKS_DAMAGED, region, owner, what, images);
+    String description = Plurals.of(disks.size(), "damaged disk");
+    ProblemFinding finding =
+        ownerFinding(ProblemCode.DISKS_DAMAGED, region, owner, description, images);
     disks.forEach(disk -> disk.damage().ifPresent(damage -> finding.since(damage.since())));
     if (!images.isEmpty()) {
-      finding.remedy(repair("to repair an image, or to see why that fails", images.get(0)));
+      finding.remedy(repairRemedy("to repair an image, or to see why that fails", images.get(0)));
     }
     boolean isBeingRepaired =
-        disks.stream().allMatch(disk -> Repair.running(state, disk).isPresent());
+        disks.stream().allMatch(disk -> Repair.runningTarget(state, disk).isPresent());
     return isBeingRepaired ? finding.warning() : finding;
   }
 
@@ -69,7 +70,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
    * Reports regions from which readers got bytes that do not match the digest, with one problem per
    * region and image owner.
    */
-  void faultySources(List<ProblemFinding> found) {
+  void checkFaultySources(List<ProblemFinding> findings) {
     Map<String, List<DigestMismatch>> groups = new TreeMap<>();
     for (DigestMismatch report : state.all(DigestMismatch.class, DigestMismatch.KIND)) {
       state
@@ -77,10 +78,10 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
           .map(disk -> disk.account() + "/" + disk.region())
           .ifPresent(group -> groups.computeIfAbsent(group, key -> new ArrayList<>()).add(report));
     }
-    groups.values().forEach(reports -> found.add(faulty(reports)));
+    groups.values().forEach(reports -> findings.add(faultySourceFinding(reports)));
   }
 
-  private ProblemFinding faulty(List<DigestMismatch> reports) {
+  private ProblemFinding faultySourceFinding(List<DigestMismatch> reports) {
     List<Snapshot> disks =
         reports.stream()
             .map(DigestMismatch::snapshotId)
@@ -100,13 +101,18 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
     List<String> reporters =
         reports.stream()
             .map(DigestMismatch::reporter)
-            .map(who -> who.account().equals(owner) ? who.name() : "account " + who.account())
+            .map(
+                reporter ->
+                    reporter.account().equals(owner)
+                        ? reporter.name()
+                        : "account " + reporter.account())
             .distinct()
             .toList();
-    String what =
+    String description =
         "%s from which %s got wrong bytes"
-            .formatted(Plurals.of(disks.size(), "disk"), some(reporters.stream()));
-    ProblemFinding finding = owned(ProblemCode.SOURCE_FAULTY, region, owner, what, images);
+            .formatted(Plurals.of(disks.size(), "disk"), joinLimited(reporters.stream()));
+    ProblemFinding finding =
+        ownerFinding(ProblemCode.SOURCE_FAULTY, region, owner, description, images);
     reports.forEach(report -> finding.since(report.since()));
     if (!images.isEmpty()) {
       finding.remedy(
@@ -126,18 +132,18 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
     return needsPerson ? finding : finding.warning();
   }
 
-  private static String some(Stream<String> names) {
-    List<String> first = names.limit(MOST_NAMED + 1).toList();
-    return first.size() > MOST_NAMED
-        ? String.join(", ", first.subList(0, MOST_NAMED)) + " and more"
-        : String.join(", ", first);
+  private static String joinLimited(Stream<String> names) {
+    List<String> listed = names.limit(MAX_LISTED + 1).toList();
+    return listed.size() > MAX_LISTED
+        ? String.join(", ", listed.subList(0, MAX_LISTED)) + " and more"
+        : String.join(", ", listed);
   }
 
   /**
    * Whether a lost image is still needed. False for an expired or withdrawn version, and for a
    * version that has since been copied to the region again.
    */
-  private boolean isMissed(Image lost) {
+  private boolean isStillNeeded(Image lost) {
     Version version = Version.of(state, lost.version());
     return !version.has(Version.Status.WITHDRAWN)
         && !version.expiredAt().containsKey(lost.region())
@@ -149,22 +155,23 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
                         && other.status() == ImageStatus.AVAILABLE);
   }
 
-  private ProblemFinding lost(RegionId region, AccountId owner, List<Image> images) {
-    String what = Plurals.of(images.size(), "lost image");
+  private ProblemFinding lostFinding(RegionId region, AccountId owner, List<Image> images) {
+    String description = Plurals.of(images.size(), "lost image");
     Image first = images.get(0);
     ProblemFinding finding =
-        owned(ProblemCode.IMAGES_LOST, region, owner, what, images).remedy(remedyFor(first));
+        ownerFinding(ProblemCode.IMAGES_LOST, region, owner, description, images)
+            .remedy(remedyFor(first));
     // A version that all regions have lost is one problem, of the first region.
     images.stream()
         .map(image -> regionsIfLostEverywhere(image).stream().findFirst())
         .distinct()
         .forEach(
-            place ->
+            firstRegion ->
                 finding.causedBy(
-                    place
+                    firstRegion
                         .map(
-                            it ->
-                                RootCauseAnalysis.in(it, ProblemCode.IMAGES_LOST)
+                            regionId ->
+                                RootCauseAnalysis.in(regionId, ProblemCode.IMAGES_LOST)
                                     .and(cause -> cause.isOwnedBy(owner)))
                         .orElse(RootCauseAnalysis.NONE)));
     return finding;
@@ -174,10 +181,10 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
    * Returns the regions that have lost this image's version, or none if one can still supply it.
    */
   private List<RegionId> regionsIfLostEverywhere(Image lost) {
-    ImageVersions named = new ImageVersions(state, lost.version().nameId());
-    return named.images(lost.version()).anyMatch(named::seemsUsable)
+    ImageVersions versions = new ImageVersions(state, lost.version().nameId());
+    return versions.images(lost.version()).anyMatch(versions::seemsUsable)
         ? List.of()
-        : named
+        : versions
             .images(lost.version())
             .filter(image -> image.status() == ImageStatus.LOST)
             .map(Image::region)
@@ -187,10 +194,10 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
   }
 
   private Remedy remedyFor(Image lost) {
-    ImageVersions named = new ImageVersions(state, lost.version().nameId());
-    List<Image> sources = named.images(lost.version()).filter(named::isUsable).toList();
+    ImageVersions versions = new ImageVersions(state, lost.version().nameId());
+    List<Image> sources = versions.images(lost.version()).filter(versions::isUsable).toList();
     if (sources.isEmpty()) {
-      return givingUp(named, lost);
+      return giveUpRemedy(versions, lost);
     }
     return sources.stream().allMatch(source -> isLinkClosed.test(source.region(), lost.region()))
         ? Remedy.of(
@@ -201,42 +208,44 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
             lost.version(),
             "--region",
             lost.region())
-        : repair("delete each, or repair it", lost);
+        : repairRemedy("delete each, or repair it", lost);
   }
 
   /** Chooses a command that is not refused: a pin or a rule protects a version's last image. */
-  private Remedy givingUp(ImageVersions named, Image lost) {
+  private Remedy giveUpRemedy(ImageVersions versions, Image lost) {
     VersionId version = lost.version();
     String purpose = "no region has a usable copy; import its file as %s, or ".formatted(version);
-    boolean isGone = named.images(version).allMatch(image -> image.status() == ImageStatus.LOST);
-    if (isGone && Version.of(state, version).pinned()) {
+    boolean isLostEverywhere =
+        versions.images(version).allMatch(image -> image.status() == ImageStatus.LOST);
+    if (isLostEverywhere && Version.of(state, version).pinned()) {
       return Remedy.of(purpose + "unpin it, and then give it up", "image unpin", version);
     }
-    boolean needsWholeVersion = named.rule().isPresent() || named.images(version).count() > 1;
+    boolean needsWholeVersion = versions.rule().isPresent() || versions.images(version).count() > 1;
     return Remedy.of(
         purpose + "give it up",
         "image delete",
-        isGone && needsWholeVersion ? version : lost.imageId());
+        isLostEverywhere && needsWholeVersion ? version : lost.imageId());
   }
 
-  private static Remedy repair(String purpose, Image image) {
+  private static Remedy repairRemedy(String purpose, Image image) {
     return Remedy.of(purpose, "image repair", image.version(), "--region", image.region());
   }
 
-  private Optional<ProblemFinding> unprotected(RegionId region, AccountId owner) {
+  private Optional<ProblemFinding> unprotectedFinding(RegionId region, AccountId owner) {
     long disks = state.protection().unprotectedSnapshots(region, owner::equals);
     if (disks == 0) {
       return Optional.empty();
     }
-    String what =
+    String description =
         "%s (%s) that Vault does not protect yet"
             .formatted(
                 Plurals.of(
                     state.protection().unprotectedImages(region, owner::equals), "older image"),
                 Plurals.of(disks, "disk"));
-    List<Image> some = state.protection().someUnprotected(region, owner::equals, MOST_NAMED + 1);
+    List<Image> examples =
+        state.protection().unprotectedExamples(region, owner::equals, MAX_LISTED + 1);
     return Optional.of(
-        owned(ProblemCode.IMAGES_UNPROTECTED, region, owner, what, some)
+        ownerFinding(ProblemCode.IMAGES_UNPROTECTED, region, owner, description, examples)
             .warning()
             .remedy(
                 Remedy.of(
@@ -253,15 +262,16 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
    * Creates a finding for the images' owner. Access keys with a scope do not see it, because the
    * images might be outside that scope.
    *
-   * @param what completes the sentence "In region R, account A has"
+   * @param description completes the sentence "In region R, account A has"
    */
-  private static ProblemFinding owned(
-      ProblemCode code, RegionId region, AccountId owner, String what, List<Image> images) {
+  private static ProblemFinding ownerFinding(
+      ProblemCode code, RegionId region, AccountId owner, String description, List<Image> images) {
     String names =
-        some(images.stream().map(image -> "%s (%s)".formatted(image.version(), image.imageId())));
+        joinLimited(
+            images.stream().map(image -> "%s (%s)".formatted(image.version(), image.imageId())));
     String message =
         "In region %s, account %s has %s%s."
-            .formatted(region, owner, what, images.isEmpty() ? "" : ": " + names);
+            .formatted(region, owner, description, images.isEmpty() ? "" : ": " + names);
     String headline =
         switch (code) {
           case DISKS_DAMAGED -> " has damaged disks";

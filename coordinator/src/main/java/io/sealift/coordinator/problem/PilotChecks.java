@@ -17,22 +17,26 @@ import java.util.function.Predicate;
 /** Finds versions that do not get beyond their rule's pilots. */
 final class PilotChecks {
   /** So many unapproved versions in a row suggest that nobody approves them. */
-  private static final int MANY_VERSIONS = 4;
+  private static final int UNAPPROVED_THRESHOLD = 4;
 
   private PilotChecks() {}
 
   static Optional<ProblemFinding> of(PilotVersion pilot, Instant now) {
-    ImageNameId id = pilot.named().id();
+    ImageNameId id = pilot.versions().id();
     List<ReleaseObstacle> obstacles =
-        pilot.obstacles().stream().filter(one -> one.failed() || pilot.isDue(now)).toList();
+        pilot.obstacles().stream()
+            .filter(obstacle -> obstacle.failed() || pilot.isDue(now))
+            .toList();
     Predicate<CallerIdentity> audience =
         caller ->
             caller.account().equals(id.account())
                 && caller.covers(id)
                 && obstacles.stream()
-                    .flatMap(one -> one.region().stream())
+                    .flatMap(obstacle -> obstacle.region().stream())
                     .allMatch(caller::covers);
-    return (obstacles.isEmpty() ? piledUp(pilot) : Optional.of(held(pilot, obstacles, now)))
+    return (obstacles.isEmpty()
+            ? checkUnapproved(pilot)
+            : Optional.of(heldFinding(pilot, obstacles, now)))
         .map(finding -> finding.ownedBy(id.account(), Optional.of(id.name())).shownTo(audience));
   }
 
@@ -41,7 +45,7 @@ final class PilotChecks {
     return finding -> finding.identity().equals(ProblemCode.RELEASE_HELD + " " + id);
   }
 
-  private static ProblemFinding held(
+  private static ProblemFinding heldFinding(
       PilotVersion pilot, List<ReleaseObstacle> obstacles, Instant now) {
     VersionId id = pilot.version().id();
     boolean hasFailed = obstacles.get(0).failed();
@@ -60,26 +64,26 @@ final class PilotChecks {
           Remedy.of("import a better build, or take the pilots back", "image rollback", id));
     }
     obstacles.forEach(
-        one ->
+        obstacle ->
             finding.causedBy(
-                one.region().map(RootCauseAnalysis::outageOf).orElse(RootCauseAnalysis.NONE)));
+                obstacle.region().map(RootCauseAnalysis::outageOf).orElse(RootCauseAnalysis.NONE)));
     finding.remedy(Remedy.of("if you have tested it yourself", "image release", id));
     // The rule's time may be shorter than the hosts need for their next pass.
-    boolean isEarly = pilot.version().readyAt().orElse(now).plus(HostChecks.ALLOWED).isAfter(now);
+    boolean isEarly = pilot.version().readyAt().orElse(now).plus(HostChecks.MAX_LAG).isAfter(now);
     return isEarly ? finding.warning() : finding;
   }
 
-  private static Optional<ProblemFinding> piledUp(PilotVersion pilot) {
-    ImageVersions named = pilot.named();
+  private static Optional<ProblemFinding> checkUnapproved(PilotVersion pilot) {
+    ImageVersions versions = pilot.versions();
     long count =
-        named
+        versions
             .newestFirst()
-            .takeWhile(version -> !named.isReleased(version))
+            .takeWhile(version -> !versions.isReleased(version))
             .filter(
                 version -> version.has(Version.Status.READY) || version.has(Version.Status.SKIPPED))
-            .filter(named::isFinished)
+            .filter(versions::isFinished)
             .count();
-    if (count < MANY_VERSIONS) {
+    if (count < UNAPPROVED_THRESHOLD) {
       return Optional.empty();
     }
     String advice =
@@ -90,8 +94,8 @@ final class PilotChecks {
     return Optional.of(
         new ProblemFinding(
                 ProblemCode.VERSIONS_UNAPPROVED,
-                named.id(),
-                "%s has %d unapproved versions".formatted(named.id().name(), count))
+                versions.id(),
+                "%s has %d unapproved versions".formatted(versions.id().name(), count))
             .detail("Retention deletes none of them until a newer version is released." + advice)
             .warning()
             .remedy(Remedy.of("after your test", "image release", pilot.version().id())));

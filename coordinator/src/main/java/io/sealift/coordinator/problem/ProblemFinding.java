@@ -29,13 +29,13 @@ final class ProblemFinding {
   private final String message;
   private Severity severity = Severity.NEEDS_PERSON;
   private Predicate<CallerIdentity> audience = caller -> false;
-  private final List<Predicate<ProblemFinding>> parts = new ArrayList<>();
-  private Function<ProblemFinding, Optional<String>> wording = cause -> Optional.empty();
+  private final List<Predicate<ProblemFinding>> causeMatchers = new ArrayList<>();
+  private Function<ProblemFinding, Optional<String>> textUnderCause = cause -> Optional.empty();
   private String detail = "";
-  private String secret = "";
+  private String administratorDetail = "";
   private boolean cutsOff;
   private boolean isTentative;
-  private boolean isDated;
+  private boolean hasExactStart;
   private Optional<Instant> until = Optional.empty();
   private Instant since = Instant.MAX;
   private Optional<Remedy> remedy = Optional.empty();
@@ -62,8 +62,8 @@ final class ProblemFinding {
   }
 
   /** Marks a finding that is too young to be a problem. It is shown only below a known cause. */
-  ProblemFinding tentative(boolean isNow) {
-    isTentative = isNow;
+  ProblemFinding tentative(boolean tentative) {
+    isTentative = tentative;
     return this;
   }
 
@@ -87,7 +87,7 @@ final class ProblemFinding {
 
   /** Adds a sentence to the problem's text that is shown only to administrators. */
   ProblemFinding forAdministrators(String sentence) {
-    secret = " " + sentence;
+    administratorDetail = " " + sentence;
     return this;
   }
 
@@ -97,19 +97,19 @@ final class ProblemFinding {
    * every aspect has one.
    */
   ProblemFinding causedBy(Predicate<ProblemFinding> causes) {
-    parts.add(causes);
+    causeMatchers.add(causes);
     return this;
   }
 
-  List<Predicate<ProblemFinding>> parts() {
-    return parts;
+  List<Predicate<ProblemFinding>> causeMatchers() {
+    return causeMatchers;
   }
 
   /**
    * Sets a text that replaces the message and the detail when this finding is listed under a cause.
    */
-  ProblemFinding wordedBelow(Function<ProblemFinding, Optional<String>> byCause) {
-    wording = byCause;
+  ProblemFinding textUnderCause(Function<ProblemFinding, Optional<String>> byCause) {
+    textUnderCause = byCause;
     return this;
   }
 
@@ -122,8 +122,8 @@ final class ProblemFinding {
     return this;
   }
 
-  boolean cutsOff(RegionId where) {
-    return cutsOffAll() || (cutsOff && isIn(where));
+  boolean cutsOff(RegionId regionId) {
+    return cutsOffAll() || (cutsOff && isIn(regionId));
   }
 
   boolean cutsOffAll() {
@@ -134,8 +134,8 @@ final class ProblemFinding {
     return owner.equals(Optional.of(account));
   }
 
-  boolean isIn(RegionId where) {
-    return region.equals(Optional.of(where));
+  boolean isIn(RegionId regionId) {
+    return region.equals(Optional.of(regionId));
   }
 
   ProblemFinding until(Optional<Instant> end) {
@@ -145,7 +145,7 @@ final class ProblemFinding {
 
   /** Sets when the problem began. Of several calls, the earliest time wins. */
   ProblemFinding since(Instant time) {
-    since = time.isBefore(since) && !isDated ? time : since;
+    since = time.isBefore(since) && !hasExactStart ? time : since;
     return this;
   }
 
@@ -155,7 +155,7 @@ final class ProblemFinding {
    */
   ProblemFinding exactlySince(Instant time) {
     since = time;
-    isDated = true;
+    hasExactStart = true;
     return this;
   }
 
@@ -168,8 +168,8 @@ final class ProblemFinding {
     return this;
   }
 
-  ProblemFinding in(RegionId where) {
-    region = Optional.of(where);
+  ProblemFinding in(RegionId regionId) {
+    region = Optional.of(regionId);
     return this;
   }
 
@@ -195,15 +195,17 @@ final class ProblemFinding {
    * the most urgent first, and can raise its severity.
    */
   Problem seenBy(CallerIdentity caller, List<ProblemFinding> consequences) {
-    String headline = HeadlineShortener.fitted(message);
-    String whole =
+    String headline = HeadlineShortener.shorten(message);
+    String fullText =
         (headline.equals(message) ? "" : message + ". ")
             + detail
-            + (caller.role() == AccountRole.ADMINISTRATOR ? secret : "");
-    boolean isUrgent = consequences.stream().anyMatch(one -> one.severity == Severity.NEEDS_PERSON);
+            + (caller.role() == AccountRole.ADMINISTRATOR ? administratorDetail : "");
+    boolean isUrgent =
+        consequences.stream()
+            .anyMatch(consequence -> consequence.severity == Severity.NEEDS_PERSON);
     AccountId account = owner.orElse(caller.account());
     boolean isOwn = account.equals(caller.account());
-    String printable = TextSanitizer.printable(whole.strip());
+    String printable = TextSanitizer.printable(fullText.strip());
     return new Problem(
         code.name(),
         subject,
@@ -212,30 +214,31 @@ final class ProblemFinding {
         printable.isEmpty() ? Optional.empty() : Optional.of(printable),
         since,
         until,
-        remedy.map(own -> AccessKeyRestrictions.remedyFor(caller, account, own)),
+        remedy.map(command -> AccessKeyRestrictions.remedyFor(caller, account, command)),
         region,
         image.map(name -> isOwn ? name : account + "/" + name),
         consequences.stream()
             // A wide outage lists its many sites last, so that they hide no waiting release.
             .sorted(
-                Comparator.comparing((ProblemFinding one) -> one.severity)
-                    .thenComparing(one -> region.isEmpty() && one.region.isPresent()))
-            .map(one -> one.below(this, caller))
+                Comparator.comparing((ProblemFinding consequence) -> consequence.severity)
+                    .thenComparing(
+                        consequence -> region.isEmpty() && consequence.region.isPresent()))
+            .map(consequence -> consequence.asConsequenceOf(this, caller))
             .toList());
   }
 
-  private Problem.Consequence below(ProblemFinding cause, CallerIdentity caller) {
-    Problem own = seenBy(caller, List.of());
-    Optional<String> words = wording.apply(cause);
+  private Problem.Consequence asConsequenceOf(ProblemFinding cause, CallerIdentity caller) {
+    Problem problem = seenBy(caller, List.of());
+    Optional<String> text = textUnderCause.apply(cause);
     return new Problem.Consequence(
-        own.code(),
+        problem.code(),
         subject,
-        words.orElse(own.message()),
-        words.isEmpty() ? own.detail() : Optional.empty(),
+        text.orElse(problem.message()),
+        text.isEmpty() ? problem.detail() : Optional.empty(),
         until,
         // NO_AGENT's remedy is to look for the cause in the site's log, but here it is known.
-        code == ProblemCode.NO_AGENT ? Optional.empty() : own.remedy(),
+        code == ProblemCode.NO_AGENT ? Optional.empty() : problem.remedy(),
         region,
-        own.image());
+        problem.image());
   }
 }

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
  * its {@link ProblemMonitor} serializes the calls.
  */
 final class ProblemHysteresis {
-  private static final Duration RAISE = Duration.ofMinutes(1);
-  private static final Duration CLEAR = Duration.ofSeconds(30);
+  private static final Duration RAISE_DELAY = Duration.ofMinutes(1);
+  private static final Duration CLEAR_DELAY = Duration.ofSeconds(30);
 
   private static final Predicate<ProblemFinding> NOISY =
       RootCauseAnalysis.any(
@@ -49,61 +49,73 @@ final class ProblemHysteresis {
   private Instant checkedAt = Instant.MIN;
 
   /**
-   * Adds the problems that must not end yet to {@code found}, and sets the start of all. Returns
+   * Adds the problems that must not end yet to {@code findings}, and sets the start of all. Returns
    * the findings that must not be shown as problems yet.
    */
-  Set<ProblemFinding> apply(List<ProblemFinding> found, Instant now) {
+  Set<ProblemFinding> apply(List<ProblemFinding> findings, Instant now) {
     // After the clock was set back, the old times would delay problems for as long as its step.
-    Map<String, Track> before = now.isBefore(checkedAt) ? Map.of() : tracks;
+    Map<String, Track> previousTracks = now.isBefore(checkedAt) ? Map.of() : tracks;
     checkedAt = now;
     tracks = new LinkedHashMap<>();
-    Set<String> present = found.stream().map(ProblemFinding::identity).collect(Collectors.toSet());
-    before.values().stream()
-        .filter(old -> !present.contains(old.finding().identity()) && lingers(old, found, now))
+    Set<String> presentIdentities =
+        findings.stream().map(ProblemFinding::identity).collect(Collectors.toSet());
+    previousTracks.values().stream()
+        .filter(
+            previous ->
+                !presentIdentities.contains(previous.finding().identity())
+                    && lingers(previous, findings, now))
         .toList()
-        .forEach(old -> found.add(old.finding()));
+        .forEach(previous -> findings.add(previous.finding()));
 
     Map<ProblemFinding, Set<ProblemFinding>> roots = new HashMap<>();
-    found.forEach(finding -> roots.put(finding, RootCauseAnalysis.roots(finding, found, Set.of())));
+    findings.forEach(
+        finding -> roots.put(finding, RootCauseAnalysis.roots(finding, findings, Set.of())));
     Set<ProblemFinding> pending = new HashSet<>();
     // Causes come first, because their consequences wait with them.
     for (ProblemFinding finding :
-        found.stream()
-            .sorted(Comparator.comparing(one -> !roots.getOrDefault(one, Set.of()).contains(one)))
+        findings.stream()
+            .sorted(
+                Comparator.comparing(
+                    candidate -> !roots.getOrDefault(candidate, Set.of()).contains(candidate)))
             .toList()) {
       Set<ProblemFinding> causes = roots.getOrDefault(finding, Set.of());
-      Instant due = now.plus(NOISY.test(finding) ? RAISE : Duration.ZERO);
-      Track old = before.getOrDefault(finding.identity(), new Track(finding, now, due, false));
+      Instant due = now.plus(NOISY.test(finding) ? RAISE_DELAY : Duration.ZERO);
+      Track previous =
+          previousTracks.getOrDefault(finding.identity(), new Track(finding, now, due, false));
       boolean isRoot = causes.contains(finding);
       boolean isUnexplained = isRoot || pending.containsAll(causes);
       if (isRoot) {
-        due = old.dueAt();
+        due = previous.dueAt();
       } else if (finding.code != ProblemCode.NO_AGENT && causes.stream().anyMatch(OUTAGE)) {
-        due = now.plus(NOISY.test(finding) ? RAISE : CLEAR);
+        due = now.plus(NOISY.test(finding) ? RAISE_DELAY : CLEAR_DELAY);
       }
       boolean isRaised =
           isUnexplained
               && !finding.isTentative()
-              && (old.isRaised() || (isRoot && !due.isAfter(now)));
+              && (previous.isRaised() || (isRoot && !due.isAfter(now)));
       if (finding.isTentative() || (isUnexplained && !isRaised)) {
         pending.add(finding);
       }
-      finding.since(now).since(old.finding().since());
+      finding.since(now).since(previous.finding().since());
       tracks.put(
           finding.identity(),
           new Track(
-              finding, present.contains(finding.identity()) ? now : old.seenAt(), due, isRaised));
+              finding,
+              presentIdentities.contains(finding.identity()) ? now : previous.seenAt(),
+              due,
+              isRaised));
     }
     return pending;
   }
 
-  private static boolean lingers(Track old, List<ProblemFinding> found, Instant now) {
-    ProblemFinding gone = old.finding();
-    if (NOISY.test(gone)) {
-      return old.isRaised() && old.seenAt().plus(CLEAR).isAfter(now);
+  private static boolean lingers(Track previous, List<ProblemFinding> findings, Instant now) {
+    ProblemFinding absentFinding = previous.finding();
+    if (NOISY.test(absentFinding)) {
+      return previous.isRaised() && previous.seenAt().plus(CLEAR_DELAY).isAfter(now);
     }
-    return FROM_HEARTBEATS.test(gone)
-        && found.stream()
-            .anyMatch(site -> site.isTentative() && site.region().equals(gone.region()));
+    return FROM_HEARTBEATS.test(absentFinding)
+        && findings.stream()
+            .anyMatch(
+                other -> other.isTentative() && other.region().equals(absentFinding.region()));
   }
 }

@@ -32,17 +32,18 @@ public final class ProblemMonitor implements AutoCloseable {
   /** The period of the background checks, and so the precision of a problem's start time. */
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  private final ClusterStateReplica view;
+  private final ClusterStateReplica replica;
   private final RegionReader regions;
   private final CatalogPolicy policy;
-  private final LocalComponents own;
+  private final LocalComponents local;
   private final InstantSource clock;
-  private final IncrementalRuleScanner<List<ProblemFinding>> rules = new IncrementalRuleScanner<>();
+  private final IncrementalRuleScanner<List<ProblemFinding>> ruleScanner =
+      new IncrementalRuleScanner<>();
   private final HostChecks hosts = new HostChecks();
   private final CapacityChecks capacity = new CapacityChecks(Runtime.getRuntime().maxMemory());
   private final ProblemHysteresis hysteresis = new ProblemHysteresis();
   private final Worker timer;
-  private final InstantSource steady;
+  private final InstantSource monotonicClock;
 
   /**
    * The parts of this coordinator that the checks ask directly, because their state is not in the
@@ -52,27 +53,28 @@ public final class ProblemMonitor implements AutoCloseable {
       ClusterCertificates certificates, ClusterBackupService backups, CoordinatorHealth health) {}
 
   public ProblemMonitor(
-      ClusterStateReplica view,
+      ClusterStateReplica replica,
       RegionReader regions,
       CatalogPolicy policy,
-      LocalComponents own,
+      LocalComponents local,
       RoleRuntime runtime) {
-    this.own = own;
-    this.view = view;
+    this.local = local;
+    this.replica = replica;
     this.regions = regions;
     this.policy = policy;
 
     this.clock = runtime;
-    this.steady = runtime.monotonic();
+    this.monotonicClock = runtime.monotonic();
     this.timer = runtime.worker("problems");
   }
 
   /** Starts the regular checks, and passes their results to the notifier. */
   public void start(WebhookNotifier notifier, String coordinatorId) {
 
-    Supplier<List<Webhook>> hooks =
-        () -> view.read(state -> Webhook.servedBy(state, coordinatorId));
-    Worker.Work round = () -> notifier.run(hooks.get(), all(), steady.instant(), clock.instant());
+    Supplier<List<Webhook>> webhooks =
+        () -> replica.read(state -> Webhook.servedBy(state, coordinatorId));
+    Worker.Work round =
+        () -> notifier.run(webhooks.get(), all(), monotonicClock.instant(), clock.instant());
     timer.repeat(INTERVAL, INTERVAL, round);
   }
 
@@ -88,62 +90,66 @@ public final class ProblemMonitor implements AutoCloseable {
 
   /** Returns the problems of all accounts, without the details for administrators. */
   public synchronized List<Problem> all() {
-    return problems(finding -> true, CallerIdentity.NOBODY);
+    return problems(finding -> true, CallerIdentity.ANONYMOUS);
   }
 
   private List<Problem> problems(Predicate<ProblemFinding> isVisible, CallerIdentity caller) {
     Instant now = clock.instant();
-    List<ProblemFinding> found = check(now);
-    Set<ProblemFinding> pending = hysteresis.apply(found, now);
-    return RootCauseAnalysis.fold(found.stream().filter(isVisible).toList(), pending, caller);
+    List<ProblemFinding> findings = check(now);
+    Set<ProblemFinding> pending = hysteresis.apply(findings, now);
+    return RootCauseAnalysis.groupByRootCause(
+        findings.stream().filter(isVisible).toList(), pending, caller);
   }
 
   private List<ProblemFinding> check(Instant now) {
-    List<ProblemFinding> found = new ArrayList<>();
-    view.visit(
+    List<ProblemFinding> findings = new ArrayList<>();
+    replica.visit(
         state -> {
           regions.agents().contacts().update(state, now);
-          ClusterChecks.headOfficeLink(state, regions.agents(), found);
-          List<RegionJson> all = regions.withoutTargets(state, now);
-          all.forEach(
+          ClusterChecks.checkHeadOfficeLink(state, regions.agents(), findings);
+          List<RegionJson> regionJsons = regions.regionsWithoutTargets(state, now);
+          regionJsons.forEach(
               region ->
-                  new RegionChecks(state, region, own.backups().isLocal(region.region()), found)
+                  new RegionChecks(
+                          state, region, local.backups().isLocal(region.region()), findings)
                       .run(regions.agents(), now));
-          ClusterChecks.links(state, regions, now, found);
+          ClusterChecks.checkLinks(state, regions, now, findings);
           ImageChecks images =
               new ImageChecks(
                   state,
                   (source, target) ->
                       regions.agents().links().expected(source, target, now)
                           == Reachability.CLOSED);
-          all.forEach(region -> images.checkRegion(region, found));
-          images.faultySources(found);
+          regionJsons.forEach(region -> images.checkRegion(region, findings));
+          images.checkFaultySources(findings);
           var ruleChecks = new ReplicationRuleChecks(state, regions.agents(), policy, now);
-          rules
+          ruleScanner
               .next(
                   state,
-                  (named, kept) -> {
-                    capacity.measure(named, now);
-                    return ruleChecks.check(named, kept);
+                  (versions, retained) -> {
+                    capacity.measure(versions, now);
+                    return ruleChecks.check(versions, retained);
                   })
-              .forEach(found::addAll);
-          new UnreleasedNameChecks(state).check(found);
-          capacity.check(state, all, own.backups().bytesForBranches(), found);
-          hosts.check(state, found);
-          ReleaseSkewChecks.check(state, all, regions.agents(now), found);
-          ClusterChecks.clocks(state, regions.agents(), now, steady.instant(), found);
-          ClusterChecks.restore(state, found);
+              .forEach(findings::addAll);
+          new UnreleasedNameChecks(state).check(findings);
+          capacity.check(state, regionJsons, local.backups().bytesForRemoteSites(), findings);
+          hosts.check(state, findings);
+          ReleaseSkewChecks.check(state, regionJsons, regions.agents(now), findings);
+          ClusterChecks.checkClocks(
+              state, regions.agents(), now, monotonicClock.instant(), findings);
+          ClusterChecks.checkRestore(state, findings);
 
-          ClusterChecks.webhooks(state, found);
+          ClusterChecks.checkWebhooks(state, findings);
         });
-    List<RegionId> branches =
-        own.backups().isReadyForBranches()
-            ? view.regions().stream().filter(region -> !own.backups().isLocal(region)).toList()
+    List<RegionId> remoteSites =
+        local.backups().isReadyForRemoteSites()
+            ? replica.regions().stream().filter(region -> !local.backups().isLocal(region)).toList()
             : List.of();
-    BackupChecks.check(own.backups().status(), branches, own.backups().hasNoOtherPlace(), found);
-    ClusterChecks.certificates(own.certificates(), now, found);
-    own.health().check(now, found);
-    return found;
+    BackupChecks.check(
+        local.backups().status(), remoteSites, local.backups().lacksOffMachineStorage(), findings);
+    ClusterChecks.checkCertificates(local.certificates(), now, findings);
+    local.health().check(now, findings);
+    return findings;
   }
 
   @Override

@@ -34,58 +34,58 @@ import java.util.stream.Stream;
  * may use the region.
  */
 record RegionChecks(
-    ClusterState state, RegionJson region, boolean isAtHeadOffice, List<ProblemFinding> found) {
+    ClusterState state, RegionJson region, boolean isAtHeadOffice, List<ProblemFinding> findings) {
   /** A store is nearly full below this free fraction, as in the alert SealiftStoreNearlyFull. */
-  private static final double NEARLY_FULL = 0.1;
+  private static final double NEARLY_FULL_FRACTION = 0.1;
 
   /**
    * Appended to advice about starting an agent. A trial cluster ({@code sealift up}) can only be
    * restarted as a whole.
    */
-  private static final String IN_A_TRIAL = " In a trial, restart 'up' for that.";
+  private static final String TRIAL_HINT = " In a trial, restart 'up' for that.";
 
   /**
    * The grace period before a site with an outdated view is reported as behind. Changes normally
    * reach a connected site sooner.
    */
-  private static final Duration PROPAGATION = Duration.ofSeconds(10);
+  private static final Duration PROPAGATION_GRACE_PERIOD = Duration.ofSeconds(10);
 
   void run(LiveAgents agents, Instant now) {
-    Optional<WriteProblem> unwritable =
+    Optional<WriteProblem> writeProblem =
         RegionJsonMapper.writeProblem(agents.aliveIn(region.region(), now));
-    store(unwritable);
-    keys();
+    checkStore(writeProblem);
+    checkKeys();
     if (region.agents() == 0) {
       agents
           .needsUpgrade(region.region(), now)
-          .ifPresentOrElse(this::tooNew, () -> noAgent(agents, now));
+          .ifPresentOrElse(this::reportTooNew, () -> reportNoAgent(agents, now));
     }
-    agents.cloneIn(region.region(), now).ifPresent(this::cloned);
-    region.sendLimit().ifPresent(this::sendLimit);
+    agents.cloneIn(region.region(), now).ifPresent(this::reportClone);
+    region.sendLimit().ifPresent(this::checkSendLimit);
     // Also count the site as behind while a request to disable one of its keys is pending. The view
     // shows such a change only after the site has updated its key ring.
     Optional<ViewSyncTracker.SiteLag> lag =
         Stream.concat(
                 agents.views().behind(region.region(), now).stream(),
-                state.work().keyChangesIn(region.region()).stream()
+                state.openWork().keyChangesIn(region.region()).stream()
                     .filter(RegionChecks::withdrawsKey)
                     .map(
                         change ->
                             new ViewSyncTracker.SiteLag(
                                 "it has not disabled a key yet", change.createdAt())))
             .min(Comparator.comparing(ViewSyncTracker.SiteLag::since))
-            .filter(behind -> behind.since().plus(PROPAGATION).isBefore(now));
-    unwritable.ifPresent(this::cannotWrite);
-    lag.ifPresent(this::behind);
+            .filter(siteLag -> siteLag.since().plus(PROPAGATION_GRACE_PERIOD).isBefore(now));
+    writeProblem.ifPresent(this::reportCannotWrite);
+    lag.ifPresent(this::reportBehind);
   }
 
-  private void cannotWrite(WriteProblem problem) {
+  private void reportCannotWrite(WriteProblem problem) {
     boolean isBucket = problem.target() == WriteProblem.Target.BUCKET;
     add(ProblemCode.SITE_CANNOT_WRITE, "%s cannot write")
         .detail(
             "The reason: %s. It still serves its images and disk keys, but %s. %s."
                 .formatted(
-                    problem.words(),
+                    problem.describe(),
                     switch (problem.target()) {
                       case BUCKET, STORE -> "takes no copies or imports";
                       case KEY_RING -> "saves no key changes or backups";
@@ -111,12 +111,12 @@ record RegionChecks(
     return operation.kind() instanceof Operation.KeyChange change && change.action().withdraws();
   }
 
-  private void behind(ViewSyncTracker.SiteLag behind) {
+  private void reportBehind(ViewSyncTracker.SiteLag siteLag) {
     add(ProblemCode.SITE_BEHIND, "%s is behind")
         .detail(
             ("The reason: %s. Until it catches up, releases, rollbacks and disabled keys do not"
                     + " reach its hosts.")
-                .formatted(behind.reason()))
+                .formatted(siteLag.reason()))
         .causedBy(
             RootCauseAnalysis.in(
                     region.region(),
@@ -133,14 +133,14 @@ record RegionChecks(
                     Restore.awaitsComparison(state, region.region())
                         ? RootCauseAnalysis.any(ProblemCode.RESTORE_COMPARING)
                         : RootCauseAnalysis.NONE))
-        .wordedBelow(
+        .textUnderCause(
             cause ->
                 region.agents() == 0
                     ? Optional.of(
                         region.region()
                             + " is behind: releases, rollbacks and disabled keys do not reach it")
                     : Optional.empty())
-        .since(behind.since())
+        .since(siteLag.since())
         .warning();
   }
 
@@ -148,15 +148,15 @@ record RegionChecks(
    * Reports that two machines use one agent id. The text does not say which is the clone, because
    * the clone might have started before the original.
    */
-  private void cloned(AgentMessage.IdClaimed second) {
+  private void reportClone(AgentMessage.IdClaimed claim) {
     add(ProblemCode.AGENT_CLONED, "%s has a cloned machine")
         .detail(
             ("Two machines run agent %s: the first at %s, and a second at %s, which takes no work."
                     + " Stop the one that is a clone. If you stop the first, reboot the second.")
-                .formatted(second.agentId(), second.heldAt().orElseThrow(), second.address()));
+                .formatted(claim.agentId(), claim.heldAt().orElseThrow(), claim.address()));
   }
 
-  private void sendLimit(RegionJson.SendLimit limit) {
+  private void checkSendLimit(RegionJson.SendLimit limit) {
     if (!limit.ignoredBy().isEmpty()) {
       add(ProblemCode.SEND_LIMIT_IGNORED, "%s cannot keep its send limit")
           .detail(
@@ -166,16 +166,18 @@ record RegionChecks(
     }
   }
 
-  private void tooNew(String reason) {
+  private void reportTooNew(String reason) {
     add(ProblemCode.PROGRAM_TOO_NEW, "%s waits for an upgrade of the head office")
         .detail("The reason: %s. Its hosts still read, but copies wait.".formatted(reason));
   }
 
-  private void noAgent(LiveAgents agents, Instant now) {
+  private void reportNoAgent(LiveAgents agents, Instant now) {
     RegionId id = region.region();
     // The first agent registers the region's store, so without a store no agent has run yet.
     if (RegionStore.of(state, id).isEmpty()
-        && Region.of(state, id).filter(own -> own.status() == Region.Status.ADDED).isPresent()) {
+        && Region.of(state, id)
+            .filter(regionRecord -> regionRecord.status() == Region.Status.ADDED)
+            .isPresent()) {
       add(ProblemCode.NO_AGENT, "%s waits for its first agent")
           .detail("Join a machine, and start its agent.")
           .remedy(Remedy.of("to get the command that joins it", "region add", id));
@@ -183,7 +185,8 @@ record RegionChecks(
     }
     SiteContacts contacts = agents.contacts();
     SiteContact contact = contacts.of(id, now);
-    String ports = isAtHeadOffice ? "" : ClusterChecks.directPorts(agents.links(), List.of(id));
+    String portAdvice =
+        isAtHeadOffice ? "" : ClusterChecks.directPortAdvice(agents.links(), List.of(id));
     Predicate<ProblemFinding> widerOutage =
         RootCauseAnalysis.any(ProblemCode.HEAD_OFFICE_CUT_OFF)
             .or(
@@ -194,12 +197,12 @@ record RegionChecks(
     ProblemFinding finding =
         add(ProblemCode.NO_AGENT, "%s is offline")
             .tentative(contact == SiteContact.RECONNECTING || contact == SiteContact.ONLINE)
-            .detail("If only its link is down, its hosts still read." + ports)
+            .detail("If only its link is down, its hosts still read." + portAdvice)
             .causedBy(
                 cause ->
                     cause.cutsOff(id)
                         || (contact == SiteContact.UNKNOWN && widerOutage.test(cause)))
-            .wordedBelow(
+            .textUnderCause(
                 cause ->
                     Optional.of(
                         cause.isIn(id)
@@ -209,7 +212,7 @@ record RegionChecks(
     region.lastSeenAt().ifPresent(finding::since);
   }
 
-  private void store(Optional<WriteProblem> unwritable) {
+  private void checkStore(Optional<WriteProblem> writeProblem) {
     RegionStore.missing(state, region.region())
         .ifPresent(
             missing ->
@@ -217,7 +220,7 @@ record RegionChecks(
                     .detail(
                         "Its images cannot be used. Mount it."
                             + " The agent's service then starts by itself."
-                            + IN_A_TRIAL)
+                            + TRIAL_HINT)
                     .since(missing.since())
                     .cuttingOff()
                     .remedy(
@@ -248,13 +251,13 @@ record RegionChecks(
                   "--region",
                   region.region()));
     }
-    if (region.storeFreeBytes() < region.storeTotalBytes() * NEARLY_FULL) {
+    if (region.storeFreeBytes() < region.storeTotalBytes() * NEARLY_FULL_FRACTION) {
       add(ProblemCode.STORE_NEARLY_FULL, "The store of %s is almost full")
           .detail(
               ("%d %% is free. Delete old images or add" + " space.")
                   .formatted(100 * region.storeFreeBytes() / region.storeTotalBytes()))
           .causedBy(
-              unwritable
+              writeProblem
                   .filter(problem -> problem.target() == WriteProblem.Target.STORE)
                   .map(any -> RootCauseAnalysis.in(region.region(), ProblemCode.SITE_CANNOT_WRITE))
                   .orElse(RootCauseAnalysis.NONE))
@@ -262,7 +265,7 @@ record RegionChecks(
     }
   }
 
-  private void keys() {
+  private void checkKeys() {
     Optional<String> outage = region.keyProtection().flatMap(KeyProtectionJson::problem);
     if (outage.isPresent()) {
       add(ProblemCode.KEYS_UNAVAILABLE, "The keys of %s are unavailable")
@@ -274,24 +277,24 @@ record RegionChecks(
                           ? "that Vault is unsealed, and that the agents' token is valid"
                           : "the agent's keys.* settings"));
     }
-    KeyRingCondition ring = KeyRingRecord.of(state, region.region()).condition();
-    if (ring == KeyRingCondition.MISSING) {
+    KeyRingCondition condition = KeyRingRecord.of(state, region.region()).condition();
+    if (condition == KeyRingCondition.MISSING) {
       ProblemFinding finding =
           add(ProblemCode.KEY_RING_MISSING, "The key ring of %s is unusable")
               .detail(
                   "It is missing or does not open, so the region's images cannot be used."
                       + " Put it back, and start the region's agents."
-                      + IN_A_TRIAL);
-      finding.remedy(restore()).cuttingOff();
+                      + TRIAL_HINT);
+      finding.remedy(restoreRemedy()).cuttingOff();
       region
           .keyRingProblem()
-          .ifPresent(why -> finding.forAdministrators("The cause: " + why + "."));
-    } else if (ring == KeyRingCondition.OUTDATED) {
+          .ifPresent(reason -> finding.forAdministrators("The cause: " + reason + "."));
+    } else if (condition == KeyRingCondition.OUTDATED) {
       add(ProblemCode.KEY_RING_OUTDATED, "The key ring of %s is outdated")
           .detail(
               "It lacks keys. Put the newest one back, and"
                   + " start the region's agents. If it is lost, use 'region accept-key-ring'.")
-          .remedy(restore());
+          .remedy(restoreRemedy());
     }
   }
 
@@ -301,7 +304,7 @@ record RegionChecks(
         new ProblemFinding(code, region.region(), message.formatted(region.region()))
             .in(region.region())
             .shownTo(caller -> caller.covers(region.region()));
-    found.add(finding);
+    findings.add(finding);
     return finding;
   }
 
@@ -309,7 +312,7 @@ record RegionChecks(
    * Suggests how to restore the region's key ring: directly if the region runs at the head office,
    * and otherwise by joining again, because the recovery key must never reach a remote site.
    */
-  private Remedy restore() {
+  private Remedy restoreRemedy() {
     return isAtHeadOffice
         ? Remedy.restore("to restore it on the head office's machine")
         : Remedy.of(

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * problem lists many machines, because a single upgrade can affect them all at once.
  */
 final class ReleaseSkewChecks {
-  private static final int MOST_NAMED = 3;
+  private static final int MAX_LISTED = 3;
 
   private ReleaseSkewChecks() {}
 
@@ -31,14 +31,16 @@ final class ReleaseSkewChecks {
       ClusterState state,
       List<RegionJson> regions,
       List<AgentJson> agents,
-      List<ProblemFinding> found) {
-    List<String> old =
+      List<ProblemFinding> findings) {
+    List<String> oldSites =
         regions.stream()
-            .flatMap(site -> named("region " + site.region(), site.program(), ProgramAge.TOO_OLD))
+            .flatMap(
+                site ->
+                    describeIfAge("region " + site.region(), site.program(), ProgramAge.TOO_OLD))
             .toList();
-    if (!old.isEmpty()) {
-      found.add(
-          tooOld("cluster", "site", old).remedy(Remedy.of("to see all sites", "region list")));
+    if (!oldSites.isEmpty()) {
+      findings.add(
+          tooOld("cluster", "site", oldSites).remedy(Remedy.of("to see all sites", "region list")));
     }
     List<FollowingHost> hosts =
         state.all(FollowingHost.class, FollowingHost.KIND).stream()
@@ -50,37 +52,37 @@ final class ReleaseSkewChecks {
                         .isPresent())
             .toList();
     hosts.stream()
-        .filter(host -> named(host, ProgramAge.TOO_OLD).findAny().isPresent())
+        .filter(host -> describeIfAge(host, ProgramAge.TOO_OLD).findAny().isPresent())
         .collect(
             Collectors.groupingBy(FollowingHost::account, LinkedHashMap::new, Collectors.toList()))
-        .forEach((account, own) -> found.add(oldHosts(account, own)));
-    List<String> newer =
+        .forEach((account, accountHosts) -> findings.add(oldHosts(account, accountHosts)));
+    List<String> newerMachines =
         Stream.concat(
                 agents.stream()
                     .filter(AgentJson::alive)
                     .flatMap(
                         agent ->
-                            named(
+                            describeIfAge(
                                 "region " + agent.region(),
                                 Optional.of(agent.program()),
                                 ProgramAge.NEWER)),
-                hosts.stream().flatMap(host -> named(host, ProgramAge.NEWER)))
+                hosts.stream().flatMap(host -> describeIfAge(host, ProgramAge.NEWER)))
             .distinct()
             .toList();
-    if (!newer.isEmpty()) {
-      found.add(
+    if (!newerMachines.isEmpty()) {
+      findings.add(
           new ProblemFinding(
                   ProblemCode.PROGRAM_TOO_NEW, "cluster", "The head office needs an upgrade")
               .warning()
               .detail(
                   "It has Sealift %s, but %s. New features wait until you upgrade the head office."
-                      .formatted(ProgramRelease.CURRENT.version(), some(newer))));
+                      .formatted(ProgramRelease.CURRENT.version(), joinLimited(newerMachines))));
     }
   }
 
   private static ProblemFinding oldHosts(AccountId account, List<FollowingHost> hosts) {
     List<String> names =
-        hosts.stream().flatMap(host -> named(host, ProgramAge.TOO_OLD)).distinct().toList();
+        hosts.stream().flatMap(host -> describeIfAge(host, ProgramAge.TOO_OLD)).distinct().toList();
     return tooOld(account + "/hosts", "host", names)
         .remedy(Remedy.of("to see the hosts", "image list", HostChecks.imageOf(hosts.get(0))))
         .ownedBy(account, Optional.empty())
@@ -101,28 +103,28 @@ final class ReleaseSkewChecks {
             "Sealift is too old on " + Plurals.of(machines.size(), kind))
         .detail(
             "The head office has %s, and supports releases of the twelve months before it, but %s. Upgrade Sealift there."
-                .formatted(ProgramRelease.CURRENT.version(), some(machines)));
+                .formatted(ProgramRelease.CURRENT.version(), joinLimited(machines)));
   }
 
-  private static Stream<String> named(FollowingHost host, ProgramAge age) {
+  private static Stream<String> describeIfAge(FollowingHost host, ProgramAge age) {
     HostReportApi.HostReport report = host.report();
-    return named(
+    return describeIfAge(
         "host " + report.host() + " in " + report.region(),
         report.program().map(ProgramJson::of),
         age);
   }
 
-  private static Stream<String> named(
+  private static Stream<String> describeIfAge(
       String machine, Optional<ProgramJson> program, ProgramAge age) {
     return program
-        .filter(it -> it.age().is(age))
-        .map(it -> machine + " has " + it.version())
+        .filter(release -> release.age().is(age))
+        .map(release -> machine + " has " + release.version())
         .stream();
   }
 
-  private static String some(List<String> machines) {
-    int more = machines.size() - MOST_NAMED;
-    return machines.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
-        + (more > 0 ? " (and %d more)".formatted(more) : "");
+  private static String joinLimited(List<String> machines) {
+    int omitted = machines.size() - MAX_LISTED;
+    return machines.stream().limit(MAX_LISTED).collect(Collectors.joining(", "))
+        + (omitted > 0 ? " (and %d more)".formatted(omitted) : "");
   }
 }

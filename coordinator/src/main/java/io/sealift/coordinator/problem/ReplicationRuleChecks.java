@@ -38,40 +38,41 @@ import java.util.stream.Stream;
  */
 record ReplicationRuleChecks(
     ClusterState state, LiveAgents agents, CatalogPolicy policy, Instant now) {
-  private static final int MOST_REASONS = 3;
+  private static final int MAX_REASONS = 3;
 
   /**
    * Returns the problems of one replication rule, or empty if it has none: the newest version that
    * cannot be copied without manual action, a blocked or held release, and a missing signature.
    */
-  Optional<List<ProblemFinding>> check(ImageVersions named, RetainedVersions kept) {
-    ReplicationPlanner copies =
-        ImageNameReader.copies(named, named.rule().orElseThrow(), policy, agents, now);
-    List<ProblemFinding> found = new ArrayList<>();
-    for (VersionId version : kept.wanted().stream().sorted(Comparator.reverseOrder()).toList()) {
-      var stuck = copies.stuckRegions(version, kept.awaited(version));
+  Optional<List<ProblemFinding>> check(ImageVersions versions, RetainedVersions retained) {
+    ReplicationPlanner planner =
+        ImageNameReader.planner(versions, versions.rule().orElseThrow(), policy, agents, now);
+    List<ProblemFinding> findings = new ArrayList<>();
+    for (VersionId version :
+        retained.wanted().stream().sorted(Comparator.reverseOrder()).toList()) {
+      var stuck = planner.stuckRegions(version, retained.awaitedRegions(version));
       if (!stuck.isEmpty()) {
-        found.add(stuckRule(version, stuck, named));
+        findings.add(stuckRule(version, stuck, versions));
         break;
       }
     }
-    kept.wanted().stream()
+    retained.wanted().stream()
         .filter(version -> Version.of(state, version).has(Version.Status.CANDIDATE))
         .findFirst()
-        .flatMap(candidate -> blockedRelease(candidate, copies))
-        .ifPresent(found::add);
-    PilotVersion.of(named, copies.rule())
+        .flatMap(candidate -> blockedRelease(candidate, planner))
+        .ifPresent(findings::add);
+    PilotVersion.of(versions, planner.rule())
         .flatMap(pilot -> PilotChecks.of(pilot, now))
-        .ifPresent(found::add);
-    SignatureChecks.of(named).ifPresent(found::add);
-    return found.isEmpty() ? Optional.empty() : Optional.of(found);
+        .ifPresent(findings::add);
+    SignatureChecks.of(versions).ifPresent(findings::add);
+    return findings.isEmpty() ? Optional.empty() : Optional.of(findings);
   }
 
-  private Optional<ProblemFinding> blockedRelease(VersionId version, ReplicationPlanner copies) {
+  private Optional<ProblemFinding> blockedRelease(VersionId version, ReplicationPlanner planner) {
     List<RegionId> lacking =
-        copies.named().lacking(version, AwaitedRegions.of(state, copies.rule()));
-    Map<RegionId, Blocked> late = new TreeMap<>();
-    List<RegionId> sources = holders(version, copies.named());
+        planner.versions().regionsLacking(version, AwaitedRegions.of(state, planner.rule()));
+    Map<RegionId, Blocked> blockedRegions = new TreeMap<>();
+    List<RegionId> sources = regionsWithVersion(version, planner.versions());
     boolean areAllOffline =
         !sources.isEmpty()
             && sources.stream().allMatch(source -> RegionAbsence.of(state, source).isPresent());
@@ -80,24 +81,28 @@ record ReplicationRuleChecks(
             ? Optional.of(new Blocked("each region that has it is offline", false))
             : Optional.empty();
     for (RegionId region : lacking) {
-      copies
+      planner
           .releaseBlocker(version, region)
           .or(() -> noSource)
-          .ifPresent(why -> late.put(region, why));
+          .ifPresent(blocker -> blockedRegions.put(region, blocker));
     }
-    late.keySet().removeAll(copies.stuckRegions(version, List.copyOf(late.keySet())).keySet());
-    if (late.isEmpty()) {
+    blockedRegions
+        .keySet()
+        .removeAll(planner.stuckRegions(version, List.copyOf(blockedRegions.keySet())).keySet());
+    if (blockedRegions.isEmpty()) {
       return Optional.empty();
     }
-    List<Instant> ends =
-        late.keySet().stream().flatMap(region -> copies.waitEnd(region).stream()).toList();
+    List<Instant> waitEnds =
+        blockedRegions.keySet().stream()
+            .flatMap(region -> planner.waitDeadline(region).stream())
+            .toList();
     ProblemFinding finding =
-        ofRule(ProblemCode.RELEASE_BLOCKED, "waits for", version, late)
+        ruleFinding(ProblemCode.RELEASE_BLOCKED, "waits for", version, blockedRegions)
             .until(
-                ends.size() == late.size()
-                    ? ends.stream().max(Comparator.naturalOrder())
+                waitEnds.size() == blockedRegions.size()
+                    ? waitEnds.stream().max(Comparator.naturalOrder())
                     : Optional.empty())
-            .wordedBelow(
+            .textUnderCause(
                 cause ->
                     switch (cause.code) {
                       case NO_AGENT -> Optional.of(version + " waits for it");
@@ -105,20 +110,22 @@ record ReplicationRuleChecks(
                       default -> Optional.empty();
                     })
             .remedy(Remedy.of("to release it now", "image release", version, "--force"));
-    late.keySet().forEach(region -> finding.causedBy(whyLate(version, region, copies)));
+    blockedRegions
+        .keySet()
+        .forEach(region -> finding.causedBy(lateCauses(version, region, planner)));
     return Optional.of(finding);
   }
 
-  private Predicate<ProblemFinding> whyLate(
-      VersionId version, RegionId region, ReplicationPlanner copies) {
-    if (copies.absence(version, region).isPresent()) {
+  private Predicate<ProblemFinding> lateCauses(
+      VersionId version, RegionId region, ReplicationPlanner planner) {
+    if (planner.absenceBlocker(version, region).isPresent()) {
       return anyOf(route(region).map(hop -> RootCauseAnalysis.in(hop, ProblemCode.NO_AGENT)));
     }
-    if (copies.switchedOff(version, region).isPresent()) {
+    if (planner.bandwidthBlocker(version, region).isPresent()) {
       return RootCauseAnalysis.NONE;
     }
-    List<RegionId> sources = holders(version, copies.named());
-    boolean hasNoOther = sources.size() == 1 || copies.sources(version).isEmpty();
+    List<RegionId> sources = regionsWithVersion(version, planner.versions());
+    boolean hasNoOtherSource = sources.size() == 1 || planner.sources(version).isEmpty();
     return anyOf(
             route(region)
                 .map(
@@ -128,7 +135,7 @@ record ReplicationRuleChecks(
                                 RootCauseAnalysis.in(
                                     hop, ProblemCode.SITE_CANNOT_WRITE, ProblemCode.LINK_CLOSED))))
         .or(
-            hasNoOther
+            hasNoOtherSource
                 ? anyOf(sources.stream().map(RootCauseAnalysis::outageOf))
                 : RootCauseAnalysis.NONE)
         .or(
@@ -142,20 +149,20 @@ record ReplicationRuleChecks(
    * attributed to an offline site, because the rule stays stuck when the site returns.
    */
   private ProblemFinding stuckRule(
-      VersionId version, Map<RegionId, Blocked> stuck, ImageVersions named) {
+      VersionId version, Map<RegionId, Blocked> stuck, ImageVersions versions) {
     Remedy seeAll = Remedy.of("to see all regions", "image list", version.nameId().name());
     ProblemFinding finding =
-        ofRule(ProblemCode.RULE_STUCK, "cannot reach", version, stuck)
+        ruleFinding(ProblemCode.RULE_STUCK, "cannot reach", version, stuck)
             .remedy(stuck.values().iterator().next().remedy().orElse(seeAll));
     for (RegionId region : stuck.keySet()) {
-      Optional<Image> there =
-          named.in(version, region).filter(image -> !ImageVersions.isFailedOrLost(image));
+      Optional<Image> regionImage =
+          versions.in(version, region).filter(image -> !ImageVersions.isFailedOrLost(image));
       boolean lacksKey =
-          there.stream()
+          regionImage.stream()
               .flatMap(image -> image.disks(state))
               .anyMatch(disk -> UnusableReason.lacksKey(state, disk));
       finding.causedBy(
-          there.isEmpty()
+          regionImage.isEmpty()
               ? anyOf(
                   route(region)
                       .map(
@@ -171,8 +178,8 @@ record ReplicationRuleChecks(
     return finding;
   }
 
-  private static List<RegionId> holders(VersionId version, ImageVersions named) {
-    return named
+  private static List<RegionId> regionsWithVersion(VersionId version, ImageVersions versions) {
+    return versions
         .images(version)
         .filter(image -> image.status() == ImageStatus.AVAILABLE)
         .map(Image::region)
@@ -190,21 +197,21 @@ record ReplicationRuleChecks(
     return causes.reduce(RootCauseAnalysis.NONE, Predicate::or);
   }
 
-  private ProblemFinding ofRule(
+  private ProblemFinding ruleFinding(
       ProblemCode code, String verb, VersionId version, Map<RegionId, Blocked> stuck) {
     ImageNameId nameId = version.nameId();
-    String where =
+    String regionText =
         stuck.size() > 1 ? stuck.size() + " regions" : stuck.keySet().iterator().next().value();
     // List the reasons of offline sites last, because their outages are reported separately.
     String reasons =
         stuck.entrySet().stream()
             .sorted(
                 Comparator.comparing(
-                    one -> RegionAbsence.onRouteTo(state, one.getKey()).findAny().isPresent()))
-            .limit(MOST_REASONS)
-            .map(one -> "In %s: %s.".formatted(one.getKey(), one.getValue().reason()))
+                    entry -> RegionAbsence.onRouteTo(state, entry.getKey()).findAny().isPresent()))
+            .limit(MAX_REASONS)
+            .map(entry -> "In %s: %s.".formatted(entry.getKey(), entry.getValue().reason()))
             .collect(Collectors.joining(" "));
-    return new ProblemFinding(code, nameId, "%s %s %s".formatted(version, verb, where))
+    return new ProblemFinding(code, nameId, "%s %s %s".formatted(version, verb, regionText))
         .detail(reasons)
         .ownedBy(nameId.account(), Optional.of(nameId.name()))
         // Callers who may push see this problem for any region, because they wait for the release.

@@ -51,7 +51,7 @@ final class RootCauseAnalysis {
    *     none disappears under a cause that the caller may not see
    * @param pending the findings that are no problems yet. They appear only below another cause
    */
-  static List<Problem> fold(
+  static List<Problem> groupByRootCause(
       List<ProblemFinding> visible, Set<ProblemFinding> pending, CallerIdentity caller) {
     Map<ProblemFinding, List<ProblemFinding>> byCause = new HashMap<>();
     for (ProblemFinding finding : visible) {
@@ -75,10 +75,10 @@ final class RootCauseAnalysis {
   static Set<ProblemFinding> roots(
       ProblemFinding finding, List<ProblemFinding> candidates, Set<ProblemFinding> pending) {
     Set<ProblemFinding> roots = new HashSet<>();
-    for (Predicate<ProblemFinding> part : finding.parts()) {
+    for (Predicate<ProblemFinding> causeMatcher : finding.causeMatchers()) {
       List<ProblemFinding> others =
           candidates.stream().filter(other -> !other.equals(finding)).toList();
-      Optional<ProblemFinding> cause = others.stream().filter(part).findFirst();
+      Optional<ProblemFinding> cause = others.stream().filter(causeMatcher).findFirst();
       if (cause.isEmpty()) {
         return Set.of(finding);
       }

@@ -17,10 +17,10 @@ final class SignatureChecks {
    * Returns the most urgent signature problem among the versions of an image name. The name must
    * have a replication rule.
    */
-  static Optional<ProblemFinding> of(ImageVersions named) {
-    ImageNameId id = named.id();
-    return refused(named)
-        .or(() -> latest(named))
+  static Optional<ProblemFinding> of(ImageVersions versions) {
+    ImageNameId id = versions.id();
+    return checkUnreleased(versions)
+        .or(() -> checkLatest(versions))
         .map(
             finding ->
                 finding
@@ -38,11 +38,11 @@ final class SignatureChecks {
    * signed version does not rule out theft, so it does not end the problem. Disabling that access
    * key does.
    */
-  private static Optional<ProblemFinding> refused(ImageVersions named) {
+  private static Optional<ProblemFinding> checkUnreleased(ImageVersions versions) {
     List<Version> unsigned =
-        UnsettledVersions.of(named)
+        UnsettledVersions.of(versions)
             .newestFirst()
-            .filter(version -> version.has(Version.Status.UNSIGNED) && named.isFinished(version))
+            .filter(version -> version.has(Version.Status.UNSIGNED) && versions.isFinished(version))
             .filter(Version::isTrusted)
             .toList();
     if (unsigned.isEmpty()) {
@@ -51,8 +51,8 @@ final class SignatureChecks {
     Version newest = unsigned.get(0);
     // Detect a re-import of an older version's content. It may be a downgrade attack, so the owner
     // must not be advised to sign it.
-    Optional<Version> repeated =
-        named.equalTo(newest).stream()
+    Optional<Version> sameBuild =
+        versions.withSameBuild(newest).stream()
             .filter(
                 other -> other.number() < newest.number() && !other.has(Version.Status.UNSIGNED))
             .findFirst();
@@ -67,23 +67,25 @@ final class SignatureChecks {
             .formatted(
                 newest.id(),
                 unsigned.size() > 1 ? " (and %d more)".formatted(unsigned.size() - 1) : "",
-                repeated.map(old -> " It repeats the build of %s.".formatted(old.id())).orElse(""),
+                sameBuild.map(old -> " It repeats the build of %s.".formatted(old.id())).orElse(""),
                 importers.isEmpty()
                     ? ""
                     : " If you have not imported it, disable the access key %s."
                         .formatted(importers));
     Remedy remedy;
-    if (repeated.isPresent() || newest.number() < named.latest().map(Version::number).orElse(0)) {
+    if (sameBuild.isPresent()
+        || newest.number() < versions.latest().map(Version::number).orElse(0)) {
       remedy = Remedy.of("to remove it", "image delete", newest.id());
-    } else if (named.rule().orElseThrow().trust().isEmpty()) {
+    } else if (versions.rule().orElseThrow().trust().isEmpty()) {
       remedy =
           Remedy.of(
               "the rule has no keys now; if the version is yours", "image release", newest.id());
     } else {
-      remedy = signing("delete it; or, if it is yours", newest);
+      remedy = signRemedy("delete it; or, if it is yours", newest);
     }
     return Optional.of(
-        new ProblemFinding(ProblemCode.VERSION_UNSIGNED, named.id(), newest.id() + " is unsigned")
+        new ProblemFinding(
+                ProblemCode.VERSION_UNSIGNED, versions.id(), newest.id() + " is unsigned")
             .detail(message)
             .remedy(remedy));
   }
@@ -92,22 +94,22 @@ final class SignatureChecks {
    * Reports an unsigned latest version. This happens if the version was released before its
    * replication rule got its current trusted keys.
    */
-  private static Optional<ProblemFinding> latest(ImageVersions named) {
-    return named
+  private static Optional<ProblemFinding> checkLatest(ImageVersions versions) {
+    return versions
         .latest()
-        .filter(named::lacksSignature)
+        .filter(versions::lacksSignature)
         .map(
             version ->
                 new ProblemFinding(
-                        ProblemCode.VERSION_UNSIGNED, named.id(), version.id() + " is unsigned")
+                        ProblemCode.VERSION_UNSIGNED, versions.id(), version.id() + " is unsigned")
                     .detail(
                         "%s is the latest version, but no key of its rule has signed it. Hosts that trust only these keys refuse it."
                             .formatted(version.id()))
                     .warning()
-                    .remedy(signing("to sign it", version)));
+                    .remedy(signRemedy("to sign it", version)));
   }
 
-  private static Remedy signing(String purpose, Version version) {
+  private static Remedy signRemedy(String purpose, Version version) {
     return Remedy.of(purpose, "image sign", version.id(), "FILE", "--sign", "KEY");
   }
 }

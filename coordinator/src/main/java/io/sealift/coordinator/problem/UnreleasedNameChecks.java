@@ -14,7 +14,7 @@ import java.util.Optional;
  * restores and disabled access keys cause this, also for a name without a replication rule.
  */
 record UnreleasedNameChecks(ClusterState state) {
-  void check(List<ProblemFinding> found) {
+  void check(List<ProblemFinding> findings) {
     state.all(Version.class, Version.KIND).stream()
         .filter(
             version ->
@@ -24,23 +24,23 @@ record UnreleasedNameChecks(ClusterState state) {
         .map(version -> version.id().nameId())
         .distinct()
         .flatMap(name -> check(new ImageVersions(state, name)).stream())
-        .forEach(found::add);
+        .forEach(findings::add);
   }
 
-  private Optional<ProblemFinding> check(ImageVersions named) {
+  private Optional<ProblemFinding> check(ImageVersions versions) {
     List<Version> unreleased =
-        named
+        versions
             .newestFirst()
-            .takeWhile(version -> !named.isReleased(version))
-            .filter(named::isFinished)
+            .takeWhile(version -> !versions.isReleased(version))
+            .filter(versions::isFinished)
             .toList();
     Optional<Version> waiting =
         unreleased.stream().filter(version -> version.status().isOpen()).findFirst();
-    boolean hasLatest = named.latest().isPresent();
+    boolean hasLatest = versions.latest().isPresent();
     // A rule's own problems explain why a version does not get its release.
     boolean isUpToRule =
         waiting.isPresent()
-            && named
+            && versions
                 .rule()
                 .filter(
                     rule ->
@@ -52,9 +52,9 @@ record UnreleasedNameChecks(ClusterState state) {
     }
     ProblemFinding finding =
         hasLatest
-            ? held(waiting.orElseThrow())
-            : unusable(named.id(), waiting.orElse(unreleased.get(0)));
-    ImageNameId id = named.id();
+            ? heldFinding(waiting.orElseThrow())
+            : unusableFinding(versions.id(), waiting.orElse(unreleased.get(0)));
+    ImageNameId id = versions.id();
     return Optional.of(
         finding
             .causedBy(
@@ -65,7 +65,7 @@ record UnreleasedNameChecks(ClusterState state) {
             .shownTo(caller -> caller.account().equals(id.account()) && caller.covers(id)));
   }
 
-  private static ProblemFinding held(Version version) {
+  private static ProblemFinding heldFinding(Version version) {
     String message =
         version.isTrusted()
             ? " came back unreleased"
@@ -81,7 +81,7 @@ record UnreleasedNameChecks(ClusterState state) {
         .warning();
   }
 
-  private static ProblemFinding unusable(ImageNameId name, Version newest) {
+  private static ProblemFinding unusableFinding(ImageNameId name, Version newest) {
     String reason = newest.has(Status.WITHDRAWN) ? "is withdrawn" : "is not released";
     return new ProblemFinding(
             ProblemCode.NO_USABLE_VERSION, name, name.name() + " has no usable version")

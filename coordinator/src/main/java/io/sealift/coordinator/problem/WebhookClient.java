@@ -31,7 +31,7 @@ public record WebhookClient(SecretSealer sealer, IdSource ids, Transport transpo
    * The maximum number of follow-on problems listed in one event. Events must be small, because the
    * journal stores a webhook's whole queue as one record.
    */
-  private static final int MOST_CONSEQUENCES = 3;
+  private static final int MAX_CONSEQUENCES = 3;
 
   /**
    * The accepted webhook URLs; the two groups form the origin. After a password, a second "@" is
@@ -54,9 +54,16 @@ public record WebhookClient(SecretSealer sealer, IdSource ids, Transport transpo
       if (parts.matches() && new URI(url).parseServerAuthority().getPort() < 1 << 16) {
         String id = "wh-" + ids.next();
         String origin = parts.group(1) + parts.group(2);
-        var chosen = Optional.of(format.orElseGet(() -> ChatFormats.detect(URI.create(url))));
+        var effectiveFormat =
+            Optional.of(format.orElseGet(() -> ChatFormats.detect(URI.create(url))));
         return new Webhook(
-            id, origin, sealer.seal(id, url), List.of(), List.of(), Optional.empty(), chosen);
+            id,
+            origin,
+            sealer.seal(id, url),
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            effectiveFormat);
       }
     } catch (URISyntaxException e) {
       // The exception is dropped, because its message contains the secret URL.
@@ -68,15 +75,15 @@ public record WebhookClient(SecretSealer sealer, IdSource ids, Transport transpo
   }
 
   /** Posts the events to the webhook. Completes with the failure, or empty on success. */
-  public CompletableFuture<Optional<WebhookFailure>> post(Webhook hook, List<Event> events) {
-    Optional<URI> url = sealer.unseal(hook.webhookId(), hook.sealedUrl()).map(URI::create);
+  public CompletableFuture<Optional<WebhookFailure>> post(Webhook webhook, List<Event> events) {
+    Optional<URI> url = sealer.unseal(webhook.webhookId(), webhook.sealedUrl()).map(URI::create);
     if (url.isEmpty()) {
       return CompletableFuture.completedFuture(
           Optional.of(new WebhookFailure("secrets.key cannot decrypt its URL", Optional.empty())));
     }
 
-    WebhookFormat format = hook.effectiveFormat();
-    List<String> texts = events.stream().map(WebhookClient::line).toList();
+    WebhookFormat format = webhook.effectiveFormat();
+    List<String> texts = events.stream().map(WebhookClient::formatEvent).toList();
     return transport
         .send(url.get(), ChatFormats.contentType(format), ChatFormats.body(format, texts, events))
         .thenApply(response -> WebhookFailure.of(response, format, url.get()))
@@ -97,8 +104,8 @@ public record WebhookClient(SecretSealer sealer, IdSource ids, Transport transpo
         .withDetail(problem.detail().map(UntrustedText::withoutQuotedText))
         .withConsequences(
             problem.consequences().stream()
-                .limit(MOST_CONSEQUENCES)
-                .map(one -> one.withDetail(Optional.empty()))
+                .limit(MAX_CONSEQUENCES)
+                .map(consequence -> consequence.withDetail(Optional.empty()))
                 .toList());
   }
 
@@ -106,14 +113,15 @@ public record WebhookClient(SecretSealer sealer, IdSource ids, Transport transpo
    * Formats the message for a new problem: its headline, followed by the problems that it causes
    * or, if there are none, by its details.
    */
-  private static String began(Problem problem) {
-    Stream<String> more =
+  private static String formatNewProblem(Problem problem) {
+    Stream<String> details =
         problem.consequences().isEmpty()
             ? problem.explanation(ReadableTime::withoutYear).stream()
-            : problem.consequences().stream().map(one -> one.line(ReadableTime::withoutYear));
+            : problem.consequences().stream()
+                .map(consequence -> consequence.line(ReadableTime::withoutYear));
     return problem.firstLine(ReadableTime::withoutYear)
         + "\n"
-        + Stream.concat(more, Stream.of("See sealift status.")).collect(joining(" "));
+        + Stream.concat(details, Stream.of("See sealift status.")).collect(joining(" "));
   }
 
   /**
@@ -124,9 +132,9 @@ public record WebhookClient(SecretSealer sealer, IdSource ids, Transport transpo
     return text.replaceAll("\\.(?=\\p{L})", ".\u200b");
   }
 
-  private static String line(Event event) {
+  private static String formatEvent(Event event) {
     return switch (event.type()) {
-      case PROBLEM_BEGAN -> withoutLinks(began(event.problem().orElseThrow()));
+      case PROBLEM_BEGAN -> withoutLinks(formatNewProblem(event.problem().orElseThrow()));
       case PROBLEM_ENDED ->
           withoutLinks(
               "Sealift: a problem has ended: %s."

@@ -25,17 +25,17 @@ import javax.net.ssl.SSLException;
  *     stored, because they may differ at each retry
  */
 public record WebhookFailure(String summary, Optional<String> quotation) {
-  private static final int MOST_READ = 4096;
-  private static final int MOST_QUOTED = 300;
+  private static final int MAX_READ_CHARACTERS = 4096;
+  private static final int MAX_QUOTED_CHARACTERS = 300;
   private static final Pattern WEB_PAGE = Pattern.compile("(?i)\\s*<(!doctype html|html)");
 
   /** Separates a URL's possible secrets. Parameter names and a few common words are none. */
-  private static final Pattern BETWEEN_SECRETS =
+  private static final Pattern SECRET_SEPARATOR =
       Pattern.compile("[?&]\\w+=|/(?:message|webhook|workflow)s?(?=[/?])|[/?&:]");
 
   /** Returns the summary and the quotation as one line. */
   public String explanation() {
-    return summary + quotation.map(words -> "; " + words).orElse("");
+    return summary + quotation.map(text -> "; " + text).orElse("");
   }
 
   /** Returns the failure that a response means, or empty if the receiver accepted the message. */
@@ -93,27 +93,29 @@ public record WebhookFailure(String summary, Optional<String> quotation) {
 
   /** Quotes a text without the URL's secrets, because many servers repeat a refused request. */
   private static Optional<String> quote(String author, String text, URI url) {
-    SecretRedactor secrets = new SecretRedactor();
-    BETWEEN_SECRETS
+    SecretRedactor redactor = new SecretRedactor();
+    SECRET_SEPARATOR
         .splitAsStream(url.getRawPath() + "?" + Objects.toString(url.getRawQuery(), ""))
-        .flatMap(part -> Stream.of(part, Urls.decoded(part)))
-        .forEach(secrets::learn);
-    String words = text;
+        .flatMap(part -> Stream.of(part, Urls.decode(part)))
+        .forEach(redactor::register);
+    String redacted = text;
     if (url.getRawUserInfo() != null) {
       String login = Urls.credentials(url.getRawUserInfo());
-      secrets.learn(Urls.basic(login).substring("Basic ".length()));
+      redactor.register(Urls.basicAuthorization(login).substring("Basic ".length()));
       // Unlike the redactor, also hide a short password. Without a password, the user is a token.
       String password = login.substring(login.indexOf(':') + 1);
-      secrets.learn(password.isEmpty() ? login.replace(":", "") : "");
-      words = password.isEmpty() ? words : words.replace(password, SecretRedactor.HIDDEN);
+      redactor.register(password.isEmpty() ? login.replace(":", "") : "");
+      redacted = password.isEmpty() ? redacted : redacted.replace(password, SecretRedactor.HIDDEN);
     }
-    words = secrets.redact(cut(words, MOST_READ)).replaceAll("\\s+", " ").strip();
-    return words.isEmpty()
+    redacted =
+        redactor.redact(truncate(redacted, MAX_READ_CHARACTERS)).replaceAll("\\s+", " ").strip();
+    return redacted.isEmpty()
         ? Optional.empty()
-        : Optional.of(new UntrustedText(cut(words, MOST_QUOTED)).by(author));
+        : Optional.of(
+            new UntrustedText(truncate(redacted, MAX_QUOTED_CHARACTERS)).attributedTo(author));
   }
 
-  private static String cut(String text, int length) {
+  private static String truncate(String text, int length) {
     return text.length() > length ? text.substring(0, length) + "…" : text;
   }
 }

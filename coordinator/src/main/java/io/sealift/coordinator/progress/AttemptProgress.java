@@ -16,10 +16,10 @@ final class AttemptProgress {
 
   private final TaskId taskId;
   private final TreeMap<Long, Long> bytesBySecond = new TreeMap<>();
-  private long mostBytes;
+  private long maxBytes;
   private long lastSecond = Long.MIN_VALUE;
-  private boolean hasForgotten;
-  private boolean hasToldTimes;
+  private boolean hasDroppedSamples;
+  private boolean hasReportedTimes;
   private boolean hasEnded;
 
   AttemptProgress(TaskId taskId) {
@@ -31,22 +31,22 @@ final class AttemptProgress {
    * are new.
    */
   long recordProgress(long bytesDone, Instant at) {
-    long more = Math.max(0, bytesDone - mostBytes);
+    long newBytes = Math.max(0, bytesDone - maxBytes);
     long second = at.getEpochSecond();
-    mostBytes = Math.max(mostBytes, bytesDone);
+    maxBytes = Math.max(maxBytes, bytesDone);
     lastSecond = Math.max(lastSecond, second);
-    Map.@Nullable Entry<Long, Long> before = bytesBySecond.floorEntry(second);
-    if (before == null || before.getValue() < bytesDone) {
+    Map.@Nullable Entry<Long, Long> previous = bytesBySecond.floorEntry(second);
+    if (previous == null || previous.getValue() < bytesDone) {
       bytesBySecond.put(second, bytesDone);
-      bytesBySecond.tailMap(second, false).values().removeIf(later -> later <= bytesDone);
+      bytesBySecond.tailMap(second, false).values().removeIf(laterBytes -> laterBytes <= bytesDone);
     }
     // Drop samples older than the rate estimator's window, except two, from which the last rate can
     // still be computed.
     while (bytesBySecond.headMap(lastSecond - EtaEstimator.WINDOW_SECONDS).size() > 2) {
       bytesBySecond.pollFirstEntry();
-      hasForgotten = true;
+      hasDroppedSamples = true;
     }
-    return more;
+    return newBytes;
   }
 
   /**
@@ -69,9 +69,9 @@ final class AttemptProgress {
    * Records that the attempt has reported how long each stage of the copy took. Returns whether it
    * is the first time.
    */
-  boolean tellsTimes() {
-    boolean first = !hasToldTimes;
-    hasToldTimes = true;
+  boolean markTimesReported() {
+    boolean first = !hasReportedTimes;
+    hasReportedTimes = true;
     return first;
   }
 
@@ -79,8 +79,8 @@ final class AttemptProgress {
     return taskId;
   }
 
-  long mostBytes() {
-    return mostBytes;
+  long maxBytes() {
+    return maxBytes;
   }
 
   boolean isSilentSince(Instant time) {
@@ -93,22 +93,22 @@ final class AttemptProgress {
     }
     // An attempt starts at 0 bytes. If its first reports were already dropped, the oldest remaining
     // one is the starting point.
-    long base = hasForgotten ? bytesBySecond.firstEntry().getValue() : 0;
-    long since = hasForgotten ? bytesBySecond.firstKey() : bytesBySecond.firstKey() - 1;
+    long previousBytes = hasDroppedSamples ? bytesBySecond.firstEntry().getValue() : 0;
+    long since = hasDroppedSamples ? bytesBySecond.firstKey() : bytesBySecond.firstKey() - 1;
     for (Map.Entry<Long, Long> entry : bytesBySecond.entrySet()) {
-      if (entry.getValue() > base) {
-        estimator.gained(entry.getValue() - base, since, entry.getKey());
-        base = entry.getValue();
+      if (entry.getValue() > previousBytes) {
+        estimator.addGain(entry.getValue() - previousBytes, since, entry.getKey());
+        previousBytes = entry.getValue();
       }
       since = entry.getKey();
     }
     // Agents report only whole blocks. So extrapolate a slow attempt's last rate until its next
     // block is due.
-    Map.@Nullable Entry<Long, Long> before = bytesBySecond.lowerEntry(since);
-    if (before != null && !hasEnded) {
-      long step = since - before.getKey();
-      estimator.expected(
-          (double) (base - before.getValue()) / step,
+    Map.@Nullable Entry<Long, Long> previous = bytesBySecond.lowerEntry(since);
+    if (previous != null && !hasEnded) {
+      long step = since - previous.getKey();
+      estimator.addExpectedGain(
+          (double) (previousBytes - previous.getValue()) / step,
           since,
           Math.min(since + step, lastSecond + ALIVE_SECONDS));
     }
@@ -131,6 +131,6 @@ final class AttemptProgress {
    * is at least as recent.
    */
   boolean hasPassed(AttemptProgress other) {
-    return mostBytes > other.mostBytes && lastSecond >= other.lastSecond;
+    return maxBytes > other.maxBytes && lastSecond >= other.lastSecond;
   }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 public final class EtaEstimator {
   static final int WINDOW_SECONDS = 30;
 
-  private static final double MEMORY_SECONDS = 8;
+  private static final double DECAY_SECONDS = 8;
 
   private final long now;
   private final double[] gains = new double[WINDOW_SECONDS];
@@ -25,12 +25,12 @@ public final class EtaEstimator {
    * Records transferred bytes, spread evenly over the epoch seconds after {@code from} up to {@code
    * to}.
    */
-  public void gained(long bytes, long from, long to) {
-    double each = (double) bytes / Math.max(1, to - from);
+  public void addGain(long bytes, long from, long to) {
+    double bytesPerSecond = (double) bytes / Math.max(1, to - from);
     for (long second = Math.max(from + 1, now - WINDOW_SECONDS + 1); second <= to; second++) {
       // Seconds in the future count as now: the agent's clock is ahead of ours.
       int age = (int) Math.max(0, now - second);
-      gains[age] += each;
+      gains[age] += bytesPerSecond;
       secondsSeen = Math.max(secondsSeen, age + 1);
     }
   }
@@ -39,9 +39,9 @@ public final class EtaEstimator {
    * Records progress that is not reported yet, at an assumed rate between the epoch seconds {@code
    * from} and {@code to}. Seconds in the future are left out.
    */
-  void expected(double bytesPerSecond, long from, long to) {
+  void addExpectedGain(double bytesPerSecond, long from, long to) {
     long end = Math.min(to, now);
-    gained(Math.round(bytesPerSecond * (end - from)), from, end);
+    addGain(Math.round(bytesPerSecond * (end - from)), from, end);
   }
 
   /** Returns the current rate; empty if there was no progress recently. */
@@ -49,7 +49,7 @@ public final class EtaEstimator {
     double sum = 0;
     double weights = 0;
     for (int age = 0; age < secondsSeen; age++) {
-      double weight = Math.exp(-age / MEMORY_SECONDS);
+      double weight = Math.exp(-age / DECAY_SECONDS);
       sum += weight * gains[age];
       weights += weight;
     }

@@ -31,7 +31,7 @@ public final class LinkProbeResults {
     if (message instanceof AgentMessage.LinksProbed probed) {
       probes.put(probed);
     } else if (message instanceof AgentMessage.AgentRegistered agent) {
-      probes.registered(agent);
+      probes.recordRegistration(agent);
     }
   }
 
@@ -51,13 +51,13 @@ public final class LinkProbeResults {
         .toList();
   }
 
-  /** Predicts whether the target reaches the source; see {@link ProbeTable#expected}. */
+  /** Predicts whether the target reaches the source; see {@link ProbeTable#predict}. */
   public synchronized Reachability expected(RegionId source, RegionId target, Instant now) {
-    return probes.expected(source, target, (by, probe) -> isValid(by, probe, now));
+    return probes.predict(source, target, (prober, probe) -> isValid(prober, probe, now));
   }
 
-  private boolean isValid(RegionId by, LinkProbeResult probe, Instant now) {
-    return agents.isAlive(by, now)
+  private boolean isValid(RegionId prober, LinkProbeResult probe, Instant now) {
+    return agents.isAlive(prober, now)
         && agents.aliveIn(probe.source(), now).stream()
             .anyMatch(agent -> agent.certificateSha256().equals(probe.certificateSha256()));
   }
@@ -81,7 +81,7 @@ public final class LinkProbeResults {
                                     hasTunnel(source) && hasTunnel(target)
                                         ? "through the head office's port"
                                         : "at " + probe.address(),
-                                    problem.by(target))));
+                                    problem.attributedTo(target))));
   }
 
   /**
@@ -94,7 +94,7 @@ public final class LinkProbeResults {
   /** Predicts how an unknown site reaches the region. */
   public synchronized Reachability ofSource(RegionId source, Instant now) {
     return agents.isAlive(source, now)
-        ? probes.ofSource(source, true, (by, probe) -> isValid(by, probe, now))
+        ? probes.predictForSource(source, true, (prober, probe) -> isValid(prober, probe, now))
         : Reachability.CLOSED;
   }
 

@@ -31,7 +31,7 @@ public final class LiveAgents extends AgentRegistry {
    * How long a region must be silent to count as offline. It is longer than a restart of an agent
    * or of this coordinator.
    */
-  private static final Duration ABSENCE = Duration.ofMinutes(1);
+  private static final Duration ABSENCE_THRESHOLD = Duration.ofMinutes(1);
 
   /**
    * A machine's newest request for an agent id.
@@ -41,7 +41,7 @@ public final class LiveAgents extends AgentRegistry {
    */
   private record Claim(IdClaimed message, Instant at, Instant heartbeat, boolean isGranted) {
     boolean isRecent(Instant now) {
-      return Duration.between(at, now).abs().compareTo(AgentMessage.SILENCE) <= 0;
+      return Duration.between(at, now).abs().compareTo(AgentMessage.HEARTBEAT_TIMEOUT) <= 0;
     }
   }
 
@@ -92,31 +92,38 @@ public final class LiveAgents extends AgentRegistry {
    * machine uses, or returns empty if that is not known yet. This needs no journal, because all
    * coordinators read the region's messages in the same order.
    */
-  public synchronized Optional<ClaimAnswered> answer(IdClaimed claim, Instant at) {
-    Map<String, Claim> known = claims.computeIfAbsent(claim.region(), any -> new HashMap<>());
-    known.values().removeIf(other -> !other.isRecent(at));
+  public synchronized Optional<ClaimAnswered> answerClaim(IdClaimed claim, Instant at) {
+    Map<String, Claim> claimsByMachine =
+        claims.computeIfAbsent(claim.region(), any -> new HashMap<>());
+    claimsByMachine.values().removeIf(other -> !other.isRecent(at));
     QualifiedAgentId name = new QualifiedAgentId(claim.region(), claim.agentId());
     Instant heartbeat = find(name).map(LastRegistration::at).orElse(Instant.MIN);
-    Claim last = known.getOrDefault(claim.machine(), new Claim(claim, at, heartbeat, false));
-    known.remove(claim.machine());
+    Claim previousClaim =
+        claimsByMachine.getOrDefault(claim.machine(), new Claim(claim, at, heartbeat, false));
+    claimsByMachine.remove(claim.machine());
     boolean isTaken =
         isAlive(name, at)
-            || known.values().stream()
+            || claimsByMachine.values().stream()
                 .anyMatch(
                     other -> other.isGranted && other.message.agentId().equals(name.agentId()));
     // A claim with heldAt comes from a machine that was refused as a clone. Never grant it the id:
     // the original machine has the newer store, and might only be disconnected.
     boolean isGranted = !isTaken && claim.heldAt().isEmpty();
-    if (known.size() < MOST_OF_REGION) {
-      known.put(claim.machine(), new Claim(claim, at, heartbeat, isGranted));
+    if (claimsByMachine.size() < MAX_AGENTS_PER_REGION) {
+      claimsByMachine.put(claim.machine(), new Claim(claim, at, heartbeat, isGranted));
     }
     // Refuse only if the id's holder has sent a heartbeat since this machine's previous request,
     // because a killed agent still looks alive for some seconds. The request's own time cannot show
     // this, because the clock may have gone back since the holder's last heartbeat.
     Optional<Endpoint> heldAt =
         find(name)
-            .filter(heard -> isTaken && heard.at().isAfter(last.heartbeat))
-            .map(heard -> heard.agent().ownEndpoint().orElse(heard.agent().controlEndpoint()));
+            .filter(registration -> isTaken && registration.at().isAfter(previousClaim.heartbeat))
+            .map(
+                registration ->
+                    registration
+                        .agent()
+                        .ownEndpoint()
+                        .orElse(registration.agent().controlEndpoint()));
     if (!isGranted && heldAt.isEmpty()) {
       return Optional.empty();
     }
@@ -153,9 +160,12 @@ public final class LiveAgents extends AgentRegistry {
   }
 
   private synchronized boolean isInDoubt(RegionId region, Instant now) {
-    Instant owned = now.isBefore(ownedSince) ? Instant.MIN : ownedSince; // The clock went back.
-    return claims.getOrDefault(region, Map.of()).values().stream().anyMatch(it -> it.isRecent(now))
-        || of(region).stream().anyMatch(it -> it.at().isBefore(owned) && it.isAlive(now));
+    Instant ownerChangedAt =
+        now.isBefore(ownedSince) ? Instant.MIN : ownedSince; // The clock went back.
+    return claims.getOrDefault(region, Map.of()).values().stream()
+            .anyMatch(entry -> entry.isRecent(now))
+        || of(region).stream()
+            .anyMatch(entry -> entry.at().isBefore(ownerChangedAt) && entry.isAlive(now));
   }
 
   /**
@@ -180,7 +190,7 @@ public final class LiveAgents extends AgentRegistry {
 
   private synchronized boolean isLongSilent(RegionId region, Instant now) {
     @Nullable Instant last = lastHeard.getOrDefault(region, firstHeard);
-    return last != null && last.plus(ABSENCE).isBefore(now) && !isAlive(region, now);
+    return last != null && last.plus(ABSENCE_THRESHOLD).isBefore(now) && !isAlive(region, now);
   }
 
   /**
@@ -195,31 +205,31 @@ public final class LiveAgents extends AgentRegistry {
    * Applies a region's record from the journal, so that the agents of a removed region or a
    * replaced machine are forgotten. Must be called for every such record.
    */
-  public void follow(Region region, Instant now) {
+  public void applyRegionRecord(Region region, Instant now) {
     if (region.isRemoved()) {
-      removed(region.region());
-      diagnoses.forget(region.region());
+      markRemoved(region.region());
+      diagnoses.remove(region.region());
     } else if (region.replacedAt().isPresent()) {
       // Cap the time of the machine's replacement at now, because it may come from a clock that was
       // ahead.
-      replaced(region.region(), Collections.min(List.of(region.replacedAt().get(), now)));
+      markReplaced(region.region(), Collections.min(List.of(region.replacedAt().get(), now)));
     } else {
-      added(region.region(), now);
+      markAdded(region.region(), now);
     }
   }
 
   public boolean isAlive(QualifiedAgentId agent, Instant now) {
-    return find(agent).filter(heard -> heard.isAlive(now)).isPresent();
+    return find(agent).filter(registration -> registration.isAlive(now)).isPresent();
   }
 
   public boolean isAlive(RegionId region, Instant now) {
-    return of(region).stream().anyMatch(heard -> heard.isAlive(now));
+    return of(region).stream().anyMatch(registration -> registration.isAlive(now));
   }
 
   /** Returns the region's agents that have sent a recent heartbeat, ordered by id. */
   public List<AgentRegistered> aliveIn(RegionId region, Instant now) {
     return of(region).stream()
-        .filter(heard -> heard.isAlive(now))
+        .filter(registration -> registration.isAlive(now))
         .map(LastRegistration::agent)
         .sorted(Comparator.comparing(AgentRegistered::agentId))
         .toList();
@@ -231,7 +241,7 @@ public final class LiveAgents extends AgentRegistry {
    */
   public Optional<AgentRegistered> latestIn(RegionId region, Instant now) {
     return of(region).stream()
-        .filter(heard -> heard.isAlive(now))
+        .filter(registration -> registration.isAlive(now))
         .max(Comparator.comparing(LastRegistration::at))
         .map(LastRegistration::agent);
   }
@@ -268,11 +278,11 @@ public final class LiveAgents extends AgentRegistry {
         .storeStatus()
         .problem()
         .or(agent.keyProtection()::problem)
-        .map(why -> why.by(agent.region()));
+        .map(reason -> reason.attributedTo(agent.region()));
   }
 
   /** Returns the agent's name if users can reach it through the API's port. */
   public static Optional<QualifiedAgentId> tunnelForUsers(AgentRegistered agent) {
-    return agent.tunnel().filter(TunnelAccess::atHeadOffice).map(access -> agent.name());
+    return agent.tunnel().filter(TunnelAccess::atHeadOffice).map(access -> agent.qualifiedId());
   }
 }

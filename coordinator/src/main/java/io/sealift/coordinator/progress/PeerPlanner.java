@@ -20,7 +20,7 @@ import java.util.TreeSet;
  */
 public final class PeerPlanner {
   /** How long a link stays in the plan after its last copy: enough for weekly releases. */
-  private static final Duration KEPT = Duration.ofDays(8);
+  private static final Duration LINK_RETENTION = Duration.ofDays(8);
 
   private record Link(RegionId source, RegionId target) {}
 
@@ -29,7 +29,7 @@ public final class PeerPlanner {
 
   /** Notes the links of the running copies, and returns the current plan. */
   public synchronized PeerPlan plan(ClusterState state, Instant now) {
-    for (TargetCopy copy : state.work().openTargets()) {
+    for (TargetCopy copy : state.openWork().openTargets()) {
       if (copy.needsLink()) {
         List<RegionId> sources =
             copy.snapshots().stream()
@@ -43,13 +43,13 @@ public final class PeerPlanner {
       }
     }
     Set<RegionId> regions = state.regions();
-    lastUsed.values().removeIf(at -> Duration.between(at, now).abs().compareTo(KEPT) > 0);
+    lastUsed.values().removeIf(at -> Duration.between(at, now).abs().compareTo(LINK_RETENTION) > 0);
     lastUsed.keySet().removeIf(link -> !regions.containsAll(List.of(link.source, link.target)));
-    Map<RegionId, Set<RegionId>> used = new HashMap<>();
+    Map<RegionId, Set<RegionId>> sourcesByTarget = new HashMap<>();
     for (Link link : lastUsed.keySet()) {
-      used.computeIfAbsent(link.target, any -> new TreeSet<>()).add(link.source);
+      sourcesByTarget.computeIfAbsent(link.target, any -> new TreeSet<>()).add(link.source);
     }
-    return PeerPlan.of(state, used);
+    return PeerPlan.of(state, sourcesByTarget);
   }
 
   /** Whether a copy has used the link within the last minute, as far as {@link #plan} has seen. */

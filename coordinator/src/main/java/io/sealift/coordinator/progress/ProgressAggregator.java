@@ -31,92 +31,96 @@ import org.jspecify.annotations.Nullable;
  * does not depend on the order of the messages. Does no I/O. Thread-safe.
  */
 public final class ProgressAggregator {
-  private static final Duration SILENCE = Duration.ofMinutes(2);
-  private static final int MAX_TRACKS_PER_TARGET = 4096;
-  private static final int MAX_TRACKS_PER_REGION = 10_000;
+  private static final Duration SILENCE_TIMEOUT = Duration.ofMinutes(2);
+  private static final int MAX_ATTEMPTS_PER_TARGET = 4096;
+  private static final int MAX_ATTEMPTS_PER_REGION = 10_000;
   private static final int MAX_ENDED = 1_000;
-  private static final int ALMOST = 99;
+  private static final int MAX_UNFINISHED_PERCENT = 99;
 
   /**
    * An upload is abandoned after this time without a report. Reports stop when its client leaves.
    */
-  private static final Duration UPLOAD_CLOSED = Duration.ofSeconds(15);
+  private static final Duration UPLOAD_SILENCE_TIMEOUT = Duration.ofSeconds(15);
 
   /**
    * An upload counts as abandoned after this time without progress, even if its connection still
    * looks open, as it does after a network outage. The time allows for one block on a slow link.
    */
-  private static final Duration UPLOAD_STUCK = Duration.ofMinutes(1);
+  private static final Duration UPLOAD_STALL_TIMEOUT = Duration.ofMinutes(1);
 
   private static final class Entry {
-    final Map<AttemptId, AttemptProgress> tracks = new HashMap<>();
+    final Map<AttemptId, AttemptProgress> attempts = new HashMap<>();
     final RateHistory rates = new RateHistory();
     StageTimes times = StageTimes.NONE;
-    Instant heardAt = Instant.MIN;
-    Instant movedAt = Instant.MIN;
+    Instant lastReportAt = Instant.MIN;
+    Instant lastProgressAt = Instant.MIN;
     int round;
     long shownBytes;
     Map<SnapshotId, Long> shownDisks = Map.of();
 
-    TargetStatistics trace() {
+    TargetStatistics statistics() {
       return new TargetStatistics(times, rates.rates());
     }
   }
 
   private final Map<TargetId, Entry> entries = new HashMap<>();
-  private final Map<RegionId, Integer> tracked = new HashMap<>();
-  private final Map<TargetId, TargetStatistics> ended = new LinkedHashMap<>();
+  private final Map<RegionId, Integer> attemptsPerRegion = new HashMap<>();
+  private final Map<TargetId, TargetStatistics> endedStatistics = new LinkedHashMap<>();
 
   public synchronized void accept(ReportMessage message, Instant at) {
     if (message instanceof AttemptsRunning running) {
-      running.attempts().forEach(attempt -> note(attempt, Optional.empty(), at));
+      running.attempts().forEach(attempt -> recordReport(attempt, Optional.empty(), at));
     } else if (message instanceof SegmentSealed sealed) {
       RunningAttempt ended =
           new RunningAttempt(sealed.head(), sealed.attempt(), sealed.receipt().plainBytes());
-      note(ended, Optional.of(sealed), at);
+      recordReport(ended, Optional.of(sealed), at);
     }
   }
 
-  private void note(RunningAttempt report, Optional<SegmentSealed> end, Instant at) {
+  private void recordReport(RunningAttempt report, Optional<SegmentSealed> sealed, Instant at) {
     TargetId id = new TargetId(report.head().jobId(), report.head().region());
     // Limit the attempts tracked per region. Otherwise a hostile region could fill the memory with
     // invented attempts between two calls of sweep().
     boolean isKnown =
-        entries.containsKey(id) && entries.get(id).tracks.containsKey(report.attempt());
-    if (!isKnown && tracked.merge(id.region(), 1, Integer::sum) > MAX_TRACKS_PER_REGION) {
+        entries.containsKey(id) && entries.get(id).attempts.containsKey(report.attempt());
+    if (!isKnown
+        && attemptsPerRegion.merge(id.region(), 1, Integer::sum) > MAX_ATTEMPTS_PER_REGION) {
       return;
     }
     Entry entry = entries.computeIfAbsent(id, key -> new Entry());
-    entry.heardAt = at.isAfter(entry.heardAt) ? at : entry.heardAt;
-    Map<AttemptId, AttemptProgress> tracks = entry.tracks;
-    @Nullable AttemptProgress track = tracks.get(report.attempt());
-    if (track == null || end.isPresent() || report.bytesDone() > track.mostBytes()) {
-      entry.movedAt = at.isAfter(entry.movedAt) ? at : entry.movedAt;
+    entry.lastReportAt = at.isAfter(entry.lastReportAt) ? at : entry.lastReportAt;
+    Map<AttemptId, AttemptProgress> attempts = entry.attempts;
+    @Nullable AttemptProgress progress = attempts.get(report.attempt());
+    if (progress == null || sealed.isPresent() || report.bytesDone() > progress.maxBytes()) {
+      entry.lastProgressAt = at.isAfter(entry.lastProgressAt) ? at : entry.lastProgressAt;
     }
-    if (track == null) {
-      if (tracks.size() >= MAX_TRACKS_PER_TARGET) {
-        tracks.values().removeIf(old -> old.isSilentSince(at.minus(SILENCE)));
+    if (progress == null) {
+      if (attempts.size() >= MAX_ATTEMPTS_PER_TARGET) {
+        attempts.values().removeIf(attempt -> attempt.isSilentSince(at.minus(SILENCE_TIMEOUT)));
       }
-      if (tracks.size() >= MAX_TRACKS_PER_TARGET) {
+      if (attempts.size() >= MAX_ATTEMPTS_PER_TARGET) {
         return;
       }
-      track = new AttemptProgress(report.head().taskId());
-      tracks.put(report.attempt(), track);
+      progress = new AttemptProgress(report.head().taskId());
+      attempts.put(report.attempt(), progress);
     }
-    long before = track.lastGain(at);
-    entry.rates.add(before, at.getEpochSecond(), track.recordProgress(report.bytesDone(), at));
-    if (end.isPresent()) {
-      track.end();
+    long lastGainSecond = progress.lastGain(at);
+    entry.rates.add(
+        lastGainSecond, at.getEpochSecond(), progress.recordProgress(report.bytesDone(), at));
+    if (sealed.isPresent()) {
+      progress.end();
     }
-    Optional<StageTimes> times = end.flatMap(SegmentSealed::times);
-    if (times.isPresent() && track.tellsTimes()) {
+    Optional<StageTimes> times = sealed.flatMap(SegmentSealed::times);
+    if (times.isPresent() && progress.markTimesReported()) {
       entry.times = entry.times.plus(times.get());
     }
   }
 
-  public synchronized TargetStatistics trace(TargetId id) {
+  public synchronized TargetStatistics statistics(TargetId id) {
     @Nullable Entry entry = entries.get(id);
-    return entry != null ? entry.trace() : ended.getOrDefault(id, TargetStatistics.NONE);
+    return entry != null
+        ? entry.statistics()
+        : endedStatistics.getOrDefault(id, TargetStatistics.NONE);
   }
 
   /**
@@ -125,14 +129,16 @@ public final class ProgressAggregator {
    */
   public synchronized Map<SnapshotId, Long> diskBytes(ClusterState state, TargetCopy target) {
     @Nullable Entry entry = entries.get(target.id());
-    Map<TaskId, Long> mostBytes = mostBytes(entry);
+    Map<TaskId, Long> maxBytes = maxBytesByTask(entry);
     Map<SnapshotId, Long> running = new HashMap<>();
-    if (!mostBytes.isEmpty()) {
-      for (AgentTask task : state.work().tasksOf(target.id())) {
+    if (!maxBytes.isEmpty()) {
+      for (AgentTask task : state.openWork().tasksOf(target.id())) {
         if (task.work() instanceof AgentTask.Segment segment) {
           running.merge(
               segment.snapshotId(),
-              Math.min(mostBytes.getOrDefault(task.taskId(), 0L), state.work().openBytes(segment)),
+              Math.min(
+                  maxBytes.getOrDefault(task.taskId(), 0L),
+                  state.openWork().unfinishedBytes(segment)),
               Long::sum);
         }
       }
@@ -142,8 +148,8 @@ public final class ProgressAggregator {
       done.put(id, state.segments().plainBytes(id) + running.getOrDefault(id, 0L));
     }
     if (entry != null) {
-      Map<SnapshotId, Long> before = entry.shownDisks;
-      done.replaceAll((id, bytes) -> Math.max(bytes, before.getOrDefault(id, 0L)));
+      Map<SnapshotId, Long> shownBefore = entry.shownDisks;
+      done.replaceAll((id, bytes) -> Math.max(bytes, shownBefore.getOrDefault(id, 0L)));
       entry.shownDisks = Map.copyOf(done);
     }
     return done;
@@ -159,29 +165,29 @@ public final class ProgressAggregator {
     }
     long total = target.bytesTotal();
     @Nullable Entry entry = entries.get(target.id());
-    Map<TaskId, Long> mostBytes = mostBytes(entry);
-    boolean hasEnded = target.state().isEnd();
-    long bytes = hasEnded ? journaled : bytesDone(state, target, entry, mostBytes);
+    Map<TaskId, Long> maxBytes = maxBytesByTask(entry);
+    boolean hasEnded = target.state().isTerminal();
+    long bytes = hasEnded ? journaled : bytesDone(state, target, entry, maxBytes);
     // Never show less progress than before, even if the journal records fewer bytes for an ended
     // target than this coordinator has already shown.
     if (bytes > 0 && !hasEnded) {
       entry = entries.computeIfAbsent(target.id(), key -> new Entry());
-      bytes = shown(entry, target.round(), bytes);
+      bytes = updateShownBytes(entry, target.round(), bytes);
     } else if (entry != null) {
-      bytes = shown(entry, target.round(), bytes);
+      bytes = updateShownBytes(entry, target.round(), bytes);
     }
     int percent = percent(bytes, total);
     if (entry == null || !(target.state() instanceof TargetState.Creating)) {
       return new TargetProgress(percent, total, bytes, Optional.empty(), Optional.empty());
     }
     EtaEstimator estimator = new EtaEstimator(now);
-    entry.tracks.values().forEach(track -> track.addGains(estimator));
+    entry.attempts.values().forEach(progress -> progress.addGains(estimator));
     // Estimate the remaining time from the running attempts, not from the displayed progress,
     // because some work is repeated after a pause or a crash.
-    Map<TaskId, Long> living = livingBytes(entry);
-    long left = total - bytesDone(state, target, entry, living);
+    Map<TaskId, Long> currentBytes = currentBytesByTask(entry);
+    long remainingBytes = total - bytesDone(state, target, entry, currentBytes);
     return new TargetProgress(
-        percent, total, bytes, estimator.bytesPerSecond(), estimator.secondsFor(left));
+        percent, total, bytes, estimator.bytesPerSecond(), estimator.secondsFor(remainingBytes));
   }
 
   /**
@@ -190,17 +196,17 @@ public final class ProgressAggregator {
    */
   private static long bytesDone(
       ClusterState state, TargetCopy target, @Nullable Entry entry, Map<TaskId, Long> reported) {
-    long bytes = state.work().bytesDone(target, task -> reported.getOrDefault(task, 0L));
+    long bytes = state.openWork().bytesDone(target, task -> reported.getOrDefault(task, 0L));
     if (entry == null || !target.imported()) {
       return bytes;
     }
     Map<TaskId, Long> unfinished = new HashMap<>(reported);
-    entry.tracks.values().stream()
+    entry.attempts.values().stream()
         .filter(AttemptProgress::hasEnded)
         .map(AttemptProgress::taskId)
         .forEach(unfinished::remove);
-    for (long more : unfinished.values()) {
-      bytes += Math.max(0, Math.min(more, target.bytesTotal() - bytes));
+    for (long taskBytes : unfinished.values()) {
+      bytes += Math.max(0, Math.min(taskBytes, target.bytesTotal() - bytes));
     }
     return bytes;
   }
@@ -211,35 +217,37 @@ public final class ProgressAggregator {
    */
   public synchronized boolean isAbandoned(TargetCopy upload, Instant now) {
     @Nullable Entry entry = entries.get(upload.id());
-    Instant closed = now.minus(UPLOAD_CLOSED);
-    return upload.state().since().isBefore(closed)
+    Instant silenceCutoff = now.minus(UPLOAD_SILENCE_TIMEOUT);
+    return upload.state().since().isBefore(silenceCutoff)
         && (entry == null
-            || entry.heardAt.isBefore(closed)
-            || entry.movedAt.isBefore(now.minus(UPLOAD_STUCK)));
+            || entry.lastReportAt.isBefore(silenceCutoff)
+            || entry.lastProgressAt.isBefore(now.minus(UPLOAD_STALL_TIMEOUT)));
   }
 
   /**
    * Whether a retry of the task is still catching up: it has not yet copied more bytes than an
    * earlier attempt had.
    */
-  public synchronized boolean repeats(AgentTask task) {
+  public synchronized boolean isCatchingUp(AgentTask task) {
     @Nullable Entry entry = entries.get(task.targetId());
     if (entry == null) {
       return false;
     }
-    List<AttemptProgress> tracks =
-        entry.tracks.values().stream()
-            .filter(track -> track.taskId().equals(task.taskId()))
-            .sorted(Comparator.comparingLong(AttemptProgress::mostBytes).reversed())
+    List<AttemptProgress> attempts =
+        entry.attempts.values().stream()
+            .filter(progress -> progress.taskId().equals(task.taskId()))
+            .sorted(Comparator.comparingLong(AttemptProgress::maxBytes).reversed())
             .toList();
-    return tracks.stream().skip(1).anyMatch(other -> !tracks.get(0).hasPassed(other));
+    return attempts.stream().skip(1).anyMatch(other -> !attempts.get(0).hasPassed(other));
   }
 
   private static int percent(long bytes, long total) {
-    return total == 0 ? 0 : (int) Math.min(ALMOST, Math.floor(100.0 * bytes / total));
+    return total == 0
+        ? 0
+        : (int) Math.min(MAX_UNFINISHED_PERCENT, Math.floor(100.0 * bytes / total));
   }
 
-  private static long shown(Entry entry, int round, long bytes) {
+  private static long updateShownBytes(Entry entry, int round, long bytes) {
     if (entry.round != round) {
       entry.round = round;
       entry.shownBytes = 0;
@@ -259,33 +267,33 @@ public final class ProgressAggregator {
   }
 
   /** Returns, for each task, the highest byte count reported by any of its attempts. */
-  private static Map<TaskId, Long> mostBytes(@Nullable Entry entry) {
-    Map<TaskId, Long> mostBytes = new HashMap<>();
+  private static Map<TaskId, Long> maxBytesByTask(@Nullable Entry entry) {
+    Map<TaskId, Long> maxBytes = new HashMap<>();
     if (entry != null) {
       entry
-          .tracks
+          .attempts
           .values()
-          .forEach(track -> mostBytes.merge(track.taskId(), track.mostBytes(), Math::max));
+          .forEach(progress -> maxBytes.merge(progress.taskId(), progress.maxBytes(), Math::max));
     }
-    return mostBytes;
+    return maxBytes;
   }
 
   /**
    * Returns the highest byte count of each task's current attempts. Ignores attempts that a later
    * one has replaced, because their bytes are sent again.
    */
-  private static Map<TaskId, Long> livingBytes(Entry entry) {
+  private static Map<TaskId, Long> currentBytesByTask(Entry entry) {
     Map<TaskId, Long> lastReport = new HashMap<>();
-    for (AttemptProgress track : entry.tracks.values()) {
-      lastReport.merge(track.taskId(), track.lastSecond(), Math::max);
+    for (AttemptProgress progress : entry.attempts.values()) {
+      lastReport.merge(progress.taskId(), progress.lastSecond(), Math::max);
     }
-    Map<TaskId, Long> living = new HashMap<>();
-    for (AttemptProgress track : entry.tracks.values()) {
-      if (track.wasAliveIn(lastReport.getOrDefault(track.taskId(), 0L))) {
-        living.merge(track.taskId(), track.mostBytes(), Math::max);
+    Map<TaskId, Long> currentBytes = new HashMap<>();
+    for (AttemptProgress progress : entry.attempts.values()) {
+      if (progress.wasAliveIn(lastReport.getOrDefault(progress.taskId(), 0L))) {
+        currentBytes.merge(progress.taskId(), progress.maxBytes(), Math::max);
       }
     }
-    return living;
+    return currentBytes;
   }
 
   /**
@@ -294,39 +302,40 @@ public final class ProgressAggregator {
    * #MAX_ENDED} available targets are kept, too.
    */
   public synchronized void sweep(ClusterState state, Instant now) {
-    Instant before = now.minus(SILENCE);
+    Instant cutoff = now.minus(SILENCE_TIMEOUT);
     entries
         .entrySet()
         .removeIf(
             mapping -> {
-              Map<AttemptId, AttemptProgress> tracks = mapping.getValue().tracks;
+              Map<AttemptId, AttemptProgress> attempts = mapping.getValue().attempts;
               Optional<TargetCopy> target = state.target(mapping.getKey());
-              tracks.values().removeIf(track -> isOver(state, target, track, before));
+              attempts.values().removeIf(progress -> isObsolete(state, target, progress, cutoff));
               if (target.isPresent() && target.get().state() instanceof TargetState.Available) {
-                keep(mapping.getKey(), mapping.getValue().trace());
+                retainStatistics(mapping.getKey(), mapping.getValue().statistics());
                 return true;
               }
-              return target.isEmpty() && tracks.isEmpty();
+              return target.isEmpty() && attempts.isEmpty();
             });
-    tracked.clear();
-    entries.forEach((id, entry) -> tracked.merge(id.region(), entry.tracks.size(), Integer::sum));
+    attemptsPerRegion.clear();
+    entries.forEach(
+        (id, entry) -> attemptsPerRegion.merge(id.region(), entry.attempts.size(), Integer::sum));
   }
 
-  private void keep(TargetId id, TargetStatistics trace) {
+  private void retainStatistics(TargetId id, TargetStatistics statistics) {
     // Keep the statistics saved when the target ended. Late reports must not replace them with
     // nearly empty ones.
-    ended.putIfAbsent(id, trace);
-    if (ended.size() > MAX_ENDED) {
-      ended.remove(ended.keySet().iterator().next());
+    endedStatistics.putIfAbsent(id, statistics);
+    if (endedStatistics.size() > MAX_ENDED) {
+      endedStatistics.remove(endedStatistics.keySet().iterator().next());
     }
   }
 
   // Whether a silent attempt can be forgotten. It is kept while its task exists, because the bytes
   // of a paused task still count as progress.
-  private static boolean isOver(
-      ClusterState state, Optional<TargetCopy> target, AttemptProgress track, Instant before) {
-    return track.isSilentSince(before)
-        && (target.isEmpty() || state.task(track.taskId()).isEmpty());
+  private static boolean isObsolete(
+      ClusterState state, Optional<TargetCopy> target, AttemptProgress progress, Instant cutoff) {
+    return progress.isSilentSince(cutoff)
+        && (target.isEmpty() || state.task(progress.taskId()).isEmpty());
   }
 
   synchronized int size() {

@@ -24,24 +24,26 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  * no decision depends on it. Confined to its reader's thread.
  */
 public final class ProgressReportConsumer extends AgeAwareRecordHandler {
-  private static final Duration SWEEP_EVERY = Duration.ofSeconds(30);
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(30);
   private static final int SWEEP_RECORDS = 10_000;
-  private static final Duration AGE = Duration.ofHours(1);
+  private static final Duration REPLAY_PERIOD = Duration.ofHours(1);
 
   private final RegionMessageDecoder<ReportMessage> codec =
       RegionMessageDecoder.of(ReportMessage.class);
   private final ProgressAggregator aggregator;
-  private final Consumer<Consumer<ClusterState>> state;
+  private final Consumer<Consumer<ClusterState>> stateVisitor;
   private final InstantSource clock;
-  private final SiteTokenBucket budget = SiteTokenBucket.ofRecords();
+  private final SiteTokenBucket bucket = SiteTokenBucket.ofRecords();
   private Instant sweptAt;
-  private int sinceSweep;
+  private int recordsSinceSweep;
 
   public ProgressReportConsumer(
-      ProgressAggregator aggregator, Consumer<Consumer<ClusterState>> state, InstantSource clock) {
+      ProgressAggregator aggregator,
+      Consumer<Consumer<ClusterState>> stateVisitor,
+      InstantSource clock) {
     super(clock);
     this.aggregator = aggregator;
-    this.state = state;
+    this.stateVisitor = stateVisitor;
     this.clock = clock;
     this.sweptAt = clock.instant();
   }
@@ -50,14 +52,14 @@ public final class ProgressReportConsumer extends AgeAwareRecordHandler {
   public TopicSubscription start(TopicClients topics, Supplier<Set<RegionId>> regions) {
     return topics.read(
         () -> regions.get().stream().map(Topics::reports).toList(),
-        Optional.of(clock.instant().minus(AGE)),
+        Optional.of(clock.instant().minus(REPLAY_PERIOD)),
         this);
   }
 
   /** Applies one record. Unreadable records are skipped. */
   @Override
   public void handle(ConsumerRecord<String, byte[]> record) {
-    if (record.value() == null || !budget.admits(record)) {
+    if (record.value() == null || !bucket.tryAdmit(record)) {
       return;
     }
     try {
@@ -65,17 +67,17 @@ public final class ProgressReportConsumer extends AgeAwareRecordHandler {
     } catch (MessageFormatException e) {
       // Skip the malformed record silently: the engine reads it too, and logs a warning.
     }
-    sweepSometimes();
+    sweepIfDue();
   }
 
-  private void sweepSometimes() {
-    sinceSweep++;
+  private void sweepIfDue() {
+    recordsSinceSweep++;
     Instant now = clock.instant();
-    if (sinceSweep >= SWEEP_RECORDS
-        || Duration.between(sweptAt, now).abs().compareTo(SWEEP_EVERY) > 0) {
-      sinceSweep = 0;
+    if (recordsSinceSweep >= SWEEP_RECORDS
+        || Duration.between(sweptAt, now).abs().compareTo(SWEEP_INTERVAL) > 0) {
+      recordsSinceSweep = 0;
       sweptAt = now;
-      state.accept(current -> aggregator.sweep(current, now));
+      stateVisitor.accept(current -> aggregator.sweep(current, now));
     }
   }
 }

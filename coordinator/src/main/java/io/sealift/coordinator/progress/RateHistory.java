@@ -6,14 +6,14 @@ import java.util.List;
 /**
  * The throughput history of a copy: the bytes transferred in each time step since its start. A step
  * takes one second at first. Its length doubles whenever there would be more than {@value
- * #MOST_STEPS} steps. Not thread-safe.
+ * #MAX_STEPS} steps. Not thread-safe.
  */
 final class RateHistory {
-  static final int MOST_STEPS = 240;
-  private static final long MOST_SPREAD = 10;
+  static final int MAX_STEPS = 240;
+  private static final long MAX_SPREAD_SECONDS = 10;
 
   private final List<Long> steps = new ArrayList<>();
-  private long since;
+  private long startSecond;
   private long stepSeconds = 1;
 
   /**
@@ -22,12 +22,12 @@ final class RateHistory {
    */
   void add(long second, long bytes) {
     if (steps.isEmpty()) {
-      since = second;
+      startSecond = second;
     }
-    while (step(second) >= MOST_STEPS) {
-      halve();
+    while (stepIndex(second) >= MAX_STEPS) {
+      halveResolution();
     }
-    int step = step(second);
+    int step = stepIndex(second);
     while (steps.size() <= step) {
       steps.add(0L);
     }
@@ -36,21 +36,21 @@ final class RateHistory {
 
   /**
    * Spreads bytes evenly over the epoch seconds from {@code from} (exclusive) to {@code to}
-   * (inclusive), but at most over the last {@link #MOST_SPREAD} of them.
+   * (inclusive), but at most over the last {@link #MAX_SPREAD_SECONDS} of them.
    */
   void add(long from, long to, long bytes) {
-    long seconds = Math.max(1, Math.min(MOST_SPREAD, to - from));
+    long seconds = Math.max(1, Math.min(MAX_SPREAD_SECONDS, to - from));
     for (long second = to - seconds + 1; second < to; second++) {
       add(second, bytes / seconds);
     }
     add(to, bytes - bytes / seconds * (seconds - 1));
   }
 
-  private int step(long second) {
-    return (int) Math.min(Integer.MAX_VALUE, Math.max(0, (second - since) / stepSeconds));
+  private int stepIndex(long second) {
+    return (int) Math.min(Integer.MAX_VALUE, Math.max(0, (second - startSecond) / stepSeconds));
   }
 
-  private void halve() {
+  private void halveResolution() {
     for (int i = 0; i < steps.size(); i += 2) {
       long next = i + 1 < steps.size() ? steps.get(i + 1) : 0;
       steps.set(i / 2, steps.get(i) + next);
@@ -60,6 +60,6 @@ final class RateHistory {
   }
 
   TargetStatistics.Rates rates() {
-    return new TargetStatistics.Rates(since, stepSeconds, steps);
+    return new TargetStatistics.Rates(startSecond, stepSeconds, steps);
   }
 }

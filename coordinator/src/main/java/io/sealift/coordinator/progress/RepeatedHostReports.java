@@ -18,13 +18,15 @@ import java.util.concurrent.ConcurrentHashMap;
  * out of the journal, and the engine gets them in batches. Thread-safe.
  */
 public final class RepeatedHostReports {
-  /** The time between two batches. It is short compared with {@link FollowingHost#SILENCE}. */
+  /**
+   * The time between two batches. It is short compared with {@link FollowingHost#SILENCE_TIMEOUT}.
+   */
   public static final Duration INTERVAL = Duration.ofMinutes(15);
 
-  private static final int BATCH = 1_000;
+  private static final int BATCH_SIZE = 1_000;
 
   // Both use the journal's keys of the hosts.
-  private final Map<String, Instant> heard = new ConcurrentHashMap<>();
+  private final Map<String, Instant> lastReportAt = new ConcurrentHashMap<>();
   private final Set<String> unsent = ConcurrentHashMap.newKeySet();
 
   /**
@@ -34,11 +36,11 @@ public final class RepeatedHostReports {
     boolean isRepeated =
         state
             .find(FollowingHost.class, host.key())
-            .filter(known -> known.keepsReporting() && known.report().equals(host.report()))
-            .filter(known -> known.accessKeyId().equals(host.accessKeyId()))
+            .filter(stored -> stored.keepsReporting() && stored.report().equals(host.report()))
+            .filter(stored -> stored.accessKeyId().equals(host.accessKeyId()))
             .isPresent();
     if (isRepeated) {
-      heard.put(host.key(), now);
+      lastReportAt.put(host.key(), now);
       unsent.add(host.key());
     }
     return isRepeated;
@@ -47,7 +49,7 @@ public final class RepeatedHostReports {
   /** Returns the time of day of the host's last report that this coordinator knows of. */
   public Instant reportedAt(EntityLookup state, FollowingHost host) {
     Instant recorded = ClockReading.timeOfDay(state, host.heardAt());
-    return Collections.max(List.of(recorded, heard.getOrDefault(host.key(), recorded)));
+    return Collections.max(List.of(recorded, lastReportAt.getOrDefault(host.key(), recorded)));
   }
 
   /**
@@ -55,16 +57,16 @@ public final class RepeatedHostReports {
    * seconds.
    */
   public List<Map<String, Long>> takeBatches(EntityLookup state, Instant now) {
-    heard.keySet().removeIf(key -> state.find(FollowingHost.class, key).isEmpty());
+    lastReportAt.keySet().removeIf(key -> state.find(FollowingHost.class, key).isEmpty());
     List<Map<String, Long>> batches = new ArrayList<>();
     int count = 0;
     for (String key : List.copyOf(unsent)) {
       unsent.remove(key);
-      if (count++ % BATCH == 0) {
+      if (count++ % BATCH_SIZE == 0) {
         batches.add(new TreeMap<>());
       }
       // The bounds keep a jump of the clock from making a host silent.
-      long age = Duration.between(heard.getOrDefault(key, now), now).toSeconds();
+      long age = Duration.between(lastReportAt.getOrDefault(key, now), now).toSeconds();
       batches.get(batches.size() - 1).put(key, Math.max(0, Math.min(age, INTERVAL.toSeconds())));
     }
     return batches;

@@ -28,13 +28,14 @@ import java.util.stream.Collectors;
  */
 public final class SiteContacts {
   /** The time for sites to return after a wider outage. They must first notice dead connections. */
-  private static final Duration RETURN = Duration.ofSeconds(90);
+  private static final Duration RETURN_GRACE_PERIOD = Duration.ofSeconds(90);
 
   /** A working site is heard within this time, even if it rests. */
-  private static final Duration HEARTBEAT = AgentMessage.REST.plus(AgentMessage.SILENCE);
+  private static final Duration HEARTBEAT_TIMEOUT =
+      AgentMessage.RESTING_HEARTBEAT_INTERVAL.plus(AgentMessage.HEARTBEAT_TIMEOUT);
 
   /** A longer gap between two updates means that this process was paused, or its clock jumped. */
-  private static final Duration PAUSE = Duration.ofSeconds(30);
+  private static final Duration PAUSE_THRESHOLD = Duration.ofSeconds(30);
 
   /** For this many silent sites, one may still be heard: it may be in the head office's LAN. */
   private static final int SILENT_PER_HEARD = 4;
@@ -58,7 +59,7 @@ public final class SiteContacts {
 
   private Instant linkWorkedAt = Instant.MIN;
   private boolean isCutOff;
-  private Set<RegionId> unknown = Set.of();
+  private Set<RegionId> unknownSites = Set.of();
 
   SiteContacts(LiveAgents agents) {
     this.agents = agents;
@@ -81,34 +82,36 @@ public final class SiteContacts {
         .forEach(id -> excusedAt.put(id, now));
     excusedAt.keySet().stream()
         .filter(id -> Restore.awaitsComparison(state, id))
-        .forEach(id -> restored.put(id, new Heard(id, now, now.plus(RETURN))));
+        .forEach(id -> restored.put(id, new Heard(id, now, now.plus(RETURN_GRACE_PERIOD))));
   }
 
   /** Looks for outages that affect several sites. The other methods use the result. */
   public synchronized void update(ClusterState state, Instant now) {
-    Instant before = updatedAt.orElse(now);
+    Instant previousUpdate = updatedAt.orElse(now);
     updatedAt = updatedAt.map(any -> now);
-    if (isKafkaDown.getAsBoolean() || !isWithin(PAUSE, before, now)) {
+    if (isKafkaDown.getAsBoolean() || !isWithin(PAUSE_THRESHOLD, previousUpdate, now)) {
       state.regions().stream()
-          .filter(id -> of(id, before) != SiteContact.OFFLINE)
+          .filter(id -> of(id, previousUpdate) != SiteContact.OFFLINE)
           .forEach(id -> excusedAt.put(id, now));
     }
     checkLink(
         state.regions().stream()
             .filter(isLocal.negate())
-            .flatMap(id -> heard(id, now).stream())
+            .flatMap(id -> lastHeartbeat(id, now).stream())
             .sorted(Comparator.comparing(Heard::at).reversed())
             .toList(),
         now);
-    Set<RegionId> hidden =
+    Set<RegionId> nowUnknown =
         state.regions().stream()
             .filter(
                 id ->
                     (isCutOff && lastReached.contains(id))
                         || silentHubOf(state, id, now).isPresent())
             .collect(Collectors.toSet());
-    unknown.stream().filter(id -> !hidden.contains(id)).forEach(id -> excusedAt.put(id, now));
-    unknown = hidden;
+    unknownSites.stream()
+        .filter(id -> !nowUnknown.contains(id))
+        .forEach(id -> excusedAt.put(id, now));
+    unknownSites = nowUnknown;
   }
 
   /**
@@ -119,18 +122,20 @@ public final class SiteContacts {
     lastReached = Set.of();
     isCutOff = false;
     int count = newestFirst.size();
-    for (int near = count / (SILENT_PER_HEARD + 1); near >= 0 && near < count; near--) {
-      Instant last = newestFirst.get(near).at();
+    for (int nearCount = count / (SILENT_PER_HEARD + 1);
+        nearCount >= 0 && nearCount < count;
+        nearCount--) {
+      Instant lastHeardAt = newestFirst.get(nearCount).at();
       List<Heard> reached =
-          newestFirst.stream().filter(site -> site.deadline().isAfter(last)).toList();
-      List<Heard> far = reached.stream().skip(near).toList();
-      if (far.size() >= Math.max(2, near * SILENT_PER_HEARD)) {
+          newestFirst.stream().filter(site -> site.deadline().isAfter(lastHeardAt)).toList();
+      List<Heard> farSites = reached.stream().skip(nearCount).toList();
+      if (farSites.size() >= Math.max(2, nearCount * SILENT_PER_HEARD)) {
         lastReached = reached.stream().map(Heard::region).collect(Collectors.toSet());
-        linkWorkedAt = last;
+        linkWorkedAt = lastHeardAt;
         isCutOff =
-            !isWithin(AgentMessage.REST, last, now)
-                && far.stream().noneMatch(site -> agents.isAlive(site.region(), now))
-                && far.stream().anyMatch(site -> isOverdue(site.region(), now));
+            !isWithin(AgentMessage.RESTING_HEARTBEAT_INTERVAL, lastHeardAt, now)
+                && farSites.stream().noneMatch(site -> agents.isAlive(site.region(), now))
+                && farSites.stream().anyMatch(site -> isOverdue(site.region(), now));
         return;
       }
     }
@@ -140,10 +145,10 @@ public final class SiteContacts {
     if (agents.isAlive(region, now)) {
       return SiteContact.ONLINE;
     }
-    if (unknown.contains(region)) {
+    if (unknownSites.contains(region)) {
       return SiteContact.UNKNOWN;
     }
-    boolean mayBeTheLink = lastReached.contains(region) && heard(region, now).isPresent();
+    boolean mayBeTheLink = lastReached.contains(region) && lastHeartbeat(region, now).isPresent();
     return mayBeTheLink || !isOverdue(region, now) ? SiteContact.RECONNECTING : SiteContact.OFFLINE;
   }
 
@@ -158,48 +163,59 @@ public final class SiteContacts {
     return RegionSettings.of(state, site)
         .via()
         .filter(hub -> !agents.isAlive(site, now) && isOverdue(hub, now))
-        .flatMap(hub -> heard(hub, now))
+        .flatMap(hub -> lastHeartbeat(hub, now))
         .filter(
             hub ->
-                heard(site, now).filter(own -> isWithin(HEARTBEAT, own.at(), hub.at())).isPresent())
+                lastHeartbeat(site, now)
+                    .filter(
+                        siteHeartbeat -> isWithin(HEARTBEAT_TIMEOUT, siteHeartbeat.at(), hub.at()))
+                    .isPresent())
         .map(Heard::region);
   }
 
   /** Whether a resting site must answer now, because all sites have missed their heartbeats. */
   synchronized boolean needsRollCall(RegionId region, Instant now) {
     return lastReached.contains(region)
-        && !isWithin(HEARTBEAT, linkWorkedAt, now)
-        && heard(region, now).filter(site -> !isWithin(HEARTBEAT, site.at(), now)).isPresent();
+        && !isWithin(HEARTBEAT_TIMEOUT, linkWorkedAt, now)
+        && lastHeartbeat(region, now)
+            .filter(site -> !isWithin(HEARTBEAT_TIMEOUT, site.at(), now))
+            .isPresent();
   }
 
   private boolean isOverdue(RegionId region, Instant now) {
     Instant excused = excusedAt.get(region);
     boolean isExpected =
         excused != null
-            && isWithin(RETURN, excused, now)
+            && isWithin(RETURN_GRACE_PERIOD, excused, now)
             && agents
                 .lastHeard(region)
                 .filter(at -> at.isAfter(excused) && !at.isAfter(now))
                 .isEmpty();
-    return !isExpected && heard(region, now).filter(site -> site.deadline().isAfter(now)).isEmpty();
+    return !isExpected
+        && lastHeartbeat(region, now).filter(site -> site.deadline().isAfter(now)).isEmpty();
   }
 
   /** Empty if all agents have signed off. Ignores heartbeats from before a clock was set back. */
-  private Optional<Heard> heard(RegionId region, Instant now) {
+  private Optional<Heard> lastHeartbeat(RegionId region, Instant now) {
     return agents.of(region).stream()
-        .filter(last -> last.at().isBefore(now) || last.isAlive(now))
+        .filter(registration -> registration.at().isBefore(now) || registration.isAlive(now))
         .max(Comparator.comparing(AgentRegistry.LastRegistration::at))
         .map(
-            last ->
+            registration ->
                 new Heard(
-                    region, last.at(), last.at().plus(last.silence()).plus(AgentMessage.RECONNECT)))
+                    region,
+                    registration.at(),
+                    registration
+                        .at()
+                        .plus(registration.heartbeatTimeout())
+                        .plus(AgentMessage.RECONNECT_GRACE)))
         .or(
             () ->
                 Optional.ofNullable(restored.get(region))
                     .filter(any -> agents.lastHeard(region).isEmpty()));
   }
 
-  private static boolean isWithin(Duration limit, Instant one, Instant other) {
-    return Duration.between(one, other).abs().compareTo(limit) <= 0;
+  private static boolean isWithin(Duration limit, Instant first, Instant second) {
+    return Duration.between(first, second).abs().compareTo(limit) <= 0;
   }
 }

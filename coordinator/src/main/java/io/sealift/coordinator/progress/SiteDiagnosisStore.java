@@ -36,17 +36,17 @@ import java.util.stream.Stream;
  */
 public final class SiteDiagnosisStore {
   /** The limit of diagnoses per region, because a hostile site can invent any number of agents. */
-  private static final int MOST_AGENTS = 8;
+  private static final int MAX_AGENTS = 8;
 
-  private static final Duration SAVE_EVERY = Duration.ofSeconds(10);
-  private static final Duration ANSWER_TIME = Duration.ofMinutes(1);
+  private static final Duration SAVE_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(1);
 
   private record ReceivedDiagnosis(SiteDiagnosed report, Instant at) {}
 
   private record RegionDiagnoses(RegionId region, List<ReceivedDiagnosis> agents) {}
 
   private final LiveAgents agents;
-  private final Map<RegionId, List<ReceivedDiagnosis>> known = new ConcurrentHashMap<>();
+  private final Map<RegionId, List<ReceivedDiagnosis>> diagnoses = new ConcurrentHashMap<>();
   private final Map<RegionId, Instant> requests = new ConcurrentHashMap<>();
   private final Set<RegionId> unsent = ConcurrentHashMap.newKeySet();
   private final Set<RegionId> unsaved = ConcurrentHashMap.newKeySet();
@@ -58,7 +58,7 @@ public final class SiteDiagnosisStore {
   /** Stores the diagnostic results and log that an agent reports. Ignores other messages. */
   public void onAgentMessage(AgentMessage message, Instant at) {
     if (message instanceof SiteDiagnosed report && agents.admits(report.region(), at)) {
-      known.merge(
+      diagnoses.merge(
           report.region(),
           List.of(new ReceivedDiagnosis(report, at)),
           (old, added) ->
@@ -66,14 +66,14 @@ public final class SiteDiagnosisStore {
                       added.stream(),
                       old.stream()
                           .filter(other -> !other.report().agentId().equals(report.agentId())))
-                  .limit(MOST_AGENTS)
+                  .limit(MAX_AGENTS)
                   .toList());
       unsaved.add(report.region());
     }
   }
 
-  void forget(RegionId region) {
-    known.remove(region);
+  void remove(RegionId region) {
+    diagnoses.remove(region);
     unsaved.add(region);
   }
 
@@ -86,10 +86,10 @@ public final class SiteDiagnosisStore {
    * Sends each pending request for a diagnosis to its site. No retry is needed, because Kafka keeps
    * the request for an offline site.
    */
-  public void sendRequests(BiConsumer<RegionId, ViewMessage> sites) {
+  public void sendRequests(BiConsumer<RegionId, ViewMessage> sender) {
     for (RegionId region : List.copyOf(unsent)) {
       unsent.remove(region);
-      sites.accept(
+      sender.accept(
           region,
           new ViewMessage.DiagnosisWanted(
               requests.getOrDefault(region, Instant.EPOCH).toEpochMilli()));
@@ -98,41 +98,46 @@ public final class SiteDiagnosisStore {
 
   /** Returns the region's stored diagnostic results and logs, without contacting the site. */
   public RegionLogsJson of(RegionId region, Instant now) {
-    Instant asked = requests.getOrDefault(region, Instant.EPOCH);
+    Instant requestedAt = requests.getOrDefault(region, Instant.EPOCH);
     List<AgentLogJson> results =
-        known.getOrDefault(region, List.of()).stream().map(one -> json(one, asked, now)).toList();
-    long answers = results.stream().filter(AgentLogJson::answered).count();
+        diagnoses.getOrDefault(region, List.of()).stream()
+            .map(diagnosis -> json(diagnosis, requestedAt, now))
+            .toList();
+    long answerCount = results.stream().filter(AgentLogJson::answered).count();
     boolean isWaiting =
-        asked.plus(ANSWER_TIME).isAfter(now)
-            && answers < Math.min(MOST_AGENTS, agents.aliveIn(region, now).size());
+        requestedAt.plus(RESPONSE_TIMEOUT).isAfter(now)
+            && answerCount < Math.min(MAX_AGENTS, agents.aliveIn(region, now).size());
     return new RegionLogsJson(region, isWaiting, results);
   }
 
   /** Returns the time zone in the region's newest diagnosis, also while the site is offline. */
   public Optional<String> zone(RegionId region) {
-    return known.getOrDefault(region, List.of()).stream()
+    return diagnoses.getOrDefault(region, List.of()).stream()
         .findFirst()
         .flatMap(newest -> newest.report().zone());
   }
 
-  private AgentLogJson json(ReceivedDiagnosis received, Instant asked, Instant now) {
+  private AgentLogJson json(ReceivedDiagnosis received, Instant requestedAt, Instant now) {
     SiteDiagnosed report = received.report();
     return new AgentLogJson(
         report.agentId(),
         agents.isAlive(new QualifiedAgentId(report.region(), report.agentId()), now),
-        report.request() != 0 && report.request() == asked.toEpochMilli(),
+        report.request() != 0 && report.request() == requestedAt.toEpochMilli(),
         received.at(),
         report.checks().stream()
             .map(check -> CheckJson.of(check, UntrustedText::inQuotes))
             .toList(),
-        report.absences().stream().map(away -> json(away, report.region())).toList(),
+        report.absences().stream().map(offline -> json(offline, report.region())).toList(),
         report.log().stream().map(UntrustedText::inQuotes).toList());
   }
 
-  private static AbsenceJson json(OfflinePeriod away, RegionId region) {
-    String detail = away.detail().map(text -> "; " + text.by(region)).orElse("");
+  private static AbsenceJson json(OfflinePeriod offline, RegionId region) {
+    String detail = offline.detail().map(text -> "; " + text.attributedTo(region)).orElse("");
     return new AbsenceJson(
-        OpenEnum.of(away.cause()), away.from(), away.until(), away.cause().words() + detail);
+        OpenEnum.of(offline.cause()),
+        offline.from(),
+        offline.until(),
+        offline.cause().description() + detail);
   }
 
   /**
@@ -146,12 +151,12 @@ public final class SiteDiagnosisStore {
       StateFile.shared(file, RegionDiagnoses.class)
           .readOrEmpty()
           .filter(saved -> !agents.isRemoved(saved.region()))
-          .ifPresent(saved -> known.put(saved.region(), saved.agents()));
+          .ifPresent(saved -> diagnoses.put(saved.region(), saved.agents()));
     }
-    Worker saving = scheduler.worker("diagnoses");
-    saving.repeat(SAVE_EVERY, SAVE_EVERY, () -> save(directory));
+    Worker saveWorker = scheduler.worker("diagnoses");
+    saveWorker.repeat(SAVE_INTERVAL, SAVE_INTERVAL, () -> save(directory));
     return () -> {
-      saving.close();
+      saveWorker.close();
       save(directory);
     };
   }
@@ -164,7 +169,7 @@ public final class SiteDiagnosisStore {
     for (RegionId region : List.copyOf(unsaved)) {
       unsaved.remove(region);
       Path file = directory.resolve(region + ".json");
-      List<ReceivedDiagnosis> results = known.get(region);
+      List<ReceivedDiagnosis> results = diagnoses.get(region);
       try {
         if (results == null) {
           Files.deleteIfExists(file);

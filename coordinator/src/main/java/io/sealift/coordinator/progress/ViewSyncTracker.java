@@ -39,16 +39,16 @@ public final class ViewSyncTracker {
   /**
    * How long a request waits for sites to confirm a view: enough for a round trip on a slow link.
    */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(3);
 
   /** The limit of agents listed for a site, because a host tries them one after another. */
-  private static final int LISTED_AGENTS = 8;
+  private static final int MAX_LISTED_AGENTS = 8;
 
   /**
    * An agent counts as permanently gone if its last report is this much older than the newest
    * report from its region.
    */
-  private static final Duration GONE = Duration.ofDays(1);
+  private static final Duration GONE_AFTER = Duration.ofDays(1);
 
   /**
    * A site that may serve an older view.
@@ -59,19 +59,21 @@ public final class ViewSyncTracker {
   public record SiteLag(String reason, Instant since) {}
 
   /** The view that a site should serve, or else the reason why it keeps its last view. */
-  private record DesiredView(Optional<String> viewId, Optional<String> whyKept, Instant since) {}
+  private record DesiredView(
+      Optional<String> viewId, Optional<String> pauseReason, Instant since) {}
 
   private record Report(ViewApplied view, Instant at, List<Integer> unsentPages) {}
 
-  private record SyncWaiter(long number, Set<RegionId> regions, CompletableFuture<Void> answer) {}
+  private record SyncWaiter(
+      long number, Set<RegionId> regions, CompletableFuture<Void> completion) {}
 
   private final LiveAgents agents;
-  private final Map<RegionId, DesiredView> wanted = new HashMap<>();
+  private final Map<RegionId, DesiredView> desiredViews = new HashMap<>();
   // Each region's reports, the oldest first.
   private final Map<RegionId, Map<AgentId, Report>> reports = new HashMap<>();
-  private final Queue<SyncWaiter> open = new ConcurrentLinkedQueue<>();
-  private long questions;
-  private boolean isFollowed;
+  private final Queue<SyncWaiter> waiters = new ConcurrentLinkedQueue<>();
+  private long waiterCount;
+  private boolean isWaitingEnabled;
   private Optional<Instant> computedAt = Optional.empty();
 
   ViewSyncTracker(LiveAgents agents) {
@@ -81,12 +83,13 @@ public final class ViewSyncTracker {
   /** Records which view an agent reports to have applied. Ignores other messages. */
   public synchronized void onAgentMessage(AgentMessage message, Instant at) {
     if (message instanceof ViewApplied report) {
-      Map<AgentId, Report> known =
+      Map<AgentId, Report> agentReports =
           reports.computeIfAbsent(report.region(), region -> new LinkedHashMap<>());
-      known.remove(report.agentId());
-      known.put(report.agentId(), new Report(report, at, report.missingPages().orElse(List.of())));
-      if (known.size() > AgentRegistry.MOST_OF_REGION) {
-        known.remove(known.keySet().iterator().next());
+      agentReports.remove(report.agentId());
+      agentReports.put(
+          report.agentId(), new Report(report, at, report.missingPages().orElse(List.of())));
+      if (agentReports.size() > AgentRegistry.MAX_AGENTS_PER_REGION) {
+        agentReports.remove(agentReports.keySet().iterator().next());
       }
     }
   }
@@ -96,9 +99,9 @@ public final class ViewSyncTracker {
    * 0.1.0 do not.
    */
   public synchronized boolean reportsMissingPages(RegionId region, Instant now) {
-    Map<AgentId, Report> known = reports.getOrDefault(region, Map.of());
+    Map<AgentId, Report> agentReports = reports.getOrDefault(region, Map.of());
     return agents.aliveIn(region, now).stream()
-        .map(agent -> known.get(agent.agentId()))
+        .map(agent -> agentReports.get(agent.agentId()))
         .allMatch(report -> report != null && report.view().missingPages().isPresent());
   }
 
@@ -106,10 +109,10 @@ public final class ViewSyncTracker {
    * Returns the numbers of the pages that the region's agents lack. Each report counts only once.
    */
   public synchronized List<Integer> takeMissingPages(RegionId region) {
-    Map<AgentId, Report> known = reports.getOrDefault(region, new HashMap<>());
+    Map<AgentId, Report> agentReports = reports.getOrDefault(region, new HashMap<>());
     List<Integer> pages =
-        known.values().stream().flatMap(report -> report.unsentPages().stream()).toList();
-    known.replaceAll((agent, report) -> new Report(report.view(), report.at(), List.of()));
+        agentReports.values().stream().flatMap(report -> report.unsentPages().stream()).toList();
+    agentReports.replaceAll((agent, report) -> new Report(report.view(), report.at(), List.of()));
     return pages;
   }
 
@@ -122,7 +125,7 @@ public final class ViewSyncTracker {
   }
 
   public synchronized void setDesiredView(RegionId region, String viewId, Instant now) {
-    want(region, Optional.of(viewId), Optional.empty(), now);
+    putDesiredView(region, Optional.of(viewId), Optional.empty(), now);
   }
 
   /**
@@ -130,13 +133,13 @@ public final class ViewSyncTracker {
    * is empty if the site has never had an agent.
    */
   public synchronized void keepLastView(RegionId region, Optional<String> reason, Instant now) {
-    want(region, Optional.empty(), reason, now);
+    putDesiredView(region, Optional.empty(), reason, now);
   }
 
-  private void want(
-      RegionId region, Optional<String> viewId, Optional<String> whyKept, Instant now) {
-    Instant since = behindWanted(region, now).map(SiteLag::since).orElse(now);
-    wanted.put(region, new DesiredView(viewId, whyKept, since));
+  private void putDesiredView(
+      RegionId region, Optional<String> viewId, Optional<String> pauseReason, Instant now) {
+    Instant since = lagBehindDesiredView(region, now).map(SiteLag::since).orElse(now);
+    desiredViews.put(region, new DesiredView(viewId, pauseReason, since));
   }
 
   /**
@@ -145,26 +148,26 @@ public final class ViewSyncTracker {
   public synchronized Optional<SiteLag> behind(RegionId region, Instant now) {
     // Also report a lag if this coordinator is late in computing the views, because the site may
     // then lack recent changes although it has the last computed view.
-    return behindWanted(region, now)
+    return lagBehindDesiredView(region, now)
         .or(
             () ->
                 computedAt
-                    .filter(at -> !at.plus(PATIENCE).isAfter(now))
+                    .filter(at -> !at.plus(CONFIRMATION_TIMEOUT).isAfter(now))
                     .map(at -> new SiteLag("the coordinator is still computing its view", at)));
   }
 
-  private Optional<SiteLag> behindWanted(RegionId region, Instant now) {
-    @Nullable DesiredView view = wanted.get(region);
+  private Optional<SiteLag> lagBehindDesiredView(RegionId region, Instant now) {
+    @Nullable DesiredView view = desiredViews.get(region);
     if (view == null) {
       return Optional.empty();
     }
-    return view.whyKept()
-        .or(() -> view.viewId().flatMap(id -> whyLacking(region, id, now)))
+    return view.pauseReason()
+        .or(() -> view.viewId().flatMap(id -> lagReason(region, id, now)))
         .map(text -> new SiteLag(text, view.since()));
   }
 
-  private Optional<String> whyLacking(RegionId region, String viewId, Instant now) {
-    List<ViewApplied> serving = serving(region, now);
+  private Optional<String> lagReason(RegionId region, String viewId, Instant now) {
+    List<ViewApplied> serving = servingAgents(region, now);
     Optional<ViewApplied> lacking =
         serving.stream().filter(agent -> !agent.viewId().equals(Optional.of(viewId))).findFirst();
     if (!agents.isAlive(region, now)) {
@@ -175,7 +178,7 @@ public final class ViewSyncTracker {
           .needsUpgrade(region, now)
           .or(() -> Optional.of("it has no contact with the head office"));
     }
-    if (!isAwaited(region, now) && lacking.filter(agent -> runs(agent, now)).isPresent()) {
+    if (!isAwaited(region, now) && lacking.filter(agent -> isRunning(agent, now)).isPresent()) {
       return Optional.of(
           "it cannot save the changes: they hold, unless it restarts without its link");
     }
@@ -190,21 +193,21 @@ public final class ViewSyncTracker {
   /**
    * Returns the agents that hosts may use, running agents first. Agents that have lost contact with
    * the head office are included, because they may still serve hosts. Such an agent is dropped once
-   * it has been silent for {@link #GONE}, or another agent has taken its address. An agent that has
-   * unregistered is dropped as soon as another one runs, because the region's agents share the
-   * saved view with which it would start again.
+   * it has been silent for {@link #GONE_AFTER}, or another agent has taken its address. An agent
+   * that has unregistered is dropped as soon as another one runs, because the region's agents share
+   * the saved view with which it would start again.
    */
-  private List<ViewApplied> serving(RegionId region, Instant now) {
+  private List<ViewApplied> servingAgents(RegionId region, Instant now) {
     List<Report> newestFirst = new ArrayList<>(reports.getOrDefault(region, Map.of()).values());
     Collections.reverse(newestFirst);
-    Set<Endpoint> taken = new HashSet<>();
+    Set<Endpoint> usedEndpoints = new HashSet<>();
     return newestFirst.stream()
         .filter(report -> agents.admits(region, report.at()))
-        .filter(report -> report.at().plus(GONE).isAfter(newestFirst.get(0).at()))
+        .filter(report -> report.at().plus(GONE_AFTER).isAfter(newestFirst.get(0).at()))
         .map(Report::view)
         .filter(agent -> isRegistered(agent) || !agents.isAlive(region, now))
-        .filter(agent -> taken.add(agent.controlEndpoint()) || runs(agent, now))
-        .sorted(Comparator.comparing(agent -> !runs(agent, now)))
+        .filter(agent -> usedEndpoints.add(agent.controlEndpoint()) || isRunning(agent, now))
+        .sorted(Comparator.comparing(agent -> !isRunning(agent, now)))
         .toList();
   }
 
@@ -219,18 +222,18 @@ public final class ViewSyncTracker {
     return agents.find(new QualifiedAgentId(agent.region(), agent.agentId())).isPresent();
   }
 
-  private boolean runs(ViewApplied agent, Instant now) {
+  private boolean isRunning(ViewApplied agent, Instant now) {
     return agents.isAlive(new QualifiedAgentId(agent.region(), agent.agentId()), now);
   }
 
   /** Whether a running agent of the region has not yet confirmed the view that it should serve. */
   public synchronized boolean isAwaited(RegionId region, Instant now) {
-    @Nullable DesiredView view = wanted.get(region);
-    Map<AgentId, Report> known = reports.getOrDefault(region, Map.of());
+    @Nullable DesiredView view = desiredViews.get(region);
+    Map<AgentId, Report> agentReports = reports.getOrDefault(region, Map.of());
     return view != null
-        && view.whyKept().isEmpty()
+        && view.pauseReason().isEmpty()
         && agents.aliveIn(region, now).stream()
-            .map(agent -> known.get(agent.agentId()))
+            .map(agent -> agentReports.get(agent.agentId()))
             .anyMatch(
                 report ->
                     report == null
@@ -253,16 +256,17 @@ public final class ViewSyncTracker {
   private synchronized boolean isWorthWaiting(RegionId region, Instant now) {
     return isAwaited(region, now)
         && behind(region, now)
-            .filter(site -> site.since().plus(Backoff.VIEW.after(2)).isAfter(now))
+            .filter(site -> site.since().plus(Backoff.VIEW.delayAfter(2)).isAfter(now))
             .isPresent();
   }
 
   public synchronized SiteJson site(RegionId region, Instant now) {
-    boolean isComputing = behindWanted(region, now).isEmpty() && behind(region, now).isPresent();
+    boolean isComputing =
+        lagBehindDesiredView(region, now).isEmpty() && behind(region, now).isPresent();
     return new SiteJson(
         region,
-        serving(region, now).stream()
-            .limit(LISTED_AGENTS)
+        servingAgents(region, now).stream()
+            .limit(MAX_LISTED_AGENTS)
             .map(
                 report ->
                     new SiteAgentJson(
@@ -280,13 +284,14 @@ public final class ViewSyncTracker {
    * Completes when the running agents of these regions have applied all changes so far, and at the
    * latest after 3 seconds.
    */
-  public synchronized CompletionStage<Void> whenApplied(Set<RegionId> regions, Scheduler timers) {
-    if (!isFollowed) {
+  public synchronized CompletionStage<Void> whenApplied(
+      Set<RegionId> regions, Scheduler scheduler) {
+    if (!isWaitingEnabled) {
       return CompletableFuture.completedFuture(null);
     }
-    CompletableFuture<Void> answer = new CompletableFuture<>();
-    open.add(new SyncWaiter(++questions, regions, answer));
-    return timers.orTimeout(answer, PATIENCE).exceptionally(timeout -> null);
+    CompletableFuture<Void> completion = new CompletableFuture<>();
+    waiters.add(new SyncWaiter(++waiterCount, regions, completion));
+    return scheduler.orTimeout(completion, CONFIRMATION_TIMEOUT).exceptionally(timeout -> null);
   }
 
   /**
@@ -294,7 +299,7 @@ public final class ViewSyncTracker {
    * then, {@link #whenApplied} does not wait.
    */
   public synchronized void enableWaiting() {
-    isFollowed = true;
+    isWaitingEnabled = true;
   }
 
   /**
@@ -302,27 +307,27 @@ public final class ViewSyncTracker {
    * views, and then pass it to {@link #completeWaiters}.
    */
   public synchronized long waiterSequence() {
-    return questions;
+    return waiterCount;
   }
 
   /**
    * Records that the views were just computed, and completes the futures of {@link #whenApplied}
    * that have no more sites to wait for.
    *
-   * @param asked the {@link #waiterSequence} from before the computation; later waiters keep
+   * @param sequence the {@link #waiterSequence} from before the computation; later waiters keep
    *     waiting
    */
-  public void completeWaiters(long asked, Instant now) {
+  public void completeWaiters(long sequence, Instant now) {
     synchronized (this) {
       computedAt = Optional.of(now);
     }
-    for (SyncWaiter question : open) {
-      if (question.number() <= asked
-          && question.regions().stream().noneMatch(region -> isWorthWaiting(region, now))) {
-        question.answer().complete(null);
+    for (SyncWaiter waiter : waiters) {
+      if (waiter.number() <= sequence
+          && waiter.regions().stream().noneMatch(region -> isWorthWaiting(region, now))) {
+        waiter.completion().complete(null);
       }
     }
-    open.removeIf(question -> question.answer().isDone());
+    waiters.removeIf(waiter -> waiter.completion().isDone());
   }
 
   /**

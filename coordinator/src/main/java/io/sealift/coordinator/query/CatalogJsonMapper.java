@@ -38,12 +38,12 @@ import java.util.stream.Stream;
 public final class CatalogJsonMapper {
   private CatalogJsonMapper() {}
 
-  public static KeyJson key(ClusterState state, RegionKey known) {
-    KeyDescription key = known.description();
+  public static KeyJson key(ClusterState state, RegionKey regionKey) {
+    KeyDescription key = regionKey.description();
     // A region's two built-in keys, the service key and the default key, can be told apart only by
     // their description, which holds the text of their KeyReference.
     KeyReference reference =
-        !known.isOfRegion()
+        !regionKey.isRegionOwned()
             ? KeyReference.of(key.keyId())
             : key.description().equals(KeyReference.SERVICE.value())
                 ? KeyReference.SERVICE
@@ -56,7 +56,9 @@ public final class CatalogJsonMapper {
         key.region(),
         OpenEnum.of(key.state()),
         key.version(),
-        known.missingVersions().isEmpty() ? Optional.empty() : Optional.of(known.missingVersions()),
+        regionKey.missingVersions().isEmpty()
+            ? Optional.empty()
+            : Optional.of(regionKey.missingVersions()),
         aliases,
         key.description(),
         key.createdAt(),
@@ -67,7 +69,7 @@ public final class CatalogJsonMapper {
   }
 
   static SnapshotJson snapshot(ClusterState state, Snapshot snapshot, long storedBytes) {
-    SnapshotAttributes profile = SnapshotAttributes.of(state, snapshot.snapshotId());
+    SnapshotAttributes attributes = SnapshotAttributes.of(state, snapshot.snapshotId());
     boolean encrypted = !snapshot.keyReference().equals(KeyReference.DEFAULT);
     return new SnapshotJson(
         snapshot.snapshotId(),
@@ -82,8 +84,8 @@ public final class CatalogJsonMapper {
         encrypted ? Optional.of(OpenEnum.of(snapshot.keyReference())) : Optional.empty(),
         snapshot.source().map(source -> source.region()),
         snapshot.source().map(source -> source.snapshotId()),
-        profile.description(),
-        profile.retentionDays(),
+        attributes.description(),
+        attributes.retentionDays(),
         List.copyOf(state.images().usingSnapshot(snapshot.snapshotId())),
         snapshot.jobId(),
         snapshot.createdAt());
@@ -141,7 +143,7 @@ public final class CatalogJsonMapper {
             : imageId.flatMap(state::image).map(image -> image.version().toString()),
         keyId,
         imageId,
-        state.work().tasksOf(new TargetId(operation.operationId(), operation.region())).stream()
+        state.openWork().tasksOf(new TargetId(operation.operationId(), operation.region())).stream()
             .flatMap(task -> task.outage().stream())
             .map(AgentTask.Outage::reason)
             .findFirst(),
@@ -154,12 +156,12 @@ public final class CatalogJsonMapper {
    * Returns the shares of an image name, of its versions and of its images. The list is empty
    * unless the viewer owns the name.
    */
-  static List<ShareJson> shares(ImageVersions named) {
-    if (!named.viewer().equals(named.id().account())) {
+  static List<ShareJson> shares(ImageVersions versions) {
+    if (!versions.viewer().equals(versions.id().account())) {
       return List.of();
     }
     return Stream.concat(
-            Share.under(named.state(), Share.Subject.of(named.id())).stream()
+            Share.under(versions.state(), Share.Subject.of(versions.id())).stream()
                 .map(
                     share ->
                         new ShareJson(
@@ -168,16 +170,16 @@ public final class CatalogJsonMapper {
                             Optional.empty(),
                             Optional.empty(),
                             share.since())),
-            named
+            versions
                 .newestFirst()
-                .takeWhile(any -> named.state().shares().hasSingleImages())
-                .flatMap(version -> named.images(version.id()))
-                .flatMap(image -> ofImage(named.state(), image)))
+                .takeWhile(any -> versions.state().shares().hasSingleImages())
+                .flatMap(version -> versions.images(version.id()))
+                .flatMap(image -> sharesOfImage(versions.state(), image)))
         .toList();
   }
 
-  private static Stream<ShareJson> ofImage(ClusterState state, Image image) {
-    return state.shares().naming(Share.Subject.of(image.imageId())).stream()
+  private static Stream<ShareJson> sharesOfImage(ClusterState state, Image image) {
+    return state.shares().withSubject(Share.Subject.of(image.imageId())).stream()
         .map(
             share ->
                 new ShareJson(
@@ -195,16 +197,17 @@ public final class CatalogJsonMapper {
    */
   static Optional<List<SignatureJson>> signatures(
       Stream<PublisherSignature> signatures, Optional<ReplicationRule> rule) {
-    List<SignatureJson> described =
+    List<SignatureJson> converted =
         signatures
             .map(
-                each ->
+                signature ->
                     new SignatureJson(
-                        each.signer(),
-                        rule.flatMap(own -> own.signerOf(each)).flatMap(PublisherKey::name),
-                        each.text(),
-                        each.armored()))
+                        signature.signer(),
+                        rule.flatMap(replicationRule -> replicationRule.signerOf(signature))
+                            .flatMap(PublisherKey::name),
+                        signature.text(),
+                        signature.armored()))
             .toList();
-    return described.isEmpty() ? Optional.empty() : Optional.of(described);
+    return converted.isEmpty() ? Optional.empty() : Optional.of(converted);
   }
 }

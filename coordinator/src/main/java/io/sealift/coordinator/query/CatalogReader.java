@@ -58,13 +58,19 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         .read(
             reader,
             state -> {
-              List<Image> all = query.select(state, account);
-              return scope.map(limit -> limit.select(account, all)).orElse(all);
+              List<Image> selected = query.select(state, account);
+              return scope
+                  .map(accessScope -> accessScope.select(account, selected))
+                  .orElse(selected);
             },
             (state, listed) ->
                 state
                     .image(listed.imageId())
-                    .filter(image -> scope.map(limit -> limit.covers(account, image)).orElse(true))
+                    .filter(
+                        image ->
+                            scope
+                                .map(accessScope -> accessScope.covers(account, image))
+                                .orElse(true))
                     .flatMap(image -> image(state, account, image.imageId(), now)),
             image -> 1);
   }
@@ -102,7 +108,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   public List<KeyJson> keys(ClusterState state, AccountId account, Optional<RegionId> region) {
 
     return state.all(RegionKey.class, RegionKey.KIND).stream()
-        .filter(key -> key.isShownTo(account))
+        .filter(key -> key.isVisibleTo(account))
         .filter(key -> region.isEmpty() || region.get().equals(key.description().region()))
         .sorted(
             Comparator.comparing(
@@ -117,7 +123,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   public Optional<KeyJson> key(ClusterState state, AccountId account, KeyId id) {
     return state
         .key(id)
-        .filter(key -> key.isShownTo(account))
+        .filter(key -> key.isVisibleTo(account))
         .map(key -> CatalogJsonMapper.key(state, key));
   }
 
@@ -126,7 +132,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
     return state
         .operation(id)
         .filter(operation -> operation.account().equals(account))
-        .map(found -> json(state, found, now));
+        .map(operation -> json(state, operation, now));
   }
 
   /** Returns the running operations of one account or of all, the newest first. */
@@ -141,7 +147,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
             .flatMap(state.references()::operationsOf)
             .sorted(Comparator.comparing(Operation::createdAt).reversed())
             .toList(),
-        found -> json(state, found, now));
+        operation -> json(state, operation, now));
   }
 
   private OperationJson json(ClusterState state, Operation operation, Instant now) {
@@ -159,12 +165,12 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
 
   private ImageJson json(ClusterState state, AccountId viewer, Image image, Instant now) {
     boolean isOwn = image.account().equals(viewer);
-    ExtendedImageAttributes profile = ExtendedImageAttributes.of(state, image.imageId());
+    ExtendedImageAttributes imageAttributes = ExtendedImageAttributes.of(state, image.imageId());
     Version version = Version.of(state, image.version());
     List<AccountId> sharedWith =
         isOwn ? state.shares().of(image).stream().map(Share::account).toList() : List.of();
     Image.Attributes attributes = image.attributes();
-    ExtendedImageAttributes.Traits traits = profile.traits();
+    ExtendedImageAttributes.Traits traits = imageAttributes.traits();
     Optional<UnusableReason> unusable =
         UnusableReason.of(state, image).or(() -> withoutAgent(image, now));
     String name = image.version().nameId().name();
@@ -209,10 +215,10 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         CatalogJsonMapper.signatures(
             version.signatures().stream()
                 .filter(
-                    each ->
+                    signature ->
                         image
                             .build(state)
-                            .filter(build -> each.isOf(version.id().statement(build)))
+                            .filter(build -> signature.matches(version.id().statement(build)))
                             .isPresent()),
             isOwn ? ImageNameRecord.of(state, version.id().nameId()).rule() : Optional.empty()));
   }

@@ -21,10 +21,10 @@ public final class ClusterStateReplica implements StateReader {
   private final ClusterState state = new ClusterState();
 
   private volatile boolean isOutdated;
-  private volatile Optional<String> incomplete = Optional.empty();
+  private volatile Optional<String> incompleteReason = Optional.empty();
 
-  public void incomplete(Optional<String> why) {
-    incomplete = why;
+  public void incomplete(Optional<String> reason) {
+    incompleteReason = reason;
   }
 
   /**
@@ -33,20 +33,22 @@ public final class ClusterStateReplica implements StateReader {
    * look deleted.
    */
   public Optional<String> incomplete() {
-    return incomplete;
+    return incompleteReason;
   }
 
   /**
    * Sets whether this copy of the state is outdated. After a long disconnection it may still
    * contain deleted entities, until the journal has been read again.
    */
-  public void outdated(boolean is) {
-    isOutdated = is;
+  public void outdated(boolean outdated) {
+    isOutdated = outdated;
   }
 
   /** Returns why this replica must not serve requests now, or empty if it may. */
   public Optional<String> outdated() {
-    return isOutdated ? Optional.of("was away for long, and reads the journal again") : incomplete;
+    return isOutdated
+        ? Optional.of("was away for long, and reads the journal again")
+        : incompleteReason;
   }
 
   public void apply(String key, @Nullable Entity entity) {
@@ -54,10 +56,10 @@ public final class ClusterStateReplica implements StateReader {
   }
 
   @Override
-  public <T> T read(Function<ClusterState, T> question) {
+  public <T> T read(Function<ClusterState, T> query) {
     lock.lock();
     try {
-      return question.apply(state);
+      return query.apply(state);
     } finally {
       lock.unlock();
     }

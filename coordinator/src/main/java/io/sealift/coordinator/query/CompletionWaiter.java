@@ -21,19 +21,19 @@ import java.util.concurrent.Executor;
 public final class CompletionWaiter {
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
   private final Map<CopyJobId, CompletableFuture<Entity>> waiting = new ConcurrentHashMap<>();
-  private final ClusterStateReplica view;
+  private final ClusterStateReplica replica;
   private final Scheduler scheduler;
-  private final Executor answering;
+  private final Executor completionExecutor;
 
-  public CompletionWaiter(ClusterStateReplica view, Scheduler scheduler) {
+  public CompletionWaiter(ClusterStateReplica replica, Scheduler scheduler) {
     this.scheduler = scheduler;
-    this.answering = scheduler.threads("completions");
-    this.view = view;
+    this.completionExecutor = scheduler.threads("completions");
+    this.replica = replica;
   }
 
   /** Returns the operation when it has ended. Fails with a {@code TimeoutException} after 8 s. */
   public CompletionStage<Operation> ended(CopyJobId id) {
-    return end(id, Operation.KIND).thenApply(Operation.class::cast);
+    return awaitEnd(id, Operation.KIND).thenApply(Operation.class::cast);
   }
 
   /**
@@ -42,25 +42,24 @@ public final class CompletionWaiter {
    */
   public CompletionStage<Boolean> jobEnded(CopyJobId id, Duration timeout) {
     return scheduler
-        .orTimeout(end(id, CopyJob.KIND).copy(), timeout)
+        .orTimeout(awaitEnd(id, CopyJob.KIND).copy(), timeout)
         .handle((job, failure) -> job != null);
   }
 
-  private CompletableFuture<Entity> end(CopyJobId id, String kind) {
-    CompletableFuture<Entity> end =
-        waiting.computeIfAbsent(
-            id, unseen -> scheduler.orTimeout(new CompletableFuture<>(), TIMEOUT));
+  private CompletableFuture<Entity> awaitEnd(CopyJobId id, String kind) {
+    CompletableFuture<Entity> future =
+        waiting.computeIfAbsent(id, key -> scheduler.orTimeout(new CompletableFuture<>(), TIMEOUT));
     // Check the current state only after registering the future, so that a job which ends between
     // the two steps is not missed.
-    view.read(state -> state.find(kind + id)).ifPresent(this::seen);
-    return end.whenComplete((entity, problem) -> waiting.remove(id, end));
+    replica.read(state -> state.find(kind + id)).ifPresent(this::onEntity);
+    return future.whenComplete((entity, problem) -> waiting.remove(id, future));
   }
 
   /**
    * Completes the waiting future if the entity is a job or operation that has ended. Must be called
    * for each entity that is read from the journal.
    */
-  public void seen(Entity entity) {
+  public void onEntity(Entity entity) {
     if (entity instanceof Operation operation && operation.state() != OperationState.RUNNING) {
       complete(operation.operationId(), entity);
     } else if (entity instanceof CopyJob job && job.state() != JobState.RUNNING) {
@@ -69,9 +68,9 @@ public final class CompletionWaiter {
   }
 
   private void complete(CopyJobId id, Entity ended) {
-    CompletableFuture<Entity> end = waiting.get(id);
-    if (end != null) {
-      end.completeAsync(() -> ended, answering);
+    CompletableFuture<Entity> future = waiting.get(id);
+    if (future != null) {
+      future.completeAsync(() -> ended, completionExecutor);
     }
   }
 }

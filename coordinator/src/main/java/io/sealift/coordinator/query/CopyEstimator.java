@@ -23,34 +23,37 @@ import java.util.function.ToLongFunction;
  * incremental copies.
  */
 public final class CopyEstimator {
-  private static final int LAST = 20;
+  private static final int MAX_SAMPLES = 20;
 
   /** Only this many of the account's newest jobs in each state are searched. */
-  private static final int JOBS = 1_000;
+  private static final int MAX_SEARCHED_JOBS = 1_000;
 
-  private static final double MILLIS = 1_000;
-  private final List<TargetCopy> last;
-  private final List<TargetCopy> similar;
+  private static final double MILLIS_PER_SECOND = 1_000;
+  private final List<TargetCopy> recentCopies;
+  private final List<TargetCopy> similarCopies;
 
   /**
    * Creates an estimator from the account's finished copies to the target region.
    *
    * @param source the source region of the copy to estimate
    * @param region its target region
-   * @param named the name of the image to copy. Copies of other names are used only to estimate the
-   *     link's speed
-   * @param usesOlderVersion whether the region has an older version of the image to copy
+   * @param nameId the name of the image to copy. Copies of other names are used only to estimate
+   *     the link's speed
+   * @param usesBase whether the region has an older version of the image to copy
    */
   public CopyEstimator(
       ClusterState state,
       AccountId account,
       RegionId source,
       RegionId region,
-      Optional<ImageNameId> named,
-      boolean usesOlderVersion) {
-    List<TargetCopy> all =
+      Optional<ImageNameId> nameId,
+      boolean usesBase) {
+    List<TargetCopy> finishedCopies =
         Arrays.stream(JobState.values())
-            .flatMap(each -> state.jobs().newest(account, List.of(each)).stream().limit(JOBS))
+            .flatMap(
+                jobState ->
+                    state.jobs().newest(account, List.of(jobState)).stream()
+                        .limit(MAX_SEARCHED_JOBS))
             .filter(job -> job.targets().contains(region))
             .flatMap(job -> state.target(new TargetId(job.jobId(), region)).stream())
             .filter(target -> !target.imported() && target.bytesTotal() > 0)
@@ -60,14 +63,16 @@ public final class CopyEstimator {
                         && target.state().since().isAfter(target.createdAt()))
             .sorted(Comparator.comparing((TargetCopy target) -> target.state().since()).reversed())
             .toList();
-    List<TargetCopy> ofLink = all.stream().filter(target -> isFrom(state, target, source)).toList();
-    List<TargetCopy> telling = ofLink.isEmpty() ? all : ofLink;
-    last = telling.stream().limit(LAST).toList();
-    similar =
-        telling.stream()
-            .filter(target -> named.isPresent() && named.equals(nameIdOf(state, target)))
-            .filter(target -> usedOlderVersion(state, target) == usesOlderVersion)
-            .limit(LAST)
+    List<TargetCopy> sameSourceCopies =
+        finishedCopies.stream().filter(target -> isFrom(state, target, source)).toList();
+    List<TargetCopy> relevantCopies =
+        sameSourceCopies.isEmpty() ? finishedCopies : sameSourceCopies;
+    recentCopies = relevantCopies.stream().limit(MAX_SAMPLES).toList();
+    similarCopies =
+        relevantCopies.stream()
+            .filter(target -> nameId.isPresent() && nameId.equals(nameIdOf(state, target)))
+            .filter(target -> usedBase(state, target) == usesBase)
+            .limit(MAX_SAMPLES)
             .toList();
   }
 
@@ -79,7 +84,7 @@ public final class CopyEstimator {
     return target.image(state).map(image -> image.version().nameId());
   }
 
-  private static boolean usedOlderVersion(ClusterState state, TargetCopy target) {
+  private static boolean usedBase(ClusterState state, TargetCopy target) {
     return target.snapshots().stream()
         .flatMap(id -> state.snapshot(id).stream())
         .anyMatch(snapshot -> snapshot.base().isPresent());
@@ -90,9 +95,9 @@ public final class CopyEstimator {
    * to plain bytes in similar earlier copies. Empty if there are no such copies.
    */
   public Optional<Long> transferredFor(long bytes) {
-    double transferred = similar.stream().mapToDouble(CopyEstimator::transferred).sum();
-    double total = similar.stream().mapToDouble(TargetCopy::bytesTotal).sum();
-    return similar.isEmpty()
+    double transferred = similarCopies.stream().mapToDouble(CopyEstimator::transferred).sum();
+    double total = similarCopies.stream().mapToDouble(TargetCopy::bytesTotal).sum();
+    return similarCopies.isEmpty()
         ? Optional.empty()
         : Optional.of(Math.min(bytes, (long) Math.ceil(bytes * transferred / total)));
   }
@@ -104,18 +109,20 @@ public final class CopyEstimator {
    */
   public Optional<Long> secondsFor(long bytes) {
     // If there is no similar earlier copy, estimate from the link speed that other copies reached.
-    return similar.isEmpty()
+    return similarCopies.isEmpty()
         ? secondsToTransfer(bytes)
-        : seconds(bytes, fastest(similar, TargetCopy::bytesTotal));
+        : seconds(bytes, fastest(similarCopies, TargetCopy::bytesTotal));
   }
 
   /** Returns how many seconds the link needs for this many bytes. Empty if it carried none yet. */
   public Optional<Long> secondsToTransfer(long bytes) {
-    return seconds(bytes, fastest(last, CopyEstimator::transferred));
+    return seconds(bytes, fastest(recentCopies, CopyEstimator::transferred));
   }
 
   private static Optional<Long> seconds(long bytes, double rate) {
-    return rate == 0 ? Optional.empty() : Optional.of((long) Math.ceil(bytes / rate / MILLIS));
+    return rate == 0
+        ? Optional.empty()
+        : Optional.of((long) Math.ceil(bytes / rate / MILLIS_PER_SECOND));
   }
 
   private static long transferred(TargetCopy copy) {

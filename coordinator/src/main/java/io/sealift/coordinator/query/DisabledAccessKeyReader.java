@@ -30,9 +30,9 @@ public record DisabledAccessKeyReader(ClusterState state, AccessKeyRecords recor
     return state
         .account(account)
         .map(
-            found ->
+            owner ->
                 new DisabledAccessKeyReader(
-                    state, new AccessKeyRecords(state, found.accountId(), accessKeyId)));
+                    state, new AccessKeyRecords(state, owner.accountId(), accessKeyId)));
   }
 
   /** Returns the records that will no longer count. Call it before the key is disabled. */
@@ -49,13 +49,13 @@ public record DisabledAccessKeyReader(ClusterState state, AccessKeyRecords recor
   public DisabledAccessKey describe(Optional<UndoneRecords> undone) {
     return new DisabledAccessKey(
         records.accessKeyId(),
-        imported(),
+        importedVersions(),
         undone,
-        Optional.of(held()),
+        Optional.of(heldVersions()),
         Optional.of(finishedCopies()));
   }
 
-  private List<ImportedVersion> imported() {
+  private List<ImportedVersion> importedVersions() {
     Map<ImageNameId, Map<VersionId, VersionId>> duplicates = new HashMap<>();
     return records
         .versions()
@@ -64,17 +64,17 @@ public record DisabledAccessKeyReader(ClusterState state, AccessKeyRecords recor
         .map(
             id -> {
               ImageVersions versions = new ImageVersions(state, id.nameId());
-              VersionId first =
+              VersionId original =
                   duplicates.computeIfAbsent(id.nameId(), name -> versions.duplicates()).get(id);
               return new ImportedVersion(
                   id.toString(),
                   versions.createdAt(id),
-                  Optional.ofNullable(first).map(VersionId::toString));
+                  Optional.ofNullable(original).map(VersionId::toString));
             })
         .toList();
   }
 
-  private List<String> held() {
+  private List<String> heldVersions() {
     return records
         .holds()
         .flatMap(hold -> state.image(hold.imageId()).stream())

@@ -37,23 +37,27 @@ public final class HostVersionStatusResolver {
       return FollowerState.WITHDRAWN;
     }
     ImageVersions versions = new ImageVersions(state, host.nameId(), host.account());
-    Optional<Integer> has = host.report().version();
-    if (has.isPresent()
-        && versions.offeredIn(host.report().region()).map(Version::number).equals(has)) {
+    Optional<Integer> hostVersion = host.report().version();
+    if (hostVersion.isPresent()
+        && versions.offeredIn(host.report().region()).map(Version::number).equals(hostVersion)) {
       return FollowerState.CURRENT;
     }
     // WAITING means that the host's region has nothing newer to offer. Hence "<=": the region's
     // latest version can be older than the host's, and hosts do not downgrade to it.
-    boolean hasAllItCan =
-        has.flatMap(versions::find)
+    boolean hasNewestAvailable =
+        hostVersion
+                .flatMap(versions::find)
                 .filter(
                     version ->
                         versions.isOfferedIn(version, host.report().region())
                             || version.number() > takenBackUpTo(state, host))
                 .isPresent()
-            && versions.latestIn(host.report().region()).map(it -> it.version().number()).orElse(0)
-                <= has.get();
-    return hasAllItCan ? FollowerState.WAITING : FollowerState.BEHIND;
+            && versions
+                    .latestIn(host.report().region())
+                    .map(latest -> latest.version().number())
+                    .orElse(0)
+                <= hostVersion.get();
+    return hasNewestAvailable ? FollowerState.WAITING : FollowerState.BEHIND;
   }
 
   /**
@@ -68,7 +72,7 @@ public final class HostVersionStatusResolver {
                 ImageNameRecord.of(state, host.nameId()).hasWithdrawn(number)
                     || new ImageVersions(state, host.nameId())
                         .find(number)
-                        .filter(it -> it.has(Version.Status.WITHDRAWN))
+                        .filter(version -> version.has(Version.Status.WITHDRAWN))
                         .isPresent())
         .isPresent();
   }

@@ -38,10 +38,10 @@ public record ImageNameQuery(
     Optional<Boolean> allAccounts,
     @JsonUnwrapped PageRequest page) {
 
-  private static final int MOST = 100_000;
+  private static final int MAX_VERSIONS = 100_000;
 
   public ImageNameQuery {
-    if (versions.filter(count -> count < 1 || count > MOST).isPresent()) {
+    if (versions.filter(count -> count < 1 || count > MAX_VERSIONS).isPresent()) {
       throw new IllegalArgumentException("versions: must be 1 to 100000, not " + versions.get());
     }
     if (version.isPresent() && versions.isPresent()) {
@@ -65,25 +65,26 @@ public record ImageNameQuery(
     Stream<AccountId> others =
         state.all(Account.class, Account.KIND).stream()
             .map(Account::accountId)
-            .filter(each -> !each.equals(account));
+            .filter(accountId -> !accountId.equals(account));
     return Stream.concat(Stream.of(account).filter(any -> wantsOwn), others)
-        .flatMap(each -> state.names().of(each).stream())
+        .flatMap(accountId -> state.names().of(accountId).stream())
         .toList();
   }
 
   List<ImageNameId> select(
       ClusterState state, AccountId account, Optional<ImageNameScopeFilter> scope) {
-    List<ImageNameId> all = unfiltered(state, account);
+    List<ImageNameId> nameIds = unfiltered(state, account);
     if (name.isEmpty() && search.isEmpty() && scope.isEmpty()) {
-      return all;
+      return nameIds;
     }
-    return all.stream()
+    return nameIds.stream()
         .filter(id -> name.isEmpty() || name.get().equals(id.name()))
         .filter(id -> scope.isEmpty() || scope.get().shows(new ImageVersions(state, id, account)))
         .filter(
             id ->
                 search.isEmpty()
-                    || isFound(new ImageVersions(state, id, viewer(account, id)), search.get()))
+                    || matchesSearch(
+                        new ImageVersions(state, id, viewer(account, id)), search.get()))
         .toList();
   }
 
@@ -102,17 +103,17 @@ public record ImageNameQuery(
         .toList();
   }
 
-  private static boolean isFound(ImageVersions named, TextSearch search) {
-    return named
+  private static boolean matchesSearch(ImageVersions versions, TextSearch search) {
+    return versions
         .newestFirst()
         .anyMatch(
             version ->
-                version.label().filter(search::finds).isPresent()
-                    || named
+                version.label().filter(search::matches).isPresent()
+                    || versions
                         .images(version.id())
                         .anyMatch(
                             image ->
-                                ImageQuery.isFound(
-                                    named.state(), image.seenBy(named.viewer()), search)));
+                                ImageQuery.matchesSearch(
+                                    versions.state(), image.seenBy(versions.viewer()), search)));
   }
 }

@@ -49,7 +49,7 @@ import java.util.stream.Stream;
 public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy policy) {
 
   /** The result of evaluating a replication rule: the copies to start and the versions to keep. */
-  private record RuleEvaluation(ReplicationPlanner copies, RetainedVersions kept) {}
+  private record RuleEvaluation(ReplicationPlanner planner, RetainedVersions retained) {}
 
   public PageRequest.Slice<NameJson> names(
       StateReader reader,
@@ -57,76 +57,86 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
       Optional<AccessScope> scope,
       ImageNameQuery query,
       Instant now) {
-    Optional<ImageNameScopeFilter> scoped = scope.map(ImageNameScopeFilter::new);
+    Optional<ImageNameScopeFilter> scopeFilter = scope.map(ImageNameScopeFilter::new);
     return query
         .page()
         .read(
             reader,
-            state -> query.select(state, account, scoped),
+            state -> query.select(state, account, scopeFilter),
             (state, id) -> {
-              ImageVersions named = new ImageVersions(state, id, query.viewer(account, id));
+              ImageVersions versions = new ImageVersions(state, id, query.viewer(account, id));
               Optional<ReplicationRule> rule =
-                  id.account().equals(named.viewer()) ? named.rule() : Optional.empty();
-              NameJson described =
+                  id.account().equals(versions.viewer()) ? versions.rule() : Optional.empty();
+              NameJson nameJson =
                   query.version().isPresent()
                       ? describe(
-                          named,
+                          versions,
                           rule,
-                          ShownVersions.only(named, query.version().get()),
+                          ShownVersions.only(versions, query.version().get()),
                           List.of(),
                           now)
-                      : json(named, rule, query.versions().orElse(Integer.MAX_VALUE), now);
-              return Optional.of(described)
-                  .filter(whole -> whole.versionCount() > 0)
-                  .map(whole -> scoped.map(limit -> limit.part(whole)).orElse(whole));
+                      : json(versions, rule, query.versions().orElse(Integer.MAX_VALUE), now);
+              return Optional.of(nameJson)
+                  .filter(unfiltered -> unfiltered.versionCount() > 0)
+                  .map(
+                      unfiltered ->
+                          scopeFilter
+                              .map(filter -> filter.restrict(unfiltered))
+                              .orElse(unfiltered));
             },
             name ->
                 name.versionCount()
-                    + name.versions().stream().mapToInt(each -> each.regions().size()).sum());
+                    + name.versions().stream()
+                        .mapToInt(versionJson -> versionJson.regions().size())
+                        .sum());
   }
 
   /**
    * Describes an image name as if it had the given replication rule, as a dry run needs.
    *
-   * @param newest how many of the newest versions are shown, besides the candidate and the latest
-   *     of each region
+   * @param newestCount how many of the newest versions are shown, besides the candidate and the
+   *     latest of each region
    */
   public NameJson json(
-      ImageVersions named, Optional<ReplicationRule> rule, int newest, Instant now) {
-    return describe(named, rule, ShownVersions.newest(named, newest), hosts(named), now);
+      ImageVersions versions, Optional<ReplicationRule> rule, int newestCount, Instant now) {
+    return describe(
+        versions, rule, ShownVersions.newest(versions, newestCount), hosts(versions), now);
   }
 
   private NameJson describe(
-      ImageVersions named,
+      ImageVersions versions,
       Optional<ReplicationRule> rule,
-      Stream<Version> shown,
+      Stream<Version> shownVersions,
       List<HostReportApi.FollowerJson> hosts,
       Instant now) {
-    Optional<RuleEvaluation> ruled =
+    Optional<RuleEvaluation> evaluation =
         rule.map(
-            found ->
+            replicationRule ->
                 new RuleEvaluation(
-                    copies(named, found, policy, catalog.agents(), now),
-                    RetainedVersions.of(named, found)));
-    Optional<Version> latest = named.latest();
+                    planner(versions, replicationRule, policy, catalog.agents(), now),
+                    RetainedVersions.of(versions, replicationRule)));
+    Optional<Version> latest = versions.latest();
     return new NameJson(
-        named.id().name(),
-        named.id().account(),
+        versions.id().name(),
+        versions.id().account(),
         latest.map(Version::number),
-        (int) named.newestFirst().count(),
-        rule.map(found -> ReplicationRuleJsonMapper.json(named, found, policy)),
-        CatalogJsonMapper.shares(named),
-        shown
+        (int) versions.newestFirst().count(),
+        rule.map(
+            replicationRule -> ReplicationRuleJsonMapper.json(versions, replicationRule, policy)),
+        CatalogJsonMapper.shares(versions),
+        shownVersions
             .distinct()
             .sorted(Comparator.comparing(Version::number).reversed())
-            .map(version -> json(named, ruled, version, latest.equals(Optional.of(version)), now))
+            .map(
+                version ->
+                    json(versions, evaluation, version, latest.equals(Optional.of(version)), now))
             .toList(),
         hosts.isEmpty() ? Optional.empty() : Optional.of(hosts));
   }
 
-  private List<HostReportApi.FollowerJson> hosts(ImageVersions named) {
-    ClusterState state = named.state();
-    return FollowingHost.of(state, named.viewer(), named.id()).stream()
+  private List<HostReportApi.FollowerJson> hosts(ImageVersions versions) {
+    ClusterState state = versions.state();
+    return FollowingHost.of(state, versions.viewer(), versions.id()).stream()
         .map(
             host ->
                 new HostReportApi.FollowerJson(
@@ -142,14 +152,14 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
   }
 
   /** Creates a planner for a replication rule's copies, using the live state of agents. */
-  public static ReplicationPlanner copies(
-      ImageVersions named,
+  public static ReplicationPlanner planner(
+      ImageVersions versions,
       ReplicationRule rule,
       CatalogPolicy policy,
       LiveAgents agents,
       Instant now) {
     return new ReplicationPlanner(
-        named,
+        versions,
         rule,
         policy,
         region -> agents.isAlive(region, now),
@@ -158,85 +168,94 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
   }
 
   private VersionJson json(
-      ImageVersions named,
-      Optional<RuleEvaluation> ruled,
+      ImageVersions versions,
+      Optional<RuleEvaluation> evaluation,
       Version version,
       boolean isLatest,
       Instant now) {
     VersionId id = version.id();
-    List<Image> images = named.images(id).toList();
-    List<RegionId> wanting = ruled.map(rule -> rule.kept().regions(id)).orElse(List.of());
-    List<RegionId> awaited = ruled.map(rule -> rule.kept().awaited(id)).orElse(List.of());
+    List<Image> images = versions.images(id).toList();
+    List<RegionId> wantingRegions =
+        evaluation.map(evaluated -> evaluated.retained().regions(id)).orElse(List.of());
+    List<RegionId> awaited =
+        evaluation.map(evaluated -> evaluated.retained().awaitedRegions(id)).orElse(List.of());
     Instant expiredAt =
         version.expiredAt().values().stream()
             .max(Comparator.naturalOrder())
-            .map(at -> ClockReading.timeOfDay(named.state(), at))
+            .map(at -> ClockReading.timeOfDay(versions.state(), at))
             .orElse(now);
     Optional<Instant> deleteAt =
-        ruled
+        evaluation
             .filter(
-                rule ->
-                    rule.kept().isExpired(id)
-                        && !UnconfirmedImageName.isHeld(named.state(), named.id()))
-            .map(rule -> expiredAt.plusSeconds(rule.copies().rule().graceSeconds()));
-    Set<RegionId> regions = new TreeSet<>(wanting);
+                evaluated ->
+                    evaluated.retained().isExpired(id)
+                        && !UnconfirmedImageName.isHeld(versions.state(), versions.id()))
+            .map(evaluated -> expiredAt.plusSeconds(evaluated.planner().rule().graceSeconds()));
+    Set<RegionId> regions = new TreeSet<>(wantingRegions);
     images.forEach(image -> regions.add(image.region()));
-    List<VersionCopy> shown = new ArrayList<>();
+    List<VersionCopy> copies = new ArrayList<>();
     for (RegionId region : regions) {
-      Optional<Image> image = named.in(id, region);
+      Optional<Image> image = versions.in(id, region);
       Optional<Blocked> reason =
-          ruled.flatMap(
-              rule ->
-                  wanting.contains(region)
-                      ? waiting(rule.copies(), id, region, now)
+          evaluation.flatMap(
+              evaluated ->
+                  wantingRegions.contains(region)
+                      ? waitingReason(evaluated.planner(), id, region, now)
                       : image
-                          .filter(found -> !found.isBeingCreated())
-                          .flatMap(found -> retention(rule.kept(), found))
-                          .map(why -> new Blocked(why, false)));
-      shown.add(
+                          .filter(regionImage -> !regionImage.isBeingCreated())
+                          .flatMap(regionImage -> retentionNote(evaluated.retained(), regionImage))
+                          .map(text -> new Blocked(text, false)));
+      copies.add(
           image
-              .map(found -> copy(named, found, reason, now))
+              .map(regionImage -> copy(versions, regionImage, reason, now))
               .orElseGet(() -> missing(version, region, reason)));
     }
     return new VersionJson(
         version.number(),
-        named.digest(version.id()),
+        versions.digest(version.id()),
         version.label(),
-        named.viewer().equals(named.id().account()) ? version.importedFrom() : Optional.empty(),
+        versions.viewer().equals(versions.id().account())
+            ? version.importedFrom()
+            : Optional.empty(),
         OpenEnum.of(state(version, images)),
         isLatest,
-        version.pinned() && named.viewer().equals(named.id().account()),
-        named.createdAt(version.id()),
-        sizeBytes(named.state(), images),
+        version.pinned() && versions.viewer().equals(versions.id().account()),
+        versions.createdAt(version.id()),
+        sizeBytes(versions.state(), images),
         deleteAt,
-        named.seenLacking(id, awaited),
-        ruled.filter(rule -> !rule.copies().stuckRegions(id, awaited).isEmpty()).isPresent(),
-        named.rollbackObstacles(
+        versions.regionsSeemingToLack(id, awaited),
+        evaluation
+            .filter(evaluated -> !evaluated.planner().stuckRegions(id, awaited).isEmpty())
+            .isPresent(),
+        versions.rollbackObstacles(
             version.id(),
-            ruled
-                .map(rule -> AwaitedRegions.of(named.state(), rule.copies().rule()))
+            evaluation
+                .map(evaluated -> AwaitedRegions.of(versions.state(), evaluated.planner().rule()))
                 .orElse(List.of())),
-        shown,
+        copies,
         CatalogJsonMapper.signatures(
-            named.signatures(version), ruled.map(rule -> rule.copies().rule())),
-        ruled.flatMap(
-            rule -> ReplicationRuleJsonMapper.approval(named, rule.copies().rule(), version, now)));
+            versions.signatures(version), evaluation.map(evaluated -> evaluated.planner().rule())),
+        evaluation.flatMap(
+            evaluated ->
+                ReplicationRuleJsonMapper.approval(
+                    versions, evaluated.planner().rule(), version, now)));
   }
 
   /** Returns a note for users: why an old image is kept, or that only this copy has expired. */
-  private static Optional<String> retention(RetainedVersions kept, Image image) {
-    ImageVersions named = kept.named();
-    if (kept.in(image.region()).spared().contains(image.version())) {
+  private static Optional<String> retentionNote(RetainedVersions retained, Image image) {
+    ImageVersions versions = retained.versions();
+    if (retained.in(image.region()).spared().contains(image.version())) {
       return Optional.of("not deleted: a disabled access key imported the newer versions");
     }
-    if (!kept.isExpired(image) || UnconfirmedImageName.isHeld(named.state(), named.id())) {
+    if (!retained.isExpired(image)
+        || UnconfirmedImageName.isHeld(versions.state(), versions.id())) {
       return Optional.empty();
     }
-    return RetainedVersions.protection(named, image)
-        .map(why -> "not deleted: " + why)
+    return RetainedVersions.protectionReason(versions, image)
+        .map(text -> "not deleted: " + text)
         .or(
             () ->
-                kept.isExpired(image.version())
+                retained.isExpired(image.version())
                     ? Optional.empty()
                     : Optional.of("expired there, and is deleted after the grace period"));
   }
@@ -268,42 +287,42 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
   }
 
   /** Returns why the rule has not started a copy. */
-  private Optional<Blocked> waiting(
-      ReplicationPlanner copies, VersionId version, RegionId region, Instant now) {
-    ReplicationPlanner.ReplicaStatus step = copies.status(version, region);
-    Optional<Blocked> absence = copies.absence(version, region);
+  private Optional<Blocked> waitingReason(
+      ReplicationPlanner planner, VersionId version, RegionId region, Instant now) {
+    ReplicationPlanner.ReplicaStatus status = planner.status(version, region);
+    Optional<Blocked> absence = planner.absenceBlocker(version, region);
     if (absence.isPresent()
         && catalog.agents().contacts().of(region, now) == SiteContact.UNKNOWN
-        && RegionSettings.of(copies.named().state(), region).via().isEmpty()) {
+        && RegionSettings.of(planner.versions().state(), region).via().isEmpty()) {
       // The sites fell silent together, so this one may well be online.
       absence =
           Optional.of(new Blocked(WaitingReasons.noAgent(catalog.agents(), region, now), false));
     }
-    if (step instanceof Blocked blocked) {
+    if (status instanceof Blocked blocked) {
       return absence.isPresent()
               && !blocked.needsUser()
-              && copies.named().in(version, region).isEmpty()
+              && planner.versions().in(version, region).isEmpty()
           ? absence
           : Optional.of(blocked);
     }
-    if (absence.isPresent() && !(step instanceof ReplicationPlanner.Present)) {
+    if (absence.isPresent() && !(status instanceof ReplicationPlanner.Present)) {
       return absence;
     }
-    return step instanceof ReplicationPlanner.ReadyToStart
+    return status instanceof ReplicationPlanner.ReadyToStart
         ? Optional.of(
-            copies.hasAgent().test(region)
-                ? behindPaused(copies.named(), region)
+            planner.hasAgent().test(region)
+                ? blockedByPausedCopy(planner.versions(), region)
                     .orElse(new Blocked("waits for its turn", false))
                 : new Blocked("the region is not connected", false))
         : Optional.empty();
   }
 
   /** Returns "waits for a paused copy" if one blocks the region: rules copy one at a time. */
-  private static Optional<Blocked> behindPaused(ImageVersions named, RegionId region) {
-    return named
+  private static Optional<Blocked> blockedByPausedCopy(ImageVersions versions, RegionId region) {
+    return versions
         .newestFirst()
         .flatMap(version -> version.copyTo(region).stream())
-        .flatMap(copy -> named.state().target(new TargetId(copy.jobId(), region)).stream())
+        .flatMap(copy -> versions.state().target(new TargetId(copy.jobId(), region)).stream())
         .filter(target -> target.state() instanceof TargetState.Paused)
         .map(target -> new Blocked("waits for a paused copy", false, Optional.of(resume(target))))
         .findFirst();
@@ -314,15 +333,16 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
   }
 
   private VersionCopy copy(
-      ImageVersions named, Image image, Optional<Blocked> blocked, Instant now) {
-    Optional<String> ofRule = blocked.map(Blocked::reason);
-    ClusterState state = named.state();
-    ImageJson shown = catalog.image(state, named.viewer(), image.imageId(), now).orElseThrow();
-    Optional<TargetId> targetId = shown.jobId().map(job -> new TargetId(job, image.region()));
+      ImageVersions versions, Image image, Optional<Blocked> blocked, Instant now) {
+    Optional<String> ruleReason = blocked.map(Blocked::reason);
+    ClusterState state = versions.state();
+    ImageJson imageJson =
+        catalog.image(state, versions.viewer(), image.imageId(), now).orElseThrow();
+    Optional<TargetId> targetId = imageJson.jobId().map(job -> new TargetId(job, image.region()));
     Optional<String> reason =
         image.status() == ImageStatus.AVAILABLE
-            ? shown.statusReason().or(() -> ofRule)
-            : ofRule.or(shown::statusReason);
+            ? imageJson.statusReason().or(() -> ruleReason)
+            : ruleReason.or(imageJson::statusReason);
     if (reason.isEmpty() && !image.isFinished()) {
       reason = targetId.flatMap(id -> jobs.problem(state, id, now));
     }
@@ -333,26 +353,27 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
             .mapToLong(CommittedSnapshot::plainBytes)
             .sum();
     Optional<Long> total = image.isFinished() ? Optional.of(plainBytes) : Optional.empty();
-    long sent = disks.stream().mapToLong(Snapshot::transferredBytes).sum();
+    long transferredBytes = disks.stream().mapToLong(Snapshot::transferredBytes).sum();
     // A count of 0 can mean "unknown": an image that a rebuild found has no job and no count.
     boolean isKnown =
-        sent > 0
+        transferredBytes > 0
             || disks.stream().anyMatch(disk -> disk.base().isPresent())
             || state.job(image.jobId()).isPresent();
     Optional<TargetCopy> paused =
         targetId.flatMap(state::target).filter(copy -> copy.state() instanceof TargetState.Paused);
     return new VersionCopy(
         image.region(),
-        shown.status(),
+        imageJson.status(),
         Optional.of(image.imageId()),
-        shown.jobId(),
-        shown.progress(),
-        shown.keyName(),
+        imageJson.jobId(),
+        imageJson.progress(),
+        imageJson.keyName(),
         reason,
         paused.map(ImageNameReader::resume).or(() -> blocked.flatMap(Blocked::remedy)),
         paused.map(target -> true),
         total,
-        total.isPresent() && isKnown ? Optional.of(sent) : Optional.empty(),
-        total.map(any -> shown.disks().stream().mapToLong(ImageJson.ImageDisk::storedBytes).sum()));
+        total.isPresent() && isKnown ? Optional.of(transferredBytes) : Optional.empty(),
+        total.map(
+            any -> imageJson.disks().stream().mapToLong(ImageJson.ImageDisk::storedBytes).sum()));
   }
 }

@@ -23,13 +23,13 @@ public record ImageNameScopeFilter(AccessScope scope) {
    * visible as soon as its replication rule covers one of the key's regions, so that a new host can
    * wait for the first copy.
    */
-  public boolean shows(ImageVersions named) {
-    Stream<RegionId> present =
-        named.newestFirst().flatMap(version -> named.images(version.id())).map(Image::region);
-    return scope.covers(named.viewer(), named.id())
-        && (present.anyMatch(this::shows)
-            || (named.viewer().equals(named.id().account())
-                && named
+  public boolean shows(ImageVersions versions) {
+    Stream<RegionId> regionsWithImages =
+        versions.newestFirst().flatMap(version -> versions.images(version.id())).map(Image::region);
+    return scope.covers(versions.viewer(), versions.id())
+        && (regionsWithImages.anyMatch(this::shows)
+            || (versions.viewer().equals(versions.id().account())
+                && versions
                     .rule()
                     .filter(rule -> scope.regions().stream().anyMatch(rule::covers))
                     .isPresent()));
@@ -39,62 +39,63 @@ public record ImageNameScopeFilter(AccessScope scope) {
     return scope.allow() == KeyPermission.PUSH || scope.covers(region);
   }
 
-  NameJson part(NameJson whole) {
+  NameJson restrict(NameJson json) {
     List<VersionJson> versions =
-        whole.versions().stream()
-            .map(this::part)
+        json.versions().stream()
+            .map(this::restrict)
             .filter(version -> !version.regions().isEmpty())
             .toList();
     return new NameJson(
-        whole.name(),
-        whole.owner(),
-        whole.latest(),
-        whole.versionCount() - whole.versions().size() + versions.size(),
-        scope.allow() == KeyPermission.PUSH ? whole.rule() : Optional.empty(),
+        json.name(),
+        json.owner(),
+        json.latest(),
+        json.versionCount() - json.versions().size() + versions.size(),
+        scope.allow() == KeyPermission.PUSH ? json.rule() : Optional.empty(),
         List.of(),
         versions,
-        whole
-            .hosts()
-            .map(all -> all.stream().filter(host -> scope.covers(host.region())).toList())
+        json.hosts()
+            .map(allHosts -> allHosts.stream().filter(host -> scope.covers(host.region())).toList())
             .filter(hosts -> !hosts.isEmpty()));
   }
 
-  private VersionJson part(VersionJson whole) {
-    return whole
-        .withApproval(whole.approval().map(this::part))
-        .withWaitsFor(whole.waitsFor().stream().filter(this::shows).toList())
-        .withRollbackObstacles(whole.rollbackObstacles().stream().filter(this::shows).toList())
+  private VersionJson restrict(VersionJson json) {
+    return json.withApproval(json.approval().map(this::restrict))
+        .withWaitsFor(json.waitsFor().stream().filter(this::shows).toList())
+        .withRollbackObstacles(json.rollbackObstacles().stream().filter(this::shows).toList())
         .withRegions(
-            whole.regions().stream().filter(copy -> shows(copy.region())).map(this::part).toList());
+            json.regions().stream()
+                .filter(copy -> shows(copy.region()))
+                .map(this::restrict)
+                .toList());
   }
 
-  private VersionJson.Approval part(VersionJson.Approval whole) {
+  private VersionJson.Approval restrict(VersionJson.Approval json) {
     return new VersionJson.Approval(
-        whole.since(),
-        whole.pilots().stream().filter(this::shows).toList(),
-        whole.releaseAt(),
-        whole.obstacles().stream()
-            .filter(one -> one.region().map(scope::covers).orElse(true))
+        json.since(),
+        json.pilots().stream().filter(this::shows).toList(),
+        json.releaseAt(),
+        json.obstacles().stream()
+            .filter(obstacle -> obstacle.region().map(scope::covers).orElse(true))
             .toList());
   }
 
   // Hides the ids, key and remedy of a copy outside the scope. Uses the full constructor, so that a
   // new field breaks the build here instead of leaking to scoped access keys.
-  private VersionCopy part(VersionCopy whole) {
-    return scope.covers(whole.region())
-        ? whole
+  private VersionCopy restrict(VersionCopy json) {
+    return scope.covers(json.region())
+        ? json
         : new VersionCopy(
-            whole.region(),
-            whole.state(),
+            json.region(),
+            json.state(),
             Optional.empty(),
             Optional.empty(),
-            whole.progress(),
+            json.progress(),
             Optional.empty(),
-            whole.reason(),
+            json.reason(),
             Optional.empty(),
-            whole.paused(),
-            whole.bytesTotal(),
-            whole.bytesTransferred(),
-            whole.storedBytes());
+            json.paused(),
+            json.bytesTotal(),
+            json.bytesTransferred(),
+            json.storedBytes());
   }
 }

@@ -46,23 +46,23 @@ public record ImageQuery(
   List<Image> select(ClusterState state, AccountId account) {
     ImageIndex index = state.images();
     Set<Relation> relation = Set.of(owner.orElse(Relation.OWN));
-    List<List<Image>> regions =
+    List<List<Image>> imagesByRegion =
         region.map(Set::of).orElse(index.regions()).stream()
             .map(id -> index.seenBy(account, id, relation, EnumSet.allOf(ImageStatus.class)))
             .toList();
-    ImageOrder wanted = order.orElse(ImageOrder.NEWEST);
-    boolean wantsAll =
+    ImageOrder sortOrder = order.orElse(ImageOrder.NEWEST);
+    boolean isUnfiltered =
         Stream.of(name, resourceGroup, search, sourceImageId, keyId).allMatch(Optional::isEmpty);
-    return wantsAll && wanted == ImageOrder.NEWEST
-        ? new MergedList<>(regions, ImageIndex.NEWEST_FIRST)
-        : regions.stream()
+    return isUnfiltered && sortOrder == ImageOrder.NEWEST
+        ? new MergedList<>(imagesByRegion, ImageIndex.NEWEST_FIRST)
+        : imagesByRegion.stream()
             .flatMap(List::stream)
-            .filter(image -> wants(state, image))
-            .sorted(wanted.comparator())
+            .filter(image -> matches(state, image))
+            .sorted(sortOrder.comparator())
             .toList();
   }
 
-  private boolean wants(ClusterState state, Image image) {
+  private boolean matches(ClusterState state, Image image) {
     return (name.isEmpty()
             || name.get().equals(image.attributes().name())
             || name.get().equals(image.version().nameId().name()))
@@ -70,16 +70,16 @@ public record ImageQuery(
         && (sourceImageId.isEmpty()
             || sourceImageId.equals(image.source().map(Image.Source::imageId)))
         && (keyId.isEmpty() || (image.isEncrypted() && keyId.get().equals(image.keyReference())))
-        && (search.isEmpty() || isFound(state, image, search.get()));
+        && (search.isEmpty() || matchesSearch(state, image, search.get()));
   }
 
-  static boolean isFound(ClusterState state, Image image, TextSearch search) {
-    return search.finds(image.attributes().name())
-        || search.finds(image.version().nameId().name())
-        || (search.part().contains(":") && search.finds(image.version().toString()))
-        || search.finds(image.imageId().value())
-        || search.findsDigest(() -> image.digest(state).map(ImageDigest::value))
+  static boolean matchesSearch(ClusterState state, Image image, TextSearch search) {
+    return search.matches(image.attributes().name())
+        || search.matches(image.version().nameId().name())
+        || (search.part().contains(":") && search.matches(image.version().toString()))
+        || search.matches(image.imageId().value())
+        || search.matchesDigest(() -> image.digest(state).map(ImageDigest::value))
         || image.attributes().tags().entrySet().stream()
-            .anyMatch(tag -> search.finds(tag.getKey() + "=" + tag.getValue()));
+            .anyMatch(tag -> search.matches(tag.getKey() + "=" + tag.getValue()));
   }
 }

@@ -20,10 +20,10 @@ import java.util.function.BiFunction;
  */
 public final class IncrementalRuleScanner<T> {
   /** The approximate limit of versions that one call of {@link #next} checks. */
-  public static final int AT_ONCE = 1_000;
+  public static final int MAX_BATCH_VERSIONS = 1_000;
 
   private final Map<ImageNameId, T> results = new TreeMap<>();
-  private Optional<ImageNameId> last = Optional.empty();
+  private Optional<ImageNameId> lastChecked = Optional.empty();
 
   /**
    * Runs the check on the next batch of image names, and returns the most recent results for all
@@ -31,17 +31,17 @@ public final class IncrementalRuleScanner<T> {
    */
   public List<T> next(
       ClusterState state, BiFunction<ImageVersions, RetainedVersions, Optional<T>> check) {
-    NavigableSet<ImageNameId> all = state.names().withRules();
-    results.keySet().retainAll(all);
-    int versions = 0;
-    for (int i = 0; i < all.size() && versions < AT_ONCE; i++) {
-      ImageNameId id = last.map(all::higher).orElseGet(all::first);
-      last = Optional.of(id);
-      ImageVersions named = new ImageVersions(state, id);
-      versions += state.unsettled().cost(id);
-      RetainedVersions kept = RetainedVersions.withoutSettled(named);
+    NavigableSet<ImageNameId> nameIds = state.names().withRules();
+    results.keySet().retainAll(nameIds);
+    int versionCount = 0;
+    for (int i = 0; i < nameIds.size() && versionCount < MAX_BATCH_VERSIONS; i++) {
+      ImageNameId id = lastChecked.map(nameIds::higher).orElseGet(nameIds::first);
+      lastChecked = Optional.of(id);
+      ImageVersions imageVersions = new ImageVersions(state, id);
+      versionCount += state.unsettled().cost(id);
+      RetainedVersions retained = RetainedVersions.withoutSettled(imageVersions);
       check
-          .apply(named, kept)
+          .apply(imageVersions, retained)
           .ifPresentOrElse(result -> results.put(id, result), () -> results.remove(id));
     }
     return List.copyOf(results.values());

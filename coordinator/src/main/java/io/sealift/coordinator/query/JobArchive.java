@@ -18,5 +18,5 @@ public interface JobArchive {
   PageRequest.Slice<ArchivedJobOrOperation> jobs(AccountId account, PageRequest page);
 
   /** Tells the user which jobs of the account can no longer be found. Empty if all can. */
-  Optional<String> omission(AccountId account);
+  Optional<String> truncationNotice(AccountId account);
 }

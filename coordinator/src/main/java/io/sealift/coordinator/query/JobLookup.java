@@ -15,22 +15,26 @@ import java.util.Optional;
  * Finds the jobs of a user, in the current state or in the archive. Safe for use by many threads.
  */
 public record JobLookup(
-    ClusterStateReplica view, JobArchive archive, JobReader jobs, InstantSource clock) {
+    ClusterStateReplica replica, JobArchive archive, JobReader jobs, InstantSource clock) {
   public Optional<JobJson> job(AccountId account, CopyJobId id) {
     Instant now = clock.instant();
-    return view.read(state -> jobs.job(state, account, id, now))
-        .or(
-            () ->
-                archive.find(CopyJob.KIND, account, id).flatMap(work -> json(work, account, now)));
-  }
-
-  public Optional<TimelineJson> timeline(AccountId account, CopyJobId id) {
-    return view.read(state -> jobs.timeline(state, account, id))
+    return replica
+        .read(state -> jobs.job(state, account, id, now))
         .or(
             () ->
                 archive
                     .find(CopyJob.KIND, account, id)
-                    .flatMap(work -> jobs.timeline(work.asState(), account, id)));
+                    .flatMap(archived -> json(archived, account, now)));
+  }
+
+  public Optional<TimelineJson> timeline(AccountId account, CopyJobId id) {
+    return replica
+        .read(state -> jobs.timeline(state, account, id))
+        .or(
+            () ->
+                archive
+                    .find(CopyJob.KIND, account, id)
+                    .flatMap(archived -> jobs.timeline(archived.asState(), account, id)));
   }
 
   /**
@@ -41,18 +45,18 @@ public record JobLookup(
   public PageRequest.Slice<JobJson> jobs(AccountId account, JobQuery query) {
     Instant now = clock.instant();
     if (!query.wantsArchive()) {
-      return jobs.jobs(view, account, query, now);
+      return jobs.jobs(replica, account, query, now);
     }
-    PageRequest.Slice<ArchivedJobOrOperation> found = archive.jobs(account, query.page());
+    PageRequest.Slice<ArchivedJobOrOperation> slice = archive.jobs(account, query.page());
     return new PageRequest.Slice<>(
-        found.shown().stream().flatMap(work -> json(work, account, now).stream()).toList(),
-        found.total());
+        slice.items().stream().flatMap(archived -> json(archived, account, now).stream()).toList(),
+        slice.total());
   }
 
   /** Says which jobs are missing in the answer to this query, although a user may expect them. */
   public Optional<String> notice(AccountId account, JobQuery query) {
     return query.wantsArchive()
-        ? archive.omission(account)
+        ? archive.truncationNotice(account)
         : query
             .name()
             .map(
@@ -61,11 +65,11 @@ public record JobLookup(
                         + " day");
   }
 
-  private Optional<JobJson> json(ArchivedJobOrOperation work, AccountId account, Instant now) {
-    ClusterState state = work.asState();
+  private Optional<JobJson> json(ArchivedJobOrOperation archived, AccountId account, Instant now) {
+    ClusterState state = archived.asState();
     return state.all(CopyJob.class, CopyJob.KIND).stream()
         .findFirst()
         .flatMap(job -> jobs.job(state, account, job.jobId(), now))
-        .map(job -> job.withArchived(Optional.of(true)).withDigest(work.digest()));
+        .map(job -> job.withArchived(Optional.of(true)).withDigest(archived.digest()));
   }
 }

@@ -102,10 +102,10 @@ public record JobQuery(
     return owner(caller).map(id -> index.newest(id, states)).orElseGet(() -> index.newest(states));
   }
 
-  boolean wantsState(JobState found) {
+  boolean wantsState(JobState jobState) {
     return wantsPaused()
-        ? found == JobState.RUNNING
-        : state.isEmpty() || state.get().name().equals(found.name());
+        ? jobState == JobState.RUNNING
+        : state.isEmpty() || state.get().name().equals(jobState.name());
   }
 
   boolean wantsVersion(VersionId id) {
@@ -113,10 +113,10 @@ public record JobQuery(
         && version.orElse(id.number()) == id.number();
   }
 
-  boolean wants(CopyJob job) {
+  boolean matches(CopyJob job) {
     return (region.isEmpty()
             || region.equals(job.sourceRegion())
             || job.targets().contains(region.get()))
-        && (search.isEmpty() || search.get().finds(job.jobId().value()));
+        && (search.isEmpty() || search.get().matches(job.jobId().value()));
   }
 }

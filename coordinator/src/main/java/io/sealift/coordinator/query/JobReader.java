@@ -42,23 +42,23 @@ import org.jspecify.annotations.Nullable;
  * ClusterStateReplica#read}.
  */
 public final class JobReader {
-  private record CachedPositions(QueuePositions places, Instant at) {}
+  private record CachedPositions(QueuePositions positions, Instant at) {}
 
   private final ProgressAggregator progress;
   private final LiveAgents agents;
-  private final Duration queueAge;
-  private volatile @Nullable CachedPositions pictured;
+  private final Duration queueCacheTtl;
+  private volatile @Nullable CachedPositions cachedPositions;
 
   /**
    * Creates a reader with live progress.
    *
-   * @param queueAge how long queue positions are reused, because computing them visits every open
-   *     target
+   * @param queueCacheTtl how long queue positions are reused, because computing them visits every
+   *     open target
    */
-  public JobReader(ProgressAggregator progress, LiveAgents agents, Duration queueAge) {
+  public JobReader(ProgressAggregator progress, LiveAgents agents, Duration queueCacheTtl) {
     this.agents = agents;
     this.progress = progress;
-    this.queueAge = queueAge;
+    this.queueCacheTtl = queueCacheTtl;
   }
 
   /**
@@ -76,15 +76,15 @@ public final class JobReader {
               (state, job) -> entry(state, List.of(job), query, now),
               job -> 1);
     }
-    List<CopyJob> all = reader.read(state -> query.select(state.jobs(), account).snapshot());
-    List<CopyJob> found = all.stream().filter(query::wants).toList();
+    List<CopyJob> selected = reader.read(state -> query.select(state.jobs(), account).snapshot());
+    List<CopyJob> matching = selected.stream().filter(query::matches).toList();
     if (query.wantsPaused() || query.name().isPresent()) {
-      found = filter(reader, found, query);
+      matching = filter(reader, matching, query);
     }
     List<List<CopyJob>> entries =
         query.byVersion().orElse(false)
-            ? VersionJobs.group(found)
-            : found.stream().map(List::of).toList();
+            ? VersionJobs.group(matching)
+            : matching.stream().map(List::of).toList();
     return query
         .page()
         .read(
@@ -95,13 +95,13 @@ public final class JobReader {
   }
 
   private static List<CopyJob> filter(StateReader reader, List<CopyJob> jobs, JobQuery query) {
-    List<CopyJob> found = new ArrayList<>();
-    for (int from = 0; from < jobs.size(); from += PageRequest.MOST) {
-      List<CopyJob> part = jobs.subList(from, Math.min(jobs.size(), from + PageRequest.MOST));
-      found.addAll(
-          reader.read(state -> part.stream().filter(job -> matches(state, job, query)).toList()));
+    List<CopyJob> matching = new ArrayList<>();
+    for (int from = 0; from < jobs.size(); from += PageRequest.MAX_ITEMS) {
+      List<CopyJob> batch = jobs.subList(from, Math.min(jobs.size(), from + PageRequest.MAX_ITEMS));
+      matching.addAll(
+          reader.read(state -> batch.stream().filter(job -> matches(state, job, query)).toList()));
     }
-    return found;
+    return matching;
   }
 
   private static boolean matches(ClusterState state, CopyJob job, JobQuery query) {
@@ -132,15 +132,20 @@ public final class JobReader {
   private static boolean isRestartable(ClusterState state, CopyJob job) {
     return job.imageVersion()
             .filter(
-                version -> ReplicationRetryPolicy.isAwaited(state, version, job.targets().get(0)))
+                version ->
+                    ReplicationRetryPolicy.awaitsManualRetry(state, version, job.targets().get(0)))
             .isPresent()
-        && ReplicationRetryPolicy.isWanted(state, job);
+        && ReplicationRetryPolicy.isRequiredByRule(state, job);
   }
 
   private static boolean isPaused(ClusterState state, CopyJob job) {
-    List<TargetState> open =
-        state.targets(job).stream().map(TargetCopy::state).filter(each -> !each.isEnd()).toList();
-    return !open.isEmpty() && open.stream().allMatch(TargetState.Paused.class::isInstance);
+    List<TargetState> openStates =
+        state.targets(job).stream()
+            .map(TargetCopy::state)
+            .filter(targetState -> !targetState.isTerminal())
+            .toList();
+    return !openStates.isEmpty()
+        && openStates.stream().allMatch(TargetState.Paused.class::isInstance);
   }
 
   public Optional<JobJson> job(ClusterState state, AccountId account, CopyJobId id, Instant now) {
@@ -200,7 +205,7 @@ public final class JobReader {
   }
 
   TargetJson json(ClusterState state, TargetCopy target, Instant now) {
-    TargetProgress done = progress.of(state, target, now);
+    TargetProgress targetProgress = progress.of(state, target, now);
     return new TargetJson(
         target.region(),
         target.hop().map(CopySourceOverride::via),
@@ -212,14 +217,14 @@ public final class JobReader {
         target.snapshots(),
         KeyDisplayNames.nameOf(state, target.keyReference()),
         OpenEnum.of(TargetStateName.of(target.state().getClass())),
-        done.percent(),
-        done.bytesTotal(),
-        done.bytesDone(),
+        targetProgress.percent(),
+        targetProgress.bytesTotal(),
+        targetProgress.bytesDone(),
         transferred(state, target),
-        done.bytesPerSecond(),
-        done.etaSeconds(),
+        targetProgress.bytesPerSecond(),
+        targetProgress.etaSeconds(),
         target.state() instanceof TargetState.Waiting && target.awaitedHub().isEmpty()
-            ? place(state, target.id(), now)
+            ? queuePosition(state, target.id(), now)
             : Optional.empty(),
         target.round(),
         disks(state, target),
@@ -231,8 +236,8 @@ public final class JobReader {
     return new WaitingReasons(state, agents, progress, now)
         .of(target)
         .filter(
-            why ->
-                !isRetrying(state, target, FailureCode.valueOf(why.code().text()))
+            reason ->
+                !isRetrying(state, target, FailureCode.valueOf(reason.code().text()))
                     || progress.of(state, target, now).bytesPerSecond().isEmpty());
   }
 
@@ -246,9 +251,9 @@ public final class JobReader {
     return code == FailureCode.SOURCE_UNREACHABLE
         || code == FailureCode.NEEDS_UPGRADE
         || (code.isServiceOutage()
-            && state.work().tasksOf(target.id()).stream()
+            && state.openWork().tasksOf(target.id()).stream()
                 .filter(task -> task.isBlocked() && task.phase() == AgentTask.Phase.DISPATCHED)
-                .anyMatch(task -> !progress.repeats(task)));
+                .anyMatch(task -> !progress.isCatchingUp(task)));
   }
 
   /** Returns why a target has failed or waits. */
@@ -268,7 +273,7 @@ public final class JobReader {
     if (target.state() instanceof TargetState.Available available) {
       return Optional.of(available.transferredBytes());
     }
-    return target.state().isEnd()
+    return target.state().isTerminal()
         ? Optional.empty()
         : Optional.of(state.segments().transferredBytes(target.snapshots()));
   }
@@ -278,12 +283,12 @@ public final class JobReader {
     progress
         .diskBytes(state, target)
         .forEach(
-            (id, done) ->
+            (id, bytesDone) ->
                 state
                     .snapshot(id)
                     .map(snapshot -> bytesTotal(state, snapshot))
                     .ifPresent(
-                        total -> disks.add(new TargetDisk(id, total, Math.min(total, done)))));
+                        total -> disks.add(new TargetDisk(id, total, Math.min(total, bytesDone)))));
     return List.copyOf(disks);
   }
 
@@ -307,12 +312,12 @@ public final class JobReader {
   }
 
   private TimelineJson.TargetTimeline timeline(ClusterState state, TargetCopy target) {
-    TargetStatistics trace = progress.trace(target.id());
-    TargetStatistics.Rates rates = trace.rates();
+    TargetStatistics statistics = progress.statistics(target.id());
+    TargetStatistics.Rates rates = statistics.rates();
     return new TimelineJson.TargetTimeline(
         target.region(),
         TargetHistory.of(state, target.id()).states().stream().map(JobReader::step).toList(),
-        trace.times(),
+        statistics.times(),
         rates.bytes().isEmpty()
             ? Optional.empty()
             : Optional.of(
@@ -335,18 +340,18 @@ public final class JobReader {
         : Optional.empty();
   }
 
-  private Optional<Integer> place(ClusterState state, TargetId id, Instant now) {
-    CachedPositions picture = pictured;
-    if (picture != null && Duration.between(picture.at(), now).abs().compareTo(queueAge) < 0) {
-      Optional<Integer> place = picture.places().of(id);
+  private Optional<Integer> queuePosition(ClusterState state, TargetId id, Instant now) {
+    CachedPositions cached = cachedPositions;
+    if (cached != null && Duration.between(cached.at(), now).abs().compareTo(queueCacheTtl) < 0) {
+      Optional<Integer> position = cached.positions().of(id);
       // Use the cached queue position if there is one. Otherwise the target was queued after the
       // cache was filled, and the positions are recomputed.
-      if (place.isPresent()) {
-        return place;
+      if (position.isPresent()) {
+        return position;
       }
     }
-    QueuePositions places = QueuePositions.of(state);
-    pictured = new CachedPositions(places, now);
-    return places.of(id);
+    QueuePositions positions = QueuePositions.of(state);
+    cachedPositions = new CachedPositions(positions, now);
+    return positions.of(id);
   }
 }

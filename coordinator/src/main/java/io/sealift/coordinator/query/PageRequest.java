@@ -17,25 +17,26 @@ import java.util.function.ToIntFunction;
  * @param limit 1 to 1000 items; by default, all
  */
 public record PageRequest(Optional<Integer> offset, Optional<Integer> limit) {
-  static final int MOST = 1_000;
+  static final int MAX_ITEMS = 1_000;
 
   public PageRequest {
     if (offset.orElse(0) < 0) {
       throw new IllegalArgumentException("offset: must be a number from 0");
     }
-    if (limit.isPresent() && (limit.get() < 1 || limit.get() > MOST)) {
+    if (limit.isPresent() && (limit.get() < 1 || limit.get() > MAX_ITEMS)) {
       throw new IllegalArgumentException("limit: must be 1 to 1000, not " + limit.get());
     }
   }
 
   /** A part of a list, and the length of the complete list. */
-  public record Slice<T>(List<T> shown, int total) {}
+  public record Slice<T>(List<T> items, int total) {}
 
   /** Returns this page of a list. Converts only the items on the page. */
-  <S, T> Slice<T> of(List<S> all, Function<S, T> made) {
-    int from = Math.min(offset.orElse(0), all.size());
-    int length = Math.min(limit.orElse(Integer.MAX_VALUE), all.size() - from);
-    return new Slice<>(all.subList(from, from + length).stream().map(made).toList(), all.size());
+  <S, T> Slice<T> of(List<S> allItems, Function<S, T> convert) {
+    int from = Math.min(offset.orElse(0), allItems.size());
+    int length = Math.min(limit.orElse(Integer.MAX_VALUE), allItems.size() - from);
+    return new Slice<>(
+        allItems.subList(from, from + length).stream().map(convert).toList(), allItems.size());
   }
 
   /**
@@ -43,37 +44,37 @@ public record PageRequest(Optional<Integer> offset, Optional<Integer> limit) {
    * objects, because answers to all other requests wait for that lock.
    *
    * @param convert returns empty for an item that was deleted or hidden since {@code select}
-   * @param objects counts the objects in a converted item
+   * @param countObjects counts the objects in a converted item
    */
   <S, T> Slice<T> read(
       StateReader reader,
       Function<ClusterState, List<S>> select,
       BiFunction<ClusterState, S, Optional<T>> convert,
-      ToIntFunction<T> objects) {
-    Queue<S> left = new ArrayDeque<>();
-    List<T> shown = new ArrayList<>();
-    Function<ClusterState, Integer> convertSome =
+      ToIntFunction<T> countObjects) {
+    Queue<S> remaining = new ArrayDeque<>();
+    List<T> items = new ArrayList<>();
+    Function<ClusterState, Integer> convertBatch =
         state -> {
-          int gone = 0;
-          int done = 0;
-          while (done < MOST && !left.isEmpty()) {
-            Optional<T> item = convert.apply(state, left.remove());
-            item.ifPresent(shown::add);
-            gone += item.isEmpty() ? 1 : 0;
-            done += item.map(objects::applyAsInt).orElse(1);
+          int missingItems = 0;
+          int convertedObjects = 0;
+          while (convertedObjects < MAX_ITEMS && !remaining.isEmpty()) {
+            Optional<T> item = convert.apply(state, remaining.remove());
+            item.ifPresent(items::add);
+            missingItems += item.isEmpty() ? 1 : 0;
+            convertedObjects += item.map(countObjects::applyAsInt).orElse(1);
           }
-          return gone;
+          return missingItems;
         };
     int total =
         reader.read(
             state -> {
               Slice<S> page = of(select.apply(state), item -> item);
-              left.addAll(page.shown());
-              return page.total() - convertSome.apply(state);
+              remaining.addAll(page.items());
+              return page.total() - convertBatch.apply(state);
             });
-    while (!left.isEmpty()) {
-      total -= reader.read(convertSome);
+    while (!remaining.isEmpty()) {
+      total -= reader.read(convertBatch);
     }
-    return new Slice<>(shown, total);
+    return new Slice<>(items, total);
   }
 }

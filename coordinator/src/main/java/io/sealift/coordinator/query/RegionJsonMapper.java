@@ -64,13 +64,13 @@ public final class RegionJsonMapper {
       ClusterState state, LiveAgents agents, RegionId region, Instant now) {
     return agents.aliveIn(region, now).stream()
         .map(AgentRegistered::program)
-        .reduce((one, other) -> one.version().isNewerThan(other.version()) ? other : one)
+        .reduce((left, right) -> left.version().isNewerThan(right.version()) ? right : left)
         .or(() -> RegionAbsence.of(state, region).flatMap(RegionAbsence::program))
         .or(
             () ->
                 agents.of(region).stream()
                     .max(Comparator.comparing(AgentRegistry.LastRegistration::at))
-                    .map(heard -> heard.agent().program()))
+                    .map(registration -> registration.agent().program()))
         .map(ProgramJson::of);
   }
 
@@ -80,15 +80,17 @@ public final class RegionJsonMapper {
         .findFirst()
         .map(AgentRegistered::storeStatus)
         .map(
-            first ->
+            status ->
                 new StoreJson(
-                    OpenEnum.of(first.kind()),
+                    OpenEnum.of(status.kind()),
                     withLocation
-                        ? Optional.of(UntrustedText.value(first.location()))
+                        ? Optional.of(UntrustedText.value(status.location()))
                         : Optional.empty(),
-                    first.singleAgentReason().map(why -> why.by(agents.get(0).region())),
+                    status
+                        .singleAgentReason()
+                        .map(reason -> reason.attributedTo(agents.get(0).region())),
                     firstProblem(agents, agent -> agent.storeStatus().problem()),
-                    writeProblem(agents).map(WriteProblem::words)));
+                    writeProblem(agents).map(WriteProblem::describe)));
   }
 
   /**
@@ -106,20 +108,21 @@ public final class RegionJsonMapper {
    * agents differ, the weakest protection is shown. Empty if no agent runs.
    */
   public static Optional<KeyProtectionJson> keyProtection(
-      ClusterState state, List<AgentRegistered> agents, Predicate<AccountId> counted) {
+      ClusterState state, List<AgentRegistered> agents, Predicate<AccountId> accountFilter) {
     return agents.stream()
         .min(Comparator.comparing(agent -> agent.keyProtection().kind()))
         .map(
             weakest -> {
               KeyProtection.Kind kind = weakest.keyProtection().kind();
-              Predicate<AccountId> owners = counted.and(any -> kind == KeyProtection.Kind.VAULT);
+              Predicate<AccountId> owners =
+                  accountFilter.and(account -> kind == KeyProtection.Kind.VAULT);
               VaultProtectionIndex index = state.protection();
               return new KeyProtectionJson(
                   OpenEnum.of(kind),
                   firstProblem(agents, agent -> agent.keyProtection().problem()),
                   index.unprotectedImages(weakest.region(), owners),
                   index.unprotectedSnapshots(weakest.region(), owners),
-                  index.someUnprotected(weakest.region(), owners, MAX_EXAMPLES).stream()
+                  index.unprotectedExamples(weakest.region(), owners, MAX_EXAMPLES).stream()
                       .map(
                           image ->
                               new UnprotectedImage(
@@ -142,8 +145,10 @@ public final class RegionJsonMapper {
                 problem
                     .apply(agent)
                     .map(
-                        why ->
-                            isCommon ? why.by(agent.region()) : why.by("agent " + agent.agentId()))
+                        reason ->
+                            isCommon
+                                ? reason.attributedTo(agent.region())
+                                : reason.attributedTo("agent " + agent.agentId()))
                     .stream())
         .findFirst();
   }
@@ -151,13 +156,13 @@ public final class RegionJsonMapper {
   /** Returns the planned and the probed links between regions with agents, ordered by source. */
   public static List<LinkJson> links(ClusterState state, LiveAgents agents, Instant now) {
     List<LinkJson> links = new ArrayList<>();
-    for (var planned : agents.peers().plan(state, now).probed().entrySet()) {
-      RegionId target = planned.getKey();
-      Stream<RegionId> probed =
+    for (var entry : agents.peers().plan(state, now).probed().entrySet()) {
+      RegionId target = entry.getKey();
+      Stream<RegionId> probedSources =
           agents.links().probedBy(target, now).stream()
               .filter(
                   source -> !source.equals(target) && HubRouting.isDirect(state, source, target));
-      Stream.concat(planned.getValue().stream(), probed)
+      Stream.concat(entry.getValue().stream(), probedSources)
           .distinct()
           .filter(source -> agents.isAlive(source, now) && agents.isAlive(target, now))
           .forEach(
@@ -169,24 +174,24 @@ public final class RegionJsonMapper {
   }
 
   private static LinkJson link(RegionId source, RegionId target, Optional<LinkProbeResult> probe) {
-    Optional<LinkProbeResult> open = probe.filter(found -> found.problem().isEmpty());
+    Optional<LinkProbeResult> successfulProbe = probe.filter(result -> result.problem().isEmpty());
     return new LinkJson(
         source,
         target,
         OpenEnum.of(
-            open.isPresent()
+            successfulProbe.isPresent()
                 ? LinkState.OPEN
                 : probe.isPresent() ? LinkState.CLOSED : LinkState.UNKNOWN),
         probe.map(LinkProbeResult::address).map(OpenEnum::of),
-        probe.flatMap(LinkProbeResult::problem).map(why -> why.by(target)),
-        open.map(LinkProbeResult::roundTripMicros),
-        open.flatMap(LinkProbeResult::bytesPerSecond),
-        open.flatMap(LinkProbeResult::tunnel));
+        probe.flatMap(LinkProbeResult::problem).map(reason -> reason.attributedTo(target)),
+        successfulProbe.map(LinkProbeResult::roundTripMicros),
+        successfulProbe.flatMap(LinkProbeResult::bytesPerSecond),
+        successfulProbe.flatMap(LinkProbeResult::tunnel));
   }
 
   static ScrubJson scrub(ClusterState state, RegionId region) {
     Scrub scrub = Scrub.of(state, region);
-    boolean running = scrub.pass().isPresent() || state.work().hasStep(scrub);
+    boolean running = scrub.pass().isPresent() || state.openWork().hasScrubTask(scrub);
     return new ScrubJson(
         scrub.everySeconds(),
         scrub.bytesPerSecond(),

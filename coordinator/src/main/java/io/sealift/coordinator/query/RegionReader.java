@@ -32,20 +32,23 @@ import java.util.stream.Stream;
  * ClusterStateReplica#read}.
  */
 public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
-  private static final int MAX_BROKEN = 10;
+  private static final int MAX_BROKEN_IMAGES = 10;
 
   /**
    * Returns all regions, sorted by id. Their statistics include only the targets and damaged data
-   * of the accounts that {@code counted} accepts.
+   * of the accounts that {@code accountFilter} accepts.
    */
   public List<RegionJson> regions(
-      ClusterState state, Predicate<AccountId> counted, boolean isAdministrator, Instant now) {
+      ClusterState state,
+      Predicate<AccountId> accountFilter,
+      boolean isAdministrator,
+      Instant now) {
     Collection<TargetCopy> targets =
-        state.work().openTargets().stream()
-            .filter(target -> counted.test(target.account()))
+        state.openWork().openTargets().stream()
+            .filter(target -> accountFilter.test(target.account()))
             .toList();
     return state.regions().stream()
-        .map(region -> json(state, region, targets, counted, isAdministrator, now))
+        .map(region -> json(state, region, targets, accountFilter, isAdministrator, now))
         .toList();
   }
 
@@ -53,7 +56,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
    * Returns all regions with the details for administrators, without scanning the running copies.
    * The numbers and transfer rates of copies are therefore 0.
    */
-  public List<RegionJson> withoutTargets(ClusterState state, Instant now) {
+  public List<RegionJson> regionsWithoutTargets(ClusterState state, Instant now) {
     return state.regions().stream()
         .map(region -> json(state, region, List.of(), account -> true, true, now))
         .toList();
@@ -63,73 +66,74 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
       ClusterState state,
       RegionId region,
       Collection<TargetCopy> targets,
-      Predicate<AccountId> counted,
+      Predicate<AccountId> accountFilter,
       boolean isAdministrator,
       Instant now) {
-    List<TargetCopy> here =
+    List<TargetCopy> regionTargets =
         targets.stream().filter(target -> target.region().equals(region)).toList();
-    List<TargetState> states = here.stream().map(TargetCopy::state).toList();
-    List<AgentRegistered> alive = agents.aliveIn(region, now);
-    Optional<AgentRegistered> latest = agents.latestIn(region, now);
+    List<TargetState> states = regionTargets.stream().map(TargetCopy::state).toList();
+    List<AgentRegistered> liveAgents = agents.aliveIn(region, now);
+    Optional<AgentRegistered> latestRegistration = agents.latestIn(region, now);
     RegionSettings settings = RegionSettings.of(state, region);
-    KeyRingRecord ring = KeyRingRecord.of(state, region);
+    KeyRingRecord keyRing = KeyRingRecord.of(state, region);
     return new RegionJson(
         region,
-        alive.size(),
+        liveAgents.size(),
         Optional.of(OpenEnum.of(agents.contacts().of(region, now))),
         agents
             .lastHeard(region)
             .or(() -> RegionAbsence.of(state, region).flatMap(RegionAbsence::lastContact)),
         RegionJsonMapper.program(state, agents, region, now),
-        RegionJsonMapper.store(alive, isAdministrator),
-        RegionJsonMapper.keyProtection(state, alive, counted),
-        latest.map(AgentRegistered::storeFreeBytes).orElse(0L),
-        latest.map(AgentRegistered::storeTotalBytes).orElse(0L),
+        RegionJsonMapper.store(liveAgents, isAdministrator),
+        RegionJsonMapper.keyProtection(state, liveAgents, accountFilter),
+        latestRegistration.map(AgentRegistered::storeFreeBytes).orElse(0L),
+        latestRegistration.map(AgentRegistered::storeTotalBytes).orElse(0L),
         RegionStore.isMissing(state, region),
         PreexistingSnapshotsMarker.isIn(state, region),
-        OpenEnum.of(ring.condition()),
-        ring.problem()
+        OpenEnum.of(keyRing.condition()),
+        keyRing
+            .problem()
             .filter(problem -> isAdministrator && problem.condition() == KeyRingCondition.MISSING)
             .map(KeyRingRecord.Problem::reason),
         states.stream().filter(TargetState::isRunning).count(),
         states.stream().filter(TargetState.Waiting.class::isInstance).count(),
-        here.stream()
+        regionTargets.stream()
             .flatMap(target -> progress.of(state, target, now).bytesPerSecond().stream())
             .mapToLong(Long::longValue)
             .sum(),
         state.health().damaged(region).stream()
             .flatMap(id -> state.snapshot(id).stream())
             .map(Snapshot::account)
-            .filter(counted)
+            .filter(accountFilter)
             .count(),
-        state.images().ownedBy(counted, region, ImageStatus.LOST).size(),
-        broken(state, region, counted),
+        state.images().ownedBy(accountFilter, region, ImageStatus.LOST).size(),
+        brokenImages(state, region, accountFilter),
         RegionJsonMapper.scrub(state, region),
         settings.via(),
         settings.calendar(),
         settings.calendar().rateAt(now),
         settings.maxOfflineSeconds(),
-        settings.sendCalendar().map(calendar -> sendLimit(calendar, alive, now)),
+        settings.sendCalendar().map(calendar -> sendLimit(calendar, liveAgents, now)),
         agents.diagnoses().zone(region));
   }
 
   private static RegionJson.SendLimit sendLimit(
-      BandwidthCalendar calendar, List<AgentRegistered> alive, Instant now) {
-    List<String> tooOld =
-        alive.stream()
+      BandwidthCalendar calendar, List<AgentRegistered> liveAgents, Instant now) {
+    List<String> outdatedAgents =
+        liveAgents.stream()
             .filter(agent -> !agent.limitsSending().orElse(false))
             .map(agent -> agent.agentId().value())
             .toList();
-    return new RegionJson.SendLimit(calendar, calendar.rateAt(now), tooOld);
+    return new RegionJson.SendLimit(calendar, calendar.rateAt(now), outdatedAgents);
   }
 
-  private static List<RegionJson.BrokenImage> broken(
-      ClusterState state, RegionId region, Predicate<AccountId> counted) {
+  private static List<RegionJson.BrokenImage> brokenImages(
+      ClusterState state, RegionId region, Predicate<AccountId> accountFilter) {
     return Stream.of(ImageStatus.DAMAGED, ImageStatus.LOST)
         .flatMap(
             status ->
-                state.images().ownedBy(counted, region, status).stream()
-                    .limit(MAX_BROKEN)
+                state.images().ownedBy(accountFilter, region, status).stream()
+                    .limit(MAX_BROKEN_IMAGES)
                     .map(
                         image ->
                             new RegionJson.BrokenImage(
@@ -137,14 +141,14 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
                                 image.version().toString(),
                                 image.account(),
                                 OpenEnum.of(status))))
-        .limit(MAX_BROKEN)
+        .limit(MAX_BROKEN_IMAGES)
         .toList();
   }
 
   /** Returns all agents that have not signed off, sorted by id. */
   public List<AgentJson> agents(Instant now) {
     return agents.all().stream()
-        .map(agent -> RegionJsonMapper.agent(agent, agents.isAlive(agent.name(), now)))
+        .map(agent -> RegionJsonMapper.agent(agent, agents.isAlive(agent.qualifiedId(), now)))
         .toList();
   }
 }

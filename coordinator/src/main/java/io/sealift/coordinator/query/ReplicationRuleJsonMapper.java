@@ -26,29 +26,29 @@ import java.util.TreeMap;
 final class ReplicationRuleJsonMapper {
   private ReplicationRuleJsonMapper() {}
 
-  static NameJson.Rule json(ImageVersions named, ReplicationRule rule, CatalogPolicy policy) {
-    ClusterState state = named.state();
+  static NameJson.Rule json(ImageVersions versions, ReplicationRule rule, CatalogPolicy policy) {
+    ClusterState state = versions.state();
     List<NameJson.RuleRegion> regions = new ArrayList<>();
-    for (RegionId region : rule.regions(named.state().regions())) {
-      KeyReference chosen = rule.keyIn(region);
+    for (RegionId region : rule.regions(versions.state().regions())) {
+      KeyReference chosenKey = rule.keyIn(region);
       KeyReference key =
-          chosen.equals(KeyReference.DEFAULT) && policy.encrypts(region)
+          chosenKey.equals(KeyReference.DEFAULT) && policy.encrypts(region)
               ? KeyReference.SERVICE
-              : chosen;
+              : chosenKey;
       regions.add(
           new NameJson.RuleRegion(
               region,
-              chosen.equals(KeyReference.DEFAULT)
+              chosenKey.equals(KeyReference.DEFAULT)
                   ? Optional.empty()
-                  : Optional.of(OpenEnum.of(chosen)),
+                  : Optional.of(OpenEnum.of(chosenKey)),
               KeyDisplayNames.nameOf(state, key),
               rule.optional().contains(region),
               AwaitedRegions.leavesOut(state, rule, region),
-              named.versionsBehind(region)));
+              versions.versionsBehind(region)));
     }
     Map<String, Integer> keepIn = new TreeMap<>();
     rule.keepIn().forEach((region, keep) -> keepIn.put(region.value(), keep));
-    List<NameJson.TrustedKey> trusted =
+    List<NameJson.TrustedKey> trustedKeys =
         rule.trust().stream()
             .map(key -> new NameJson.TrustedKey(key.fingerprint(), key.key(), key.name()))
             .toList();
@@ -60,30 +60,31 @@ final class ReplicationRuleJsonMapper {
         rule.maxWaitSeconds(),
         rule.graceSeconds(),
         rule.manual(),
-        rule.transfer().map(TransferMode::word),
-        UnconfirmedImageName.isHeld(state, named.id()),
-        trusted.isEmpty() ? Optional.empty() : Optional.of(trusted),
+        rule.transfer().map(TransferMode::lowerCaseName),
+        UnconfirmedImageName.isHeld(state, versions.id()),
+        trustedKeys.isEmpty() ? Optional.empty() : Optional.of(trustedKeys),
         rule.excluded().isEmpty() ? Optional.empty() : Optional.of(rule.excluded()),
-        VersionGrowth.of(named, rule).map(VersionGrowth::cost),
+        VersionGrowth.of(versions, rule).map(VersionGrowth::cost),
         rule.pilots().map(ReplicationRule.Pilots::regions),
         rule.releaseAfterSeconds());
   }
 
   /** Describes the version's wait for an approval; empty if it does not wait for one. */
   static Optional<VersionJson.Approval> approval(
-      ImageVersions named, ReplicationRule rule, Version version, Instant now) {
+      ImageVersions versions, ReplicationRule rule, Version version, Instant now) {
     if (!rule.manual()
         || !version.has(Version.Status.READY)
-        || version.number() < named.latest().map(Version::number).orElse(0)) {
+        || version.number() < versions.latest().map(Version::number).orElse(0)) {
       return Optional.empty();
     }
     Optional<PilotVersion> pilot =
-        PilotVersion.of(named, rule).filter(found -> found.version().equals(version));
+        PilotVersion.of(versions, rule)
+            .filter(pilotVersion -> pilotVersion.version().equals(version));
     return Optional.of(
         new VersionJson.Approval(
             version.readyAt(),
             pilot.isPresent() ? rule.pilotRegions() : List.of(),
-            pilot.flatMap(found -> found.releaseAt(now)),
+            pilot.flatMap(pilotVersion -> pilotVersion.releaseAt(now)),
             pilot.map(PilotVersion::obstacles).orElse(List.of())));
   }
 }

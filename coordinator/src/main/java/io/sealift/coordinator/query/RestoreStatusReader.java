@@ -49,10 +49,10 @@ public record RestoreStatusReader(ClusterState state) {
     List<SuspendedShare> shares = new ArrayList<>();
     List<RegionId> regions = new ArrayList<>();
     for (SuspendedRight right : SuspendedRight.all(state)) {
-      if (right instanceof SuspendedRight.SuspendedRegion site) {
-        regions.add(site.region());
-      } else if (right instanceof SuspendedRight.SuspendedShare held) {
-        shares.add(share(state, held));
+      if (right instanceof SuspendedRight.SuspendedRegion suspendedRegion) {
+        regions.add(suspendedRegion.region());
+      } else if (right instanceof SuspendedRight.SuspendedShare suspendedShare) {
+        shares.add(share(state, suspendedShare));
       } else {
         state
             .account(right.account())
@@ -66,31 +66,39 @@ public record RestoreStatusReader(ClusterState state) {
         waitingSince.isEmpty(),
         restore
             .map(
-                found -> state.regions().stream().map(region -> comparison(found, region)).toList())
-            .orElseGet(() -> finished()),
+                lastRestore ->
+                    state.regions().stream()
+                        .map(region -> comparison(lastRestore, region))
+                        .toList())
+            .orElseGet(() -> finishedComparisons()),
         accessKeys,
         shares,
         regions,
         waitingSince.isPresent()
             ? state.names().withRules().stream()
                 .filter(id -> UnconfirmedImageName.isHeld(state, id))
-                .map(id -> held(new ImageVersions(state, id)))
+                .map(id -> heldRule(new ImageVersions(state, id)))
                 .toList()
             : List.of(),
-        restore.isPresent() && waitingSince.isPresent() ? dropped(restore.get()) : List.of(),
+        restore.isPresent() && waitingSince.isPresent()
+            ? droppedKeyChanges(restore.get())
+            : List.of(),
         Optional.of(
             Revocations.all(state).stream()
-                .flatMap(list -> list.recovered(state))
-                .map(RestoreStatusReader::recovered)
+                .flatMap(revocations -> revocations.recovered(state))
+                .map(RestoreStatusReader::recoveredRevocation)
                 .toList()),
         Optional.of(
-            restore.filter(found -> !found.confirmed()).map(this::doubtful).orElse(List.of())),
-        Optional.of(waitingSince.isPresent() ? returned() : List.of()),
+            restore
+                .filter(lastRestore -> !lastRestore.confirmed())
+                .map(this::unprovedRightsAndRules)
+                .orElse(List.of())),
+        Optional.of(waitingSince.isPresent() ? returnedVersions() : List.of()),
         Optional.of(Restore.isUnconfirmed(state) ? keyDeletions() : List.of()));
   }
 
-  private List<RestoreJson.ReturnedVersions> returned() {
-    Optional<Long> epoch = Optional.of(JournalRevision.journal(state));
+  private List<RestoreJson.ReturnedVersions> returnedVersions() {
+    Optional<Long> epoch = Optional.of(JournalRevision.journalEpoch(state));
     return state.all(Version.class, Version.KIND).stream()
         .filter(version -> version.recovery().flatMap(Version.Recovery::foundIn).equals(epoch))
         .filter(version -> UnconfirmedImageName.isHeld(state, version.id().nameId()))
@@ -99,22 +107,22 @@ public record RestoreStatusReader(ClusterState state) {
                 version -> version.id().nameId(), LinkedHashMap::new, Collectors.toList()))
         .entrySet()
         .stream()
-        .map(found -> returned(new ImageVersions(state, found.getKey()), found.getValue()))
+        .map(entry -> returnedVersions(new ImageVersions(state, entry.getKey()), entry.getValue()))
         .toList();
   }
 
-  private static RestoreJson.ReturnedVersions returned(
-      ImageVersions named, List<Version> versions) {
+  private static RestoreJson.ReturnedVersions returnedVersions(
+      ImageVersions imageVersions, List<Version> versions) {
     return new RestoreJson.ReturnedVersions(
-        named.id().account(),
-        named.id().name(),
+        imageVersions.id().account(),
+        imageVersions.id().name(),
         newestFirst(versions.stream()),
         newestFirst(
             versions.stream()
                 .filter(
                     version ->
                         !version.has(Version.Status.RELEASED)
-                            && !isReleasedByRule(named, version))));
+                            && !isReleasedByRule(imageVersions, version))));
   }
 
   private static List<Integer> newestFirst(Stream<Version> versions) {
@@ -122,10 +130,10 @@ public record RestoreStatusReader(ClusterState state) {
   }
 
   /** Whether the name's rule will release the version without a person or a pilot. */
-  private static boolean isReleasedByRule(ImageVersions named, Version version) {
+  private static boolean isReleasedByRule(ImageVersions versions, Version version) {
     return version.status().isOpen()
         && !version.needsApproval()
-        && named.rule().filter(rule -> !rule.manual()).isPresent();
+        && versions.rule().filter(rule -> !rule.manual()).isPresent();
   }
 
   private List<RestoreJson.ScheduledKeyDeletion> keyDeletions() {
@@ -138,7 +146,7 @@ public record RestoreStatusReader(ClusterState state) {
         .toList();
   }
 
-  private static RestoreJson.RecoveredRevocation recovered(Revocations.Entry entry) {
+  private static RestoreJson.RecoveredRevocation recoveredRevocation(Revocations.Entry entry) {
     String kind =
         switch (entry.kind()) {
           case ACCESS_KEY -> "access key";
@@ -149,7 +157,7 @@ public record RestoreStatusReader(ClusterState state) {
     return new RestoreJson.RecoveredRevocation(kind, recovery.subject(), recovery.provedBy());
   }
 
-  private List<String> doubtful(Restore restore) {
+  private List<String> unprovedRightsAndRules(Restore restore) {
     return Stream.concat(
             SuspendedRight.all(state).stream()
                 .filter(right -> !isProved(restore, right))
@@ -166,8 +174,8 @@ public record RestoreStatusReader(ClusterState state) {
    * of other regions.
    */
   private boolean isProved(Restore restore, SuspendedRight right) {
-    return right instanceof SuspendedRight.SuspendedShare held
-        ? isProved(restore, Optional.of(held.share().name(state)))
+    return right instanceof SuspendedRight.SuspendedShare suspendedShare
+        ? isProved(restore, Optional.of(suspendedShare.share().name(state)))
         : right instanceof SuspendedRight.AccessKey && isProved(restore, Optional.empty());
   }
 
@@ -189,61 +197,62 @@ public record RestoreStatusReader(ClusterState state) {
                 .map(Image::region)
                 .distinct()
                 .toList();
-    return restore.hasQuorum(holders) && !Revocations.of(state, name).mayHaveDropped();
+    return restore.hasQuorum(holders) && !Revocations.of(state, name).mayHaveEvictedEntries();
   }
 
-  private static SuspendedShare share(ClusterState state, SuspendedRight.SuspendedShare held) {
-    Share.Subject subject = held.share().subject();
+  private static SuspendedShare share(
+      ClusterState state, SuspendedRight.SuspendedShare suspendedShare) {
+    Share.Subject subject = suspendedShare.share().subject();
     Optional<Image> image = subject.imageId().flatMap(state::image);
-    ImageNameId nameId = held.share().name(state);
+    ImageNameId nameId = suspendedShare.share().name(state);
     return new SuspendedShare(
-        held.name(),
+        suspendedShare.name(),
         subject.imageId(),
         nameId.name() + subject.number().map(number -> ":" + number).orElse(""),
         image.map(Image::region),
         nameId.account(),
-        held.account());
+        suspendedShare.account());
   }
 
-  private static HeldRule held(ImageVersions named) {
-    Optional<Integer> latest = named.latest().map(Version::number);
-    List<Version> waiting =
-        named
+  private static HeldRule heldRule(ImageVersions versions) {
+    Optional<Integer> latest = versions.latest().map(Version::number);
+    List<Version> waitingVersions =
+        versions
             .newestFirst()
             .takeWhile(version -> version.number() > latest.orElse(0))
             .filter(
                 version ->
-                    named.isFinished(version)
-                        && !named.lacksSignature(version)
+                    versions.isFinished(version)
+                        && !versions.lacksSignature(version)
                         && !version.has(Version.Status.WITHDRAWN)
                         && !version.has(Version.Status.SKIPPED))
             .toList();
-    ReplicationRule rule = named.rule().orElseThrow();
-    RetainedVersions kept =
+    ReplicationRule rule = versions.rule().orElseThrow();
+    RetainedVersions retained =
         RetainedVersions.of(
-            named,
+            versions,
             rule,
             version ->
-                named.isReleased(version)
-                    || (waiting.contains(version) && isReleasedByRule(named, version)));
+                versions.isReleased(version)
+                    || (waitingVersions.contains(version) && isReleasedByRule(versions, version)));
     return new HeldRule(
-        named.id().account(),
-        named.id().name(),
+        versions.id().account(),
+        versions.id().name(),
         latest,
-        waiting.stream().map(Version::number).toList(),
+        waitingVersions.stream().map(Version::number).toList(),
         rule.keep(),
-        named
+        versions
             .newestFirst()
             .map(Version::id)
-            .filter(version -> named.images(version).anyMatch(kept::isExpired))
-            .filter(version -> !HoldValidator.keeps(named, version))
+            .filter(version -> versions.images(version).anyMatch(retained::isExpired))
+            .filter(version -> !HoldValidator.isHeld(versions, version))
             .map(VersionId::number)
             .toList());
   }
 
   private static SuspendedAccessKey accessKey(Account account, String id) {
     Optional<Account.StoredAccessKey> key =
-        account.accessKeys().stream().filter(one -> one.id().equals(id)).findAny();
+        account.accessKeys().stream().filter(storedKey -> storedKey.id().equals(id)).findAny();
     return new SuspendedAccessKey(
         id,
         account.accountId(),
@@ -253,7 +262,7 @@ public record RestoreStatusReader(ClusterState state) {
         key.flatMap(Account.StoredAccessKey::description));
   }
 
-  private List<OperationJson> dropped(Restore restore) {
+  private List<OperationJson> droppedKeyChanges(Restore restore) {
     return state.all(Operation.class, Operation.KIND).stream()
         .filter(operation -> operation.kind() instanceof Operation.KeyChange)
         .filter(operation -> operation.endedAt().equals(Optional.of(restore.at())))
@@ -262,11 +271,13 @@ public record RestoreStatusReader(ClusterState state) {
         .toList();
   }
 
-  private List<RegionComparison> finished() {
+  private List<RegionComparison> finishedComparisons() {
     return state.find(FinishedRestore.class, FinishedRestore.KEY).stream()
         .flatMap(
-            last ->
-                last.regions().stream().sorted().map(region -> comparison(last.restore(), region)))
+            finishedRestore ->
+                finishedRestore.regions().stream()
+                    .sorted()
+                    .map(region -> comparison(finishedRestore.restore(), region)))
         .filter(comparison -> comparison.operation().isPresent())
         .toList();
   }
@@ -276,7 +287,7 @@ public record RestoreStatusReader(ClusterState state) {
         region,
         restore.compared().contains(region),
         state
-            .operation(restore.comparisonOf(region))
-            .map(found -> CatalogJsonMapper.operation(state, found)));
+            .operation(restore.comparisonOperationId(region))
+            .map(operation -> CatalogJsonMapper.operation(state, operation)));
   }
 }

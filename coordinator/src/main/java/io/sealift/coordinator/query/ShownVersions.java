@@ -13,46 +13,47 @@ import java.util.stream.Stream;
 final class ShownVersions {
   private ShownVersions() {}
 
-  static Stream<Version> newest(ImageVersions named, int count) {
-    List<Version> all = named.newestFirst().toList();
+  static Stream<Version> newest(ImageVersions imageVersions, int count) {
+    List<Version> newestFirst = imageVersions.newestFirst().toList();
     return Stream.of(
-            all.stream().limit(count),
-            named.latest().stream(),
-            named.ready().stream(),
-            candidate(named),
-            newestOfRegions(named, all))
+            newestFirst.stream().limit(count),
+            imageVersions.latest().stream(),
+            imageVersions.ready().stream(),
+            candidate(imageVersions),
+            newestOfRegions(imageVersions, newestFirst))
         .flatMap(versions -> versions);
   }
 
-  private static Stream<Version> candidate(ImageVersions named) {
-    return named.newestFirst().filter(each -> each.has(Version.Status.CANDIDATE));
+  private static Stream<Version> candidate(ImageVersions versions) {
+    return versions.newestFirst().filter(version -> version.has(Version.Status.CANDIDATE));
   }
 
   /** Returns one version, and the candidate if that version waits for it. */
-  static Stream<Version> only(ImageVersions named, int number) {
-    return named
+  static Stream<Version> only(ImageVersions versions, int number) {
+    return versions
         .newestFirst()
-        .filter(each -> each.number() == number)
+        .filter(version -> version.number() == number)
         .limit(1)
         .flatMap(
-            one ->
+            version ->
                 Stream.concat(
-                    Stream.of(one),
-                    one.has(Version.Status.WAITING) ? candidate(named) : Stream.empty()));
+                    Stream.of(version),
+                    version.has(Version.Status.WAITING) ? candidate(versions) : Stream.empty()));
   }
 
   /** Returns each region's newest released version, which the bare name resolves to there. */
-  private static Stream<Version> newestOfRegions(ImageVersions named, List<Version> newestFirst) {
-    Map<RegionId, Version> found = new HashMap<>();
+  private static Stream<Version> newestOfRegions(
+      ImageVersions versions, List<Version> newestFirst) {
+    Map<RegionId, Version> newestByRegion = new HashMap<>();
     newestFirst.stream()
-        .takeWhile(any -> found.size() < named.state().images().regions().size())
-        .filter(named::isReleased)
+        .takeWhile(version -> newestByRegion.size() < versions.state().images().regions().size())
+        .filter(versions::isReleased)
         .forEach(
             version ->
-                named
+                versions
                     .images(version.id())
                     .filter(Image::isFinished)
-                    .forEach(image -> found.putIfAbsent(image.region(), version)));
-    return found.values().stream();
+                    .forEach(image -> newestByRegion.putIfAbsent(image.region(), version)));
+    return newestByRegion.values().stream();
   }
 }

@@ -30,18 +30,18 @@ public record SnapshotQuery(
         region.map(id -> index.newest(account, id)).orElseGet(() -> index.newest(account));
     return keyId.isEmpty() && search.isEmpty()
         ? snapshots
-        : snapshots.stream().filter(this::wants).toList();
+        : snapshots.stream().filter(this::matches).toList();
   }
 
-  private boolean wants(Snapshot snapshot) {
-    return (keyId.isEmpty() || isUnder(snapshot, keyId.get()))
+  private boolean matches(Snapshot snapshot) {
+    return (keyId.isEmpty() || isEncryptedWith(snapshot, keyId.get()))
         && (search.isEmpty()
-            || search.get().finds(snapshot.name())
-            || search.get().findsDigest(() -> Optional.of(snapshot.digest().value()))
-            || search.get().finds(snapshot.snapshotId().value()));
+            || search.get().matches(snapshot.name())
+            || search.get().matchesDigest(() -> Optional.of(snapshot.digest().value()))
+            || search.get().matches(snapshot.snapshotId().value()));
   }
 
-  private static boolean isUnder(Snapshot snapshot, KeyReference key) {
+  private static boolean isEncryptedWith(Snapshot snapshot, KeyReference key) {
     return !key.equals(KeyReference.DEFAULT) && key.equals(snapshot.keyReference());
   }
 }

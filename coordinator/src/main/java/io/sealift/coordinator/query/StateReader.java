@@ -9,5 +9,5 @@ public interface StateReader {
    * Computes a result under the state's lock. The function must be fast, and its result must not
    * refer to the state.
    */
-  <T> T read(Function<ClusterState, T> question);
+  <T> T read(Function<ClusterState, T> query);
 }

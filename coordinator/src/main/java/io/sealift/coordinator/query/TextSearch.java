@@ -16,11 +16,11 @@ public record TextSearch(@JsonValue String part) {
   }
 
   /** Matches a digest by prefix only, because a few hexadecimal digits occur in most digests. */
-  boolean findsDigest(Supplier<Optional<String>> digest) {
+  boolean matchesDigest(Supplier<Optional<String>> digest) {
     return part.contains("1-") && digest.get().filter(text -> text.startsWith(part)).isPresent();
   }
 
-  boolean finds(String text) {
+  boolean matches(String text) {
     return text.toLowerCase(Locale.ROOT).contains(part);
   }
 }

@@ -28,35 +28,38 @@ public record VersionGrowth(
   private static final int BACKUP_BYTES_PER_IMAGE = 260;
 
   /** Returns empty if all regions delete old versions, or if no version is finished yet. */
-  public static Optional<VersionGrowth> of(ImageVersions named, ReplicationRule rule) {
+  public static Optional<VersionGrowth> of(ImageVersions versions, ReplicationRule rule) {
     if (rule.keep().isPresent()) {
       return Optional.empty();
     }
-    return named
+    return versions
         .newestFirst()
-        .filter(named::isFinished)
+        .filter(versions::isFinished)
         .findFirst()
-        .map(newest -> of(named, rule, named.images(newest.id()).toList()))
+        .map(newest -> of(versions, rule, versions.images(newest.id()).toList()))
         .filter(growth -> !growth.regions.isEmpty());
   }
 
-  private static VersionGrowth of(ImageVersions named, ReplicationRule rule, List<Image> newest) {
-    ClusterState state = named.state();
+  private static VersionGrowth of(
+      ImageVersions versions, ReplicationRule rule, List<Image> newestImages) {
+    ClusterState state = versions.state();
     // The region of the imports keeps them too, even if the rule does not name it.
     List<RegionId> regions =
-        Stream.concat(rule.regions(state.regions()).stream(), newest.stream().map(Image::region))
+        Stream.concat(
+                rule.regions(state.regions()).stream(), newestImages.stream().map(Image::region))
             .distinct()
             .filter(region -> rule.keep(region).isEmpty())
             .toList();
     long bytes =
-        newest.stream()
+        newestImages.stream()
             .filter(Image::isFinished)
             .limit(1)
             .flatMap(image -> image.disks(state))
             .flatMap(disk -> disk.committed().stream())
             .mapToLong(CommittedSnapshot::storedBytes)
             .sum();
-    return new VersionGrowth(named.id(), regions, bytes, state.names().numbers(named.id()).count());
+    return new VersionGrowth(
+        versions.id(), regions, bytes, state.names().numbers(versions.id()).count());
   }
 
   NameJson.VersionCost cost() {

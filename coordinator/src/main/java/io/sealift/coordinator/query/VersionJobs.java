@@ -39,7 +39,7 @@ record VersionJobs(List<CopyJob> jobs) {
           job.kind() == JobKind.REPAIR || job.imageVersion().isEmpty()
               ? job.jobId()
               : job.imageVersion().get();
-      groups.computeIfAbsent(key, any -> new ArrayList<>()).add(job);
+      groups.computeIfAbsent(key, unused -> new ArrayList<>()).add(job);
     }
     return List.copyOf(groups.values());
   }
@@ -50,82 +50,94 @@ record VersionJobs(List<CopyJob> jobs) {
       return reader.json(state, newest, now);
     }
     List<TargetCopy> targets = currentTargets(state);
-    List<TargetCopy> open =
+    List<TargetCopy> unavailableTargets =
         targets.stream()
             .filter(target -> !(target.state() instanceof TargetState.Available))
             .sorted(
-                Comparator.comparing((TargetCopy target) -> !target.state().isEnd())
+                Comparator.comparing((TargetCopy target) -> !target.state().isTerminal())
                     .thenComparing(target -> !isPaused(target)))
             .toList();
-    List<TargetCopy> running = open.stream().filter(target -> !target.state().isEnd()).toList();
-    CopyJob urgent =
-        open.stream().findFirst().flatMap(target -> state.job(target.jobId())).orElse(newest);
-    JobState together =
-        open.isEmpty()
+    List<TargetCopy> running =
+        unavailableTargets.stream().filter(target -> !target.state().isTerminal()).toList();
+    CopyJob mostUrgentJob =
+        unavailableTargets.stream()
+            .findFirst()
+            .flatMap(target -> state.job(target.jobId()))
+            .orElse(newest);
+    JobState combinedState =
+        unavailableTargets.isEmpty()
             ? JobState.SUCCEEDED
-            : open.size() < targets.size() ? JobState.PARTIALLY_SUCCEEDED : urgent.state();
+            : unavailableTargets.size() < targets.size()
+                ? JobState.PARTIALLY_SUCCEEDED
+                : mostUrgentJob.state();
     return reader
-        .json(state, urgent, now)
+        .json(state, mostUrgentJob, now)
         .with()
         .name(newest.imageVersion().map(id -> id.nameId().name()))
         .version(newest.imageVersion().map(VersionId::number))
-        .state(OpenEnum.of(running.isEmpty() ? together : JobState.RUNNING))
+        .state(OpenEnum.of(running.isEmpty() ? combinedState : JobState.RUNNING))
         .paused(
             !running.isEmpty() && running.stream().allMatch(VersionJobs::isPaused)
                 ? Optional.of(true)
                 : Optional.empty())
         .createdAt(newest.createdAt())
         .targets(
-            open.stream()
-                .limit(ShortList.MOST_NAMED)
+            unavailableTargets.stream()
+                .limit(ShortList.MAX_LISTED)
                 .map(target -> reader.json(state, target, now))
                 .toList())
-        .group(Optional.of(sum(targets, open, target -> reader.progress(state, target, now))))
+        .group(
+            Optional.of(
+                summarize(
+                    targets, unavailableTargets, target -> reader.progress(state, target, now))))
         .build();
   }
 
   /** Returns each region's running target, or else the one that ended last. */
   private List<TargetCopy> currentTargets(ClusterState state) {
-    BinaryOperator<TargetCopy> later =
+    BinaryOperator<TargetCopy> moreRecent =
         BinaryOperator.maxBy(
-            Comparator.comparing((TargetCopy target) -> !target.state().isEnd())
+            Comparator.comparing((TargetCopy target) -> !target.state().isTerminal())
                 .thenComparing(target -> target.state().since()));
-    Map<RegionId, TargetCopy> current = new TreeMap<>();
+    Map<RegionId, TargetCopy> targetByRegion = new TreeMap<>();
     jobs.forEach(
-        job -> state.targets(job).forEach(target -> current.merge(target.region(), target, later)));
-    return List.copyOf(current.values());
+        job ->
+            state
+                .targets(job)
+                .forEach(target -> targetByRegion.merge(target.region(), target, moreRecent)));
+    return List.copyOf(targetByRegion.values());
   }
 
   private static boolean isPaused(TargetCopy target) {
     return target.state() instanceof TargetState.Paused;
   }
 
-  private JobJson.JobGroup sum(
+  private JobJson.JobGroup summarize(
       List<TargetCopy> targets,
-      List<TargetCopy> open,
+      List<TargetCopy> unavailableTargets,
       Function<TargetCopy, TargetProgress> progress) {
-    int percent = 0;
-    long rate = 0;
-    long total = 0;
-    long sent = 0;
+    int percentSum = 0;
+    long bytesPerSecond = 0;
+    long totalBytes = 0;
+    long transferredBytes = 0;
     for (TargetCopy target : targets) {
-      TargetProgress done = progress.apply(target);
-      percent += done.percent();
-      rate += done.bytesPerSecond().orElse(0L);
+      TargetProgress targetProgress = progress.apply(target);
+      percentSum += targetProgress.percent();
+      bytesPerSecond += targetProgress.bytesPerSecond().orElse(0L);
       if (target.state() instanceof TargetState.Available available && !target.imported()) {
-        total += done.bytesTotal();
-        sent += available.transferredBytes();
+        totalBytes += targetProgress.bytesTotal();
+        transferredBytes += available.transferredBytes();
       }
     }
-    int openJobs = (int) open.stream().map(TargetCopy::jobId).distinct().count();
+    int openJobs = (int) unavailableTargets.stream().map(TargetCopy::jobId).distinct().count();
     return new JobJson.JobGroup(
         jobs.size(),
         openJobs,
         targets.size(),
-        targets.size() - open.size(),
-        percent / Math.max(1, targets.size()),
-        rate,
-        total,
-        sent);
+        targets.size() - unavailableTargets.size(),
+        percentSum / Math.max(1, targets.size()),
+        bytesPerSecond,
+        totalBytes,
+        transferredBytes);
   }
 }

@@ -27,20 +27,20 @@ record WaitingReasons(
     ClusterState state, LiveAgents agents, ProgressAggregator progress, Instant now) {
 
   /** Below this rate a copy counts as waiting, because a moving average only approaches 0. */
-  private static final long STANDSTILL_BYTES_PER_SECOND = 1024;
+  private static final long STALLED_BYTES_PER_SECOND = 1024;
 
   Optional<FailureJson> of(TargetCopy target) {
-    return held(target)
+    return awaitingComparison(target)
         .or(
             () ->
                 target
                     .awaitedHub()
                     .map(hub -> reason(FailureCode.NOT_AT_HUB, "waits for hub " + hub)))
-        .or(() -> off(target))
+        .or(() -> bandwidthOff(target))
         .or(() -> closedLink(target))
         .or(() -> outage(target.id()))
         .or(() -> withoutAgent(target))
-        .or(() -> behindOthers(target))
+        .or(() -> uplinkBusy(target))
         .or(() -> withoutData(target));
   }
 
@@ -56,54 +56,54 @@ record WaitingReasons(
     return new FailureJson(OpenEnum.of(code), message, FailureAdvice.whileWaiting(code));
   }
 
-  private Optional<FailureJson> off(TargetCopy target) {
+  private Optional<FailureJson> bandwidthOff(TargetCopy target) {
     return target.needsLink()
         ? RegionSettings.of(state, target.region())
             .calendar()
-            .whyOff(target.region(), now)
+            .receiveOffReason(target.region(), now)
             .or(() -> Uplink.of(state, target.id()).flatMap(uplink -> uplink.whyOff(now)))
-            .map(why -> reason(FailureCode.BANDWIDTH_OFF, why))
+            .map(message -> reason(FailureCode.BANDWIDTH_OFF, message))
         : Optional.empty();
   }
 
-  private Optional<FailureJson> behindOthers(TargetCopy target) {
-    Optional<Uplink> uplink = Uplink.of(state, target.id()).filter(it -> it.isLimited(state));
+  private Optional<FailureJson> uplinkBusy(TargetCopy target) {
+    Optional<Uplink> uplink = Uplink.of(state, target.id()).filter(link -> link.isLimited(state));
     if (uplink.isEmpty()
         || !(target.state() instanceof TargetState.Creating)
         || !AwaitedRegions.isOptionalCopy(state, target.id())
         || progress.of(state, target, now).bytesPerSecond().orElse(0L)
-            >= STANDSTILL_BYTES_PER_SECOND) {
+            >= STALLED_BYTES_PER_SECOND) {
       return Optional.empty();
     }
     RegionId source = uplink.get().source();
-    return state.work().openTargets().stream()
+    return state.openWork().openTargets().stream()
         .filter(other -> Uplink.of(state, other.id()).equals(uplink))
         .filter(
             other ->
                 agents.isAlive(other.region(), now)
-                    && off(other).isEmpty()
+                    && bandwidthOff(other).isEmpty()
                     && outage(other.id()).isEmpty())
         .filter(other -> !AwaitedRegions.isOptionalCopy(state, other.id()))
         .findAny()
         .map(
             other -> "region %s has a send limit, and serves optional sites last".formatted(source))
-        .map(why -> reason(FailureCode.UPLINK_BUSY, why));
+        .map(message -> reason(FailureCode.UPLINK_BUSY, message));
   }
 
   private Optional<FailureJson> closedLink(TargetCopy target) {
     return target
         .fetchesFrom(state)
         .flatMap(source -> agents.links().whyClosed(source, target.region(), now))
-        .map(why -> reason(FailureCode.SOURCE_UNREACHABLE, why));
+        .map(message -> reason(FailureCode.SOURCE_UNREACHABLE, message));
   }
 
-  private Optional<FailureJson> held(TargetCopy target) {
-    return target.state().isEnd() || !Restore.awaitsComparison(state, target.region())
+  private Optional<FailureJson> awaitingComparison(TargetCopy target) {
+    return target.state().isTerminal() || !Restore.awaitsComparison(state, target.region())
         ? Optional.empty()
         : Optional.of(
             new FailureJson(
                 OpenEnum.of(FailureCode.REGION_RESTORED),
-                Restore.WAITS,
+                Restore.AWAITING_COMPARISON_MESSAGE,
                 FailureAdvice.of(FailureCode.REGION_RESTORED)));
   }
 
@@ -114,12 +114,12 @@ record WaitingReasons(
     return Optional.of(
         agents
             .needsUpgrade(target.region(), now)
-            .map(why -> reason(FailureCode.NEEDS_UPGRADE, why))
+            .map(message -> reason(FailureCode.NEEDS_UPGRADE, message))
             .orElseGet(() -> reason(FailureCode.NO_AGENT, noAgent(agents, target.region(), now))));
   }
 
   private Optional<FailureJson> outage(TargetId id) {
-    return state.work().tasksOf(id).stream()
+    return state.openWork().tasksOf(id).stream()
         .flatMap(task -> task.outage().stream())
         .min(Comparator.comparing(AgentTask.Outage::since))
         .map(outage -> reason(outage.code(), outage.reason()));

@@ -44,16 +44,17 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
 
   // How far back nonces are read at startup. A request is valid from WINDOW before its timestamp
   // to WINDOW after it, so it can be replayed for two windows. The rest allows for clock skew.
-  private static final Duration STILL_COUNTS = Authenticator.WINDOW.multipliedBy(2).plusMinutes(5);
+  private static final Duration REPLAY_LOOKBACK =
+      Authenticator.MAX_CLOCK_SKEW.multipliedBy(2).plusMinutes(5);
 
   private final JsonMessageCodec<NonceClaim> codec = JsonMessageCodec.lenient(NonceClaim.class);
-  private final Map<String, CompletableFuture<Boolean>> waiting = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<Boolean>> pendingClaims = new ConcurrentHashMap<>();
   private final TopicWriter producer;
   // The producer blocks while it has no metadata, so it must not run on a thread that serves
   // requests.
-  private final Worker sending;
-  private final Semaphore room = new Semaphore(MAX_UNSENT);
-  private final TopicSubscription reader;
+  private final Worker sender;
+  private final Semaphore sendPermits = new Semaphore(MAX_UNSENT);
+  private final TopicSubscription subscription;
   private final NonceCache nonces;
   private final IdSource ids;
   private final RoleRuntime runtime;
@@ -61,7 +62,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   public KafkaNonceLog(TopicClients topics, NonceCache nonces, RoleRuntime runtime) {
     this.nonces = nonces;
     this.ids = runtime.ids();
-    this.sending = runtime.worker("nonce-sender");
+    this.sender = runtime.worker("nonce-sender");
     this.runtime = runtime;
     Map<String, Object> properties = new HashMap<>();
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, TIMEOUT.toMillis());
@@ -70,8 +71,9 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
 
     this.producer = topics.writer(properties);
     producer.connect();
-    Instant since = runtime.instant().minus(STILL_COUNTS);
-    this.reader = topics.read(() -> List.of(Topics.NONCES), Optional.of(since), this::read);
+    Instant since = runtime.instant().minus(REPLAY_LOOKBACK);
+    this.subscription =
+        topics.read(() -> List.of(Topics.NONCES), Optional.of(since), this::onRecord);
   }
 
   /**
@@ -80,17 +82,17 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
    * @throws TimeoutException if reading the topic makes no progress for {@code timeout}
    */
   public void awaitCaughtUp(Duration timeout) throws InterruptedException, TimeoutException {
-    reader.awaitCaughtUp(timeout);
+    subscription.awaitCaughtUp(timeout);
   }
 
   /** Handles the deletion and recreation of the nonce topic. Does nothing for other topics. */
-  public void recreated(String topic) {
-    reader.recreated(topic);
+  public void onTopicRecreated(String topic) {
+    subscription.onTopicRecreated(topic);
   }
 
   /** Returns an error message if the reader of the nonce topic has failed. Empty while it works. */
   public Optional<String> failure() {
-    return reader.failure().map(problem -> "nonces cannot be read: " + problem.getMessage());
+    return subscription.failure().map(error -> "nonces cannot be read: " + error.getMessage());
   }
 
   @Override
@@ -102,54 +104,54 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   public CompletionStage<Boolean> claim(String accessKeyId, String nonce, Instant expires) {
     NonceClaim claim = new NonceClaim(accessKeyId, nonce, expires, ids.next());
     CompletableFuture<Boolean> isFirst = new CompletableFuture<>();
-    waiting.put(claim.claimId(), isFirst);
+    pendingClaims.put(claim.claimId(), isFirst);
     send(claim);
     return runtime
         .orTimeout(isFirst, TIMEOUT)
         .exceptionallyCompose(
-            problem ->
+            error ->
                 CompletableFuture.failedFuture(
                     new EngineUnavailableException("Kafka did not accept the request within 5 s")))
-        .whenComplete((first, problem) -> waiting.remove(claim.claimId()));
+        .whenComplete((first, error) -> pendingClaims.remove(claim.claimId()));
   }
 
   private void send(NonceClaim claim) {
     try {
-      if (!room.tryAcquire()) {
+      if (!sendPermits.tryAcquire()) {
         throw new RejectedExecutionException("too many nonces are unsent");
       }
-      sending.once(() -> publish(claim));
+      sender.execute(() -> publish(claim));
     } catch (RejectedExecutionException e) {
-      failed(claim, e);
+      failClaim(claim, e);
     }
   }
 
   private void publish(NonceClaim claim) {
-    room.release();
+    sendPermits.release();
     var sent =
         producer.send(
             new ProducerRecord<>(Topics.NONCES, claim.accessKeyId(), codec.encode(claim)));
     var unused =
         sent.whenComplete(
-            (metadata, problem) -> {
-              if (problem != null) {
-                failed(claim, problem);
+            (metadata, error) -> {
+              if (error != null) {
+                failClaim(claim, error);
               }
             });
   }
 
   // Handles a nonce that could not be published, by failing the request that waits for it. A
   // read-only request does not wait, so its failure is only logged.
-  private void failed(NonceClaim claim, Throwable problem) {
-    CompletableFuture<Boolean> isFirst = waiting.get(claim.claimId());
+  private void failClaim(NonceClaim claim, Throwable error) {
+    CompletableFuture<Boolean> isFirst = pendingClaims.get(claim.claimId());
     if (isFirst != null) {
-      isFirst.completeExceptionally(problem);
+      isFirst.completeExceptionally(error);
     } else {
-      LOGGER.atDebug().addKeyValue("reason", problem.toString()).log("nonce not published");
+      LOGGER.atDebug().addKeyValue("reason", error.toString()).log("nonce not published");
     }
   }
 
-  private void read(ConsumerRecord<String, byte[]> record) {
+  private void onRecord(ConsumerRecord<String, byte[]> record) {
     try {
       byte[] value = record.value();
       if (value == null) {
@@ -157,9 +159,9 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
       }
       NonceClaim claim = codec.decode(value);
       boolean isFirst = nonces.applyClaim(claim, runtime.instant());
-      CompletableFuture<Boolean> asked = waiting.get(claim.claimId());
-      if (asked != null) {
-        asked.complete(isFirst);
+      CompletableFuture<Boolean> pendingClaim = pendingClaims.get(claim.claimId());
+      if (pendingClaim != null) {
+        pendingClaim.complete(isFirst);
       }
     } catch (MessageFormatException e) {
       LOGGER
@@ -174,7 +176,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   @Override
   public void close() {
     producer.close(Duration.ofSeconds(1));
-    sending.close();
-    reader.close();
+    sender.close();
+    subscription.close();
   }
 }

@@ -43,7 +43,8 @@ public record AccessKeyRecords(ClusterState state, AccountId account, String acc
 
   /** Returns the last reports of the hosts that use the key. */
   public Stream<FollowingHost> hosts() {
-    return FollowingHost.of(state, account).stream().filter(host -> host.isOf(accessKeyId));
+    return FollowingHost.of(state, account).stream()
+        .filter(host -> host.usesAccessKey(accessKeyId));
   }
 
   /** Returns the key's reports that a snapshot did not match its digest. */
@@ -69,21 +70,21 @@ public record AccessKeyRecords(ClusterState state, AccountId account, String acc
   }
 
   /** Returns the records that change with the access key. */
-  CatalogChange after(ChangeAccessKey request) {
+  CatalogChange changesFor(ChangeAccessKey request) {
     return switch (request.change()) {
-      case ENABLE -> hasExpired() ? expired() : reinstated();
-      case DISABLE -> request.successor().map(this::passedTo).orElseGet(this::revoked);
+      case ENABLE -> hasExpired() ? expire() : reinstate();
+      case DISABLE -> request.successor().map(this::transferTo).orElseGet(this::revoke);
       // A key that was rotated before its deletion has passed its records on.
       case DELETE ->
           state.accessKeys().find(accessKeyId).filter(state.accessKeys()::isInUse).isPresent()
-              ? revoked()
+              ? revoke()
               : CatalogChange.of(accessKeyId);
     };
   }
 
   /** Returns the changes for a key that was disabled without a successor, and so may be stolen. */
-  public CatalogChange revoked() {
-    return expired().and(new CatalogChange(accessKeyId, List.of(), keys(hosts())));
+  public CatalogChange revoke() {
+    return expire().and(new CatalogChange(accessKeyId, List.of(), entityKeys(hosts())));
   }
 
   /**
@@ -91,13 +92,15 @@ public record AccessKeyRecords(ClusterState state, AccountId account, String acc
    * of hosts that have stopped working, but {@link AccessKeyIndex#isValid(FollowingHost)} excludes
    * them from decisions.
    */
-  public CatalogChange expired() {
+  public CatalogChange expire() {
     return new CatalogChange(
-        accessKeyId, changedVersions(AccessKeyRecords::distrusted), keys(mismatchReports()));
+        accessKeyId,
+        changedVersions(AccessKeyRecords::markUntrusted),
+        entityKeys(mismatchReports()));
   }
 
   /** Returns the changes for a key that works again. Its hosts repeat their reports themselves. */
-  public CatalogChange reinstated() {
+  public CatalogChange reinstate() {
     return new CatalogChange(
         accessKeyId, changedVersions(version -> version.withTrust(true)), List.of());
   }
@@ -110,14 +113,14 @@ public record AccessKeyRecords(ClusterState state, AccountId account, String acc
         .isPresent();
   }
 
-  private CatalogChange passedTo(String successor) {
+  private CatalogChange transferTo(String successor) {
     if (successor.equals(accessKeyId)
         || !state.accessKeys().ownerOf(successor).equals(Optional.of(account))) {
       throw RefusedException.invalid("successor", "must be another access key of the account");
     }
     DigestMismatch.Reporter reporter = DigestMismatch.Reporter.ofKey(account, successor);
     List<Entity> inherited = new ArrayList<>();
-    holds().forEach(hold -> inherited.add(hold.alsoOf(successor)));
+    holds().forEach(hold -> inherited.add(hold.withSuccessor(successor)));
     hosts().forEach(host -> inherited.add(host.withAccessKeyId(Optional.of(successor))));
     mismatchReports()
         .forEach(
@@ -130,14 +133,14 @@ public record AccessKeyRecords(ClusterState state, AccountId account, String acc
           .runningJobsOf(accessKeyId)
           .forEach(job -> inherited.add(job.withAccessKeyId(Optional.of(successor))));
     }
-    return new CatalogChange(accessKeyId, inherited, keys(mismatchReports()));
+    return new CatalogChange(accessKeyId, inherited, entityKeys(mismatchReports()));
   }
 
   private Optional<AccessScope> scopeOf(String id) {
     return state.accessKeys().find(id).flatMap(Account.StoredAccessKey::scope);
   }
 
-  private static List<String> keys(Stream<? extends Entity> records) {
+  private static List<String> entityKeys(Stream<? extends Entity> records) {
     return records.map(Entity::key).toList();
   }
 
@@ -153,7 +156,7 @@ public record AccessKeyRecords(ClusterState state, AccountId account, String acc
    * file if a version already has its checksum, so a thief could have recorded a real file's
    * checksum to pass off other content as that file.
    */
-  private static Version distrusted(Version version) {
+  private static Version markUntrusted(Version version) {
     return version
         .withTrust(false)
         .withImportedFrom(

@@ -42,8 +42,8 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
   static final int MAX_ALL_KEYS = 1_000;
 
   private static final int MAX_SCOPE_BYTES = 1_000;
-  private static final int MAX_DESCRIPTION = 64;
-  private static final Pattern GROUP = Pattern.compile("rg-[a-z0-9]{1,32}");
+  private static final int MAX_DESCRIPTION_LENGTH = 64;
+  private static final Pattern GROUP_ID_PATTERN = Pattern.compile("rg-[a-z0-9]{1,32}");
 
   /**
    * Creates an account with its first access key.
@@ -64,7 +64,7 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
     }
     requireNewKey(request.key());
     return CatalogChange.of(
-        id.value(), new Account(id, request.role(), List.of(stored(request.key())), now));
+        id.value(), new Account(id, request.role(), List.of(toStoredKey(request.key())), now));
   }
 
   /**
@@ -76,24 +76,26 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
    */
   public CatalogChange addKey(AddAccessKey request) {
     new AccountScopedLookup(state, caller).requireAdministrator();
-    Account account = account(request.accountId());
-    int all = account.accessKeys().size();
-    if (all >= MAX_ALL_KEYS
+    Account account = requireAccount(request.accountId());
+    int keyCount = account.accessKeys().size();
+    if (keyCount >= MAX_ALL_KEYS
         || account.accessKeys().stream().filter(key -> key.joinedRegion().isEmpty()).count()
             >= MAX_KEYS) {
       throw RefusedException.conflict(
           "accountId",
           "has %d access keys already; delete one first"
-              .formatted(all >= MAX_ALL_KEYS ? all : MAX_KEYS));
+              .formatted(keyCount >= MAX_ALL_KEYS ? keyCount : MAX_KEYS));
     }
     requireNewKey(request.key());
-    request.scope().ifPresent(scope -> requireValid(account, scope, request.kafka().orElse(false)));
+    request
+        .scope()
+        .ifPresent(scope -> requireValidScope(account, scope, request.kafka().orElse(false)));
     request
         .description()
         .ifPresent(text -> RequestFieldValidator.requirePrintable("description", text));
-    if (request.description().filter(text -> text.length() > MAX_DESCRIPTION).isPresent()) {
+    if (request.description().filter(text -> text.length() > MAX_DESCRIPTION_LENGTH).isPresent()) {
       throw RefusedException.invalid(
-          "description", "must have at most %d characters".formatted(MAX_DESCRIPTION));
+          "description", "must have at most %d characters".formatted(MAX_DESCRIPTION_LENGTH));
     }
     List<StoredAccessKey> keys = new ArrayList<>(account.accessKeys());
     keys.add(
@@ -108,12 +110,14 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
     return CatalogChange.of(request.key().id(), account.withAccessKeys(keys));
   }
 
-  private void requireValid(Account account, AccessScope scope, boolean produces) {
-    if (produces && !scope.onlyCopies()) {
+  private void requireValidScope(Account account, AccessScope scope, boolean isKafkaProducer) {
+    if (isKafkaProducer && !scope.onlyCopies()) {
       throw RefusedException.invalid("allow", "the key of a Kafka producer can only copy");
     }
     // The producer of a read-only account submits nothing, but it can follow the events.
-    if (!produces && scope.allow() != KeyPermission.PULL && account.role() == AccountRole.VIEWER) {
+    if (!isKafkaProducer
+        && scope.allow() != KeyPermission.PULL
+        && account.role() == AccountRole.VIEWER) {
       throw RefusedException.invalid(
           "allow",
           "account %s is read-only, so its keys cannot %s"
@@ -141,7 +145,7 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
       if (ImageName.hasVersion(image)
           || state
               .image(image)
-              .filter(found -> !found.version().nameId().name().equals(image))
+              .filter(existing -> !existing.version().nameId().name().equals(image))
               .isPresent()) {
         throw RefusedException.invalid(
             "image", "must be a name, because a scope covers all its versions");
@@ -172,13 +176,13 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
    */
   public CatalogChange changeKey(ChangeAccessKey request) {
     new AccountScopedLookup(state, caller).requireAdministrator();
-    Account account = account(request.accountId());
+    Account account = requireAccount(request.accountId());
     List<StoredAccessKey> keys = new ArrayList<>();
-    boolean found = false;
+    boolean keyExists = false;
     for (StoredAccessKey key : account.accessKeys()) {
-      boolean named = key.id().equals(request.accessKeyId());
-      found |= named;
-      if (!named) {
+      boolean isRequestedKey = key.id().equals(request.accessKeyId());
+      keyExists |= isRequestedKey;
+      if (!isRequestedKey) {
         keys.add(key);
       } else if (request.change() != KeyChange.DELETE) {
         keys.add(key.withEnabled(request.change() == KeyChange.ENABLE));
@@ -188,7 +192,7 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
         new AccessKeyRecords(state, account.accountId(), request.accessKeyId());
     // Even a deleted access key can be disabled if it was used for imports. This marks its versions
     // as untrusted when the key's theft is noticed late.
-    if (!found
+    if (!keyExists
         && (request.change() != KeyChange.DISABLE || records.versions().findAny().isEmpty())) {
       throw RefusedException.notFound("accessKeyId", "the account has no such key")
           .remedy("to see the keys", "account list");
@@ -196,28 +200,28 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
     account
         .accessKey(request.accessKeyId())
         .ifPresent(
-            old ->
+            oldKey ->
                 keys.replaceAll(
                     key ->
                         request.successor().equals(Optional.of(key.id()))
-                            ? JoinedMachineAccessKeys.successor(old, key)
+                            ? JoinedMachineAccessKeys.successor(oldKey, key)
                             : key));
-    Account changed = account.withAccessKeys(keys);
-    if (!isAdministeredWith(state, changed)) {
+    Account updatedAccount = account.withAccessKeys(keys);
+    if (!hasAdministratorAfter(state, updatedAccount)) {
       throw RefusedException.conflict(
           "accessKeyId",
           "is the last enabled key of an administrator without a scope or an expiry");
     }
     // Also remove the record that suspends the key after a restore. Otherwise confirming the
     // restore would enable the key again.
-    String suspension = SuspendedRight.AccessKey.key(request.accessKeyId());
+    String suspensionKey = SuspendedRight.AccessKey.key(request.accessKeyId());
     return new CatalogChange(
             request.accessKeyId(),
-            List.of(changed),
+            List.of(updatedAccount),
             request.change() == KeyChange.DELETE
-                ? List.of(suspension, AccessKeyUse.KIND + request.accessKeyId())
-                : List.of(suspension))
-        .and(records.after(request));
+                ? List.of(suspensionKey, AccessKeyUse.KIND + request.accessKeyId())
+                : List.of(suspensionKey))
+        .and(records.changesFor(request));
   }
 
   /**
@@ -227,7 +231,7 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
    *     exists
    */
   public CatalogChange createGroup(CreateGroup request, Instant now) {
-    if (!GROUP.matcher(request.groupId()).matches()) {
+    if (!GROUP_ID_PATTERN.matcher(request.groupId()).matches()) {
       throw RefusedException.invalid(
           "resourceGroupId", "must be 'rg-' and 1 to 32 lower-case letters or digits");
     }
@@ -257,10 +261,10 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
   }
 
   /** Whether an administrator could still sign requests after this change of an account. */
-  public static boolean isAdministeredWith(ClusterState state, Account changed) {
-    return canAdminister(changed)
+  public static boolean hasAdministratorAfter(ClusterState state, Account updatedAccount) {
+    return canAdminister(updatedAccount)
         || state.all(Account.class, Account.KIND).stream()
-            .filter(other -> !other.accountId().equals(changed.accountId()))
+            .filter(other -> !other.accountId().equals(updatedAccount.accountId()))
             .anyMatch(AccountCommandValidator::canAdminister);
   }
 
@@ -270,7 +274,7 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
             .anyMatch(key -> key.enabled() && key.scope().isEmpty() && key.expiresAt().isEmpty());
   }
 
-  private static StoredAccessKey stored(NewKey key) {
+  private static StoredAccessKey toStoredKey(NewKey key) {
     return new StoredAccessKey(key.id(), key.sealedSecret(), true);
   }
 
@@ -285,7 +289,7 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
    *
    * @throws RefusedException with {@code NOT_FOUND} if there is none
    */
-  public Account account(String id) {
+  public Account requireAccount(String id) {
     return state
         .account(id)
         .orElseThrow(

@@ -35,7 +35,7 @@ public record AccountScopedLookup(ClusterState state, AccountId account) {
   public void requireAdministrator() {
     if (state
         .account(account)
-        .filter(found -> found.role() == AccountRole.ADMINISTRATOR)
+        .filter(caller -> caller.role() == AccountRole.ADMINISTRATOR)
         .isEmpty()) {
       throw new RefusedException(RefusalReason.NOT_ADMINISTRATOR, "account");
     }
@@ -79,10 +79,11 @@ public record AccountScopedLookup(ClusterState state, AccountId account) {
   List<SnapshotId> requireDisks(String field, RegionId region, String imageId) {
     Image image =
         image(imageId)
-            .filter(found -> found.region().equals(region))
+            .filter(candidate -> candidate.region().equals(region))
             .orElseThrow(
                 () ->
-                    new RefusedException(RefusalReason.NO_SUCH_IMAGE, field, in(imageId, region)));
+                    new RefusedException(
+                        RefusalReason.NO_SUCH_IMAGE, field, describeInRegion(imageId, region)));
     image.snapshots().forEach(disk -> requireAvailable(field, disk));
     return image.snapshots();
   }
@@ -90,15 +91,15 @@ public record AccountScopedLookup(ClusterState state, AccountId account) {
   /** Returns one of the account's snapshots in the region, if it is available. */
   Snapshot requireDisk(String field, RegionId region, String snapshotId) {
     return snapshot(snapshotId)
-        .filter(found -> found.region().equals(region))
-        .map(found -> requireAvailable(field, found.snapshotId()))
+        .filter(snapshot -> snapshot.region().equals(region))
+        .map(snapshot -> requireAvailable(field, snapshot.snapshotId()))
         .orElseThrow(
             () ->
                 new RefusedException(
-                    RefusalReason.NO_SUCH_SNAPSHOT, field, in(snapshotId, region)));
+                    RefusalReason.NO_SUCH_SNAPSHOT, field, describeInRegion(snapshotId, region)));
   }
 
-  static String in(String id, RegionId region) {
+  static String describeInRegion(String id, RegionId region) {
     return "%s in region %s".formatted(id, region);
   }
 
@@ -144,10 +145,10 @@ public record AccountScopedLookup(ClusterState state, AccountId account) {
    * Resolves the key name or id of a request that sets {@code encrypt}. Refuses unusable keys, and
    * also the region's default key, because {@code encrypt} asks for a service or customer key.
    */
-  KeyReference requireEncryptingKey(String field, RegionId region, String given) {
-    KeyReference key = requireKey(field, region, given);
+  KeyReference requireEncryptingKey(String field, RegionId region, String aliasOrId) {
+    KeyReference key = requireKey(field, region, aliasOrId);
     if (key.equals(KeyReference.DEFAULT)) {
-      throw noKey(field, given + " for encrypt; leave both out");
+      throw noKey(field, aliasOrId + " for encrypt; leave both out");
     }
     return key;
   }
@@ -156,20 +157,21 @@ public record AccountScopedLookup(ClusterState state, AccountId account) {
    * Resolves an encryption key by its alias or id, and refuses it unless the account can encrypt
    * new data with it. The region's key service checks the key again when the work starts.
    */
-  KeyReference requireKey(String field, RegionId region, String given) {
-    if (given.equals(KeyReference.SERVICE.value()) || KeyAlias.OF_REGIONS.containsKey(given)) {
-      return KeyAlias.OF_REGIONS.getOrDefault(given, KeyReference.SERVICE);
+  KeyReference requireKey(String field, RegionId region, String aliasOrId) {
+    if (aliasOrId.equals(KeyReference.SERVICE.value())
+        || KeyAlias.BUILT_IN_KEYS.containsKey(aliasOrId)) {
+      return KeyAlias.BUILT_IN_KEYS.getOrDefault(aliasOrId, KeyReference.SERVICE);
     }
-    String alias = given.startsWith(KeyAlias.PREFIX) ? given : KeyAlias.PREFIX + given;
+    String alias = aliasOrId.startsWith(KeyAlias.PREFIX) ? aliasOrId : KeyAlias.PREFIX + aliasOrId;
     String id =
-        state.key(given).isPresent()
-            ? given
+        state.key(aliasOrId).isPresent()
+            ? aliasOrId
             : state
                 .find(KeyAlias.class, KeyAlias.key(region, account, alias))
-                .map(found -> found.keyId().value())
-                .orElse(given);
-    Optional<RegionKey> known = state.key(id);
-    if (known.filter(RegionKey::isOfRegion).isPresent()) {
+                .map(keyAlias -> keyAlias.keyId().value())
+                .orElse(aliasOrId);
+    Optional<RegionKey> regionKey = state.key(id);
+    if (regionKey.filter(RegionKey::isRegionOwned).isPresent()) {
       throw new RefusedException(
           RefusalReason.NO_SUCH_KEY,
           field,
@@ -183,7 +185,7 @@ public record AccountScopedLookup(ClusterState state, AccountId account) {
           field,
           "key %s is in region %s, not in %s".formatted(id, key.region(), region));
     }
-    if (!known.orElseThrow().missingVersions().isEmpty()) {
+    if (!regionKey.orElseThrow().missingVersions().isEmpty()) {
       throw new RefusedException(
           RefusalReason.KEY_NOT_ENABLED,
           field,
@@ -195,26 +197,26 @@ public record AccountScopedLookup(ClusterState state, AccountId account) {
           RefusalReason.KEY_NOT_ENABLED,
           field,
           KeyDisplayNames.nameOf(state, KeyReference.of(key.keyId())),
-          key.state().words());
+          key.state().description());
     }
     return KeyReference.of(key.keyId());
   }
 
   /**
-   * Refuses an image name that the account already uses in the region. The image {@code butFor} is
-   * ignored.
+   * Refuses an image name that the account already uses in the region. The image {@code
+   * ignoredImage} is ignored.
    */
-  void requireFreeName(String field, RegionId region, String name, Optional<ImageId> butFor) {
+  void requireFreeName(String field, RegionId region, String name, Optional<ImageId> ignoredImage) {
     boolean taken =
-        state.images().named(account, region, name).stream()
-            .anyMatch(id -> !butFor.equals(Optional.of(id)));
+        state.images().withName(account, region, name).stream()
+            .anyMatch(id -> !ignoredImage.equals(Optional.of(id)));
     if (taken) {
       throw new RefusedException(RefusalReason.NAME_TAKEN, field, name, region);
     }
   }
 
   /** Refuses another image if the account has reached its limit of images in the region. */
-  void requireRoom(String field, RegionId region, int maxImages) {
+  void requireBelowImageLimit(String field, RegionId region, int maxImages) {
     if (state.images().count(account, region) >= maxImages) {
       throw new RefusedException(RefusalReason.TOO_MANY_IMAGES, field, maxImages, region);
     }
@@ -231,7 +233,7 @@ public record AccountScopedLookup(ClusterState state, AccountId account) {
   }
 
   /** Returns a running copy of the image to this region, or to any region if none is given. */
-  Optional<TargetCopy> copyOf(ImageId imageId, Optional<RegionId> target) {
+  Optional<TargetCopy> runningCopyOf(ImageId imageId, Optional<RegionId> target) {
     return target
         .map(region -> state.references().copiesOf(imageId, account, region))
         .orElseGet(() -> state.references().copiesOf(imageId, account))
@@ -244,7 +246,7 @@ public record AccountScopedLookup(ClusterState state, AccountId account) {
    * @throws RefusedException with {@code COPY_RUNNING} if it is
    */
   public void requireNotCopied(String field, ImageId imageId, RegionId target) {
-    copyOf(imageId, Optional.of(target))
+    runningCopyOf(imageId, Optional.of(target))
         .ifPresent(
             running -> {
               throw new RefusedException(
@@ -257,9 +259,10 @@ public record AccountScopedLookup(ClusterState state, AccountId account) {
    * first. Copies by other accounts do not prevent the deletion; they fail.
    */
   void requireNotCopied(String field, SnapshotId snapshotId) {
-    Optional<TargetCopy> open = state.references().copiesOf(snapshotId, account).findFirst();
-    if (open.isPresent()) {
-      throw new RefusedException(RefusalReason.SNAPSHOT_BEING_COPIED, field, open.get().jobId());
+    Optional<TargetCopy> runningCopy = state.references().copiesOf(snapshotId, account).findFirst();
+    if (runningCopy.isPresent()) {
+      throw new RefusedException(
+          RefusalReason.SNAPSHOT_BEING_COPIED, field, runningCopy.get().jobId());
     }
   }
 

@@ -44,7 +44,8 @@ public final class AwaitedRegions {
   public static Optional<RegionId> unjoinedOnRouteTo(ClusterState state, RegionId region) {
     boolean isAdded =
         Region.of(state, region)
-            .filter(found -> found.status() == Region.Status.ADDED && found.replacedAt().isEmpty())
+            .filter(
+                entity -> entity.status() == Region.Status.ADDED && entity.replacedAt().isEmpty())
             .isPresent();
     if (isAdded
         && RegionStore.of(state, region).isEmpty()
@@ -70,7 +71,7 @@ public final class AwaitedRegions {
 
   private static boolean servesRequired(ClusterState state, ReplicationRule rule, RegionId region) {
     return (rule.covers(region) && !rule.optional().contains(region))
-        || HubRouting.behind(state, region).stream()
+        || HubRouting.regionsBehind(state, region).stream()
             .anyMatch(site -> servesRequired(state, rule, site));
   }
 }

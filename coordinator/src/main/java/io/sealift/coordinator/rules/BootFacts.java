@@ -27,26 +27,27 @@ record BootFacts(VersionId version, Traits traits) {
    * withdrawn versions unless there are no others, because wrong boot facts may have caused the
    * withdrawal. Always skips unsigned versions, which may come from a stolen access key.
    */
-  static Optional<BootFacts> ofNewest(ImageVersions named) {
-    Supplier<Stream<Version>> known =
-        () -> named.newestFirst().filter(version -> !version.has(Version.Status.UNSIGNED));
+  static Optional<BootFacts> ofNewest(ImageVersions versions) {
+    Supplier<Stream<Version>> signedVersions =
+        () -> versions.newestFirst().filter(version -> !version.has(Version.Status.UNSIGNED));
     return ofFirstFinished(
-            named, known.get().filter(version -> !version.has(Version.Status.WITHDRAWN)))
-        .or(() -> ofFirstFinished(named, known.get()));
+            versions,
+            signedVersions.get().filter(version -> !version.has(Version.Status.WITHDRAWN)))
+        .or(() -> ofFirstFinished(versions, signedVersions.get()));
   }
 
   private static Optional<BootFacts> ofFirstFinished(
-      ImageVersions named, Stream<Version> versions) {
+      ImageVersions imageVersions, Stream<Version> versions) {
     return versions
         .flatMap(
             version ->
-                named
+                imageVersions
                     .images(version.id())
                     .filter(Image::isFinished)
                     .min(Comparator.comparing(Image::createdAt))
                     .stream())
         .findFirst()
-        .map(image -> of(named.state(), image));
+        .map(image -> of(imageVersions.state(), image));
   }
 
   /** Returns the firmware for the boot mode. The ECS API's {@code UEFI-Preferred} maps to UEFI. */
@@ -68,17 +69,18 @@ record BootFacts(VersionId version, Traits traits) {
    */
   Optional<String> missingIn(Traits other) {
     return Stream.of(
-            missing("boot mode", Traits::bootMode, Build.DEFAULT_BOOT_MODE, other),
-            missing("architecture", Traits::architecture, Build.DEFAULT_ARCHITECTURE, other),
-            missing("platform", Traits::platform, Build.DEFAULT_PLATFORM, other))
+            describeIfMissing("boot mode", Traits::bootMode, Build.DEFAULT_BOOT_MODE, other),
+            describeIfMissing(
+                "architecture", Traits::architecture, Build.DEFAULT_ARCHITECTURE, other),
+            describeIfMissing("platform", Traits::platform, Build.DEFAULT_PLATFORM, other))
         .flatMap(Optional::stream)
         .reduce((first, next) -> first + ", " + next);
   }
 
-  private Optional<String> missing(
-      String name, Function<Traits, Optional<String>> fact, String usual, Traits other) {
+  private Optional<String> describeIfMissing(
+      String name, Function<Traits, Optional<String>> fact, String defaultValue, Traits other) {
     return fact.apply(traits)
-        .filter(value -> fact.apply(other).isEmpty() && !value.equalsIgnoreCase(usual))
+        .filter(value -> fact.apply(other).isEmpty() && !value.equalsIgnoreCase(defaultValue))
         .map(value -> name + " " + value);
   }
 }

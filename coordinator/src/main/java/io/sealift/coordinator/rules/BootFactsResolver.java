@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 final class BootFactsResolver {
   private static final String WINDOWS = "Windows";
 
-  private final Traits typed;
-  private final BootFindings found;
+  private final Traits requested;
+  private final BootFindings findings;
 
   /**
    * A new version's boot mode, architecture and platform. The notice tells the user which of them
@@ -31,18 +31,24 @@ final class BootFactsResolver {
   record Resolution(Traits traits, Optional<String> notice) {}
 
   BootFactsResolver(ImportRequest request) {
-    typed = Traits.ofImport(request.platform(), request.architecture(), request.bootMode());
-    found = request.findings().orElse(BootFindings.NONE);
+    requested = Traits.ofImport(request.platform(), request.architecture(), request.bootMode());
+    findings = request.findings().orElse(BootFindings.NONE);
   }
 
-  void requireTypedModeFits() {
-    Optional<Firmware> only = onlyFirmware(typed);
-    if (only.isPresent()
-        && typed.bootMode().filter(mode -> !mode.equals(only.get().name())).isPresent()) {
+  void requireCompatibleBootMode() {
+    Optional<Firmware> requiredFirmware = onlyFirmware(requested);
+    if (requiredFirmware.isPresent()
+        && requested
+            .bootMode()
+            .filter(mode -> !mode.equals(requiredFirmware.get().name()))
+            .isPresent()) {
       throw RefusedException.conflict(
           "bootMode",
           "the disk can boot only by %s, because it has %s; use %s"
-              .formatted(only.get(), evidence(only.get()), option(only.get())));
+              .formatted(
+                  requiredFirmware.get(),
+                  evidence(requiredFirmware.get()),
+                  bootModeOption(requiredFirmware.get())));
     }
   }
 
@@ -50,16 +56,16 @@ final class BootFactsResolver {
    * Decides the boot facts of a new version. Refuses the import if its files contradict the
    * previous version's boot facts.
    */
-  Resolution after(Optional<BootFacts> before) {
-    if (before.isEmpty()) {
-      return first();
+  Resolution resolve(Optional<BootFacts> previous) {
+    if (previous.isEmpty()) {
+      return resolveFirstVersion();
     }
-    BootFacts facts = before.get();
-    refuse(objection(facts));
+    BootFacts facts = previous.get();
+    refuseIfPresent(findConflict(facts));
     return new Resolution(
-        typed.inheriting(facts.traits()),
+        requested.inheriting(facts.traits()),
         facts
-            .missingIn(typed)
+            .missingIn(requested)
             .map(names -> "inherited from %s: %s".formatted(facts.version(), names)));
   }
 
@@ -68,99 +74,111 @@ final class BootFactsResolver {
    * Refuses the request if its files contradict them. Returns a notice for the user if facts that
    * the request omits still apply, such as {@code web:7 keeps from its first run: boot mode UEFI}.
    */
-  Optional<String> continuing(BootFacts running) {
-    refuse(objection(running));
+  Optional<String> checkResumedImport(BootFacts running) {
+    refuseIfPresent(findConflict(running));
     return running
-        .missingIn(typed)
+        .missingIn(requested)
         .map(names -> "%s keeps from its first run: %s".formatted(running.version(), names));
   }
 
-  private Resolution first() {
-    refuse(ovaAgainstDisk(typed));
+  private Resolution resolveFirstVersion() {
+    refuseIfPresent(ovaDiskConflict(requested));
     List<String> recognised = new ArrayList<>();
-    Traits traits = typed;
-    if (typed.architecture().isEmpty()
-        && found.processor().equals(Optional.of(ProcessorFamily.ARM))) {
+    Traits traits = requested;
+    if (requested.architecture().isEmpty()
+        && findings.processor().equals(Optional.of(ProcessorFamily.ARM))) {
       traits =
           Traits.ofImport(
-              typed.platform(), Optional.of(NextVersionValidator.ARM), typed.bootMode());
+              requested.platform(), Optional.of(NextVersionValidator.ARM), requested.bootMode());
       recognised.add("architecture arm64");
     }
-    Optional<Firmware> only = onlyFirmware(traits);
-    if (typed.bootMode().isEmpty() && only.or(found::ovaFirmware).isPresent()) {
-      Firmware firmware = only.or(found::ovaFirmware).orElseThrow();
+    Optional<Firmware> requiredFirmware = onlyFirmware(traits);
+    if (requested.bootMode().isEmpty() && requiredFirmware.or(findings::ovaFirmware).isPresent()) {
+      Firmware firmware = requiredFirmware.or(findings::ovaFirmware).orElseThrow();
       traits = traits.withBootMode(Optional.of(firmware.name()));
       if (firmware == Firmware.UEFI) {
         recognised.add(
             "boot mode UEFI, "
-                + (only.isPresent()
+                + (requiredFirmware.isPresent()
                     ? "because the disk has " + evidence(firmware)
                     : "as the OVA states"));
       }
     }
-    if (typed.bootMode().isEmpty()
-        && found.bootsBothWays().orElse(false)
+    if (requested.bootMode().isEmpty()
+        && findings.bootsBothWays().orElse(false)
         && traits.bootMode().orElse(Build.DEFAULT_BOOT_MODE).equals(Firmware.BIOS.name())) {
       recognised.add(
           "a disk that boots both ways: BIOS is used, because there is no "
-              + option(Firmware.UEFI));
+              + bootModeOption(Firmware.UEFI));
     }
-    if (typed.platform().isEmpty() && found.ovaIsWindows().orElse(false)) {
+    if (requested.platform().isEmpty() && findings.ovaIsWindows().orElse(false)) {
       traits = traits.inheriting(Traits.NONE.withPlatform(Optional.of(WINDOWS)));
       recognised.add("platform Windows, as the OVA states");
     }
     return new Resolution(
         traits,
-        recognised.stream().reduce((one, next) -> one + "; " + next).map("recognised "::concat));
+        recognised.stream()
+            .reduce((left, right) -> left + "; " + right)
+            .map("recognised "::concat));
   }
 
   /**
    * Describes how the files contradict a version's boot facts, except for facts that the request
    * states. Empty if they agree.
    */
-  Optional<String> objection(BootFacts other) {
-    return Stream.of(ofFirmware(other), ofSystem(other))
+  Optional<String> findConflict(BootFacts other) {
+    return Stream.of(firmwareConflict(other), platformConflict(other))
         .flatMap(Optional::stream)
-        .reduce((first, next) -> first + ". Also, " + next);
+        .reduce((left, right) -> left + ". Also, " + right);
   }
 
-  private Optional<String> ofFirmware(BootFacts other) {
-    if (typed.bootMode().isPresent()) {
+  private Optional<String> firmwareConflict(BootFacts other) {
+    if (requested.bootMode().isPresent()) {
       return Optional.empty();
     }
-    Traits inherited = typed.inheriting(other.traits());
-    String but = "but %s boots by %s".formatted(other.version(), other.firmware());
+    Traits inherited = requested.inheriting(other.traits());
+    String contrast = "but %s boots by %s".formatted(other.version(), other.firmware());
     return onlyFirmware(inherited)
-        .filter(only -> only != other.firmware())
+        .filter(requiredFirmware -> requiredFirmware != other.firmware())
         .map(
-            only ->
+            requiredFirmware ->
                 "the disk can boot only by %s, %s; to change the boot mode, add %s"
-                    .formatted(only, but, option(only)))
-        .or(() -> ovaAgainstDisk(inherited))
+                    .formatted(requiredFirmware, contrast, bootModeOption(requiredFirmware)))
+        .or(() -> ovaDiskConflict(inherited))
         .or(
             () ->
-                found
+                findings
                     .ovaFirmware()
                     .filter(stated -> stated != other.firmware())
                     .map(
                         stated ->
                             "the OVA states %s, %s; add %s, or %s"
-                                .formatted(stated, but, option(stated), option(other.firmware()))));
+                                .formatted(
+                                    stated,
+                                    contrast,
+                                    bootModeOption(stated),
+                                    bootModeOption(other.firmware()))));
   }
 
-  private Optional<String> ovaAgainstDisk(Traits traits) {
+  private Optional<String> ovaDiskConflict(Traits traits) {
     return onlyFirmware(traits)
-        .filter(only -> typed.bootMode().isEmpty() && found.ovaFirmware().orElse(only) != only)
+        .filter(
+            requiredFirmware ->
+                requested.bootMode().isEmpty()
+                    && findings.ovaFirmware().orElse(requiredFirmware) != requiredFirmware)
         .map(
-            only ->
+            requiredFirmware ->
                 "the OVA states %s, but its disk can boot only by %s; add %s"
-                    .formatted(found.ovaFirmware().orElseThrow(), only, option(only)));
+                    .formatted(
+                        findings.ovaFirmware().orElseThrow(),
+                        requiredFirmware,
+                        bootModeOption(requiredFirmware)));
   }
 
-  private Optional<String> ofSystem(BootFacts other) {
-    return found
+  private Optional<String> platformConflict(BootFacts other) {
+    return findings
         .ovaIsWindows()
-        .filter(isWindows -> typed.platform().isEmpty() && isWindows != other.isWindows())
+        .filter(isWindows -> requested.platform().isEmpty() && isWindows != other.isWindows())
         .map(isWindows -> isWindows ? WINDOWS : "Linux")
         .map(
             stated ->
@@ -176,26 +194,27 @@ final class BootFactsResolver {
    * which has no BIOS.
    */
   private Optional<Firmware> onlyFirmware(Traits traits) {
-    return found
+    return findings
         .onlyFirmware()
         .filter(
-            only ->
-                only == Firmware.UEFI || Traits.defaultBootMode(traits.architecture()).isEmpty());
+            requiredFirmware ->
+                requiredFirmware == Firmware.UEFI
+                    || Traits.defaultBootMode(traits.architecture()).isEmpty());
   }
 
-  private static void refuse(Optional<String> objection) {
-    if (objection.isPresent()) {
-      throw RefusedException.conflict("name", objection.get());
+  private static void refuseIfPresent(Optional<String> conflict) {
+    if (conflict.isPresent()) {
+      throw RefusedException.conflict("name", conflict.get());
     }
   }
 
-  private static String evidence(Firmware only) {
-    return only == Firmware.UEFI
+  private static String evidence(Firmware requiredFirmware) {
+    return requiredFirmware == Firmware.UEFI
         ? "an EFI system partition and no usable boot code"
         : "boot code and no EFI system partition";
   }
 
-  private static String option(Firmware firmware) {
+  private static String bootModeOption(Firmware firmware) {
     return "--boot-mode " + firmware.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -53,7 +53,7 @@ public record CatalogPolicy(
    */
   public TransferMode transfer(AccountId account, RegionId from, RegionId to) {
     return transfers.stream()
-        .filter(rule -> rule.fits(account, from, to))
+        .filter(setting -> setting.appliesTo(account, from, to))
         .findFirst()
         .map(TransferModeSetting::transfer)
         .orElse(TransferMode.AUTO);
@@ -64,12 +64,12 @@ public record CatalogPolicy(
    * that the configuration forbids.
    */
   TransferMode transfer(
-      AccountId account, RegionId from, RegionId to, Optional<TransferMode> wanted) {
+      AccountId account, RegionId from, RegionId to, Optional<TransferMode> requestedMode) {
     TransferMode setting = transfer(account, from, to);
-    Optional<String> refusal = wanted.flatMap(mode -> mode.refusalUnder(setting));
+    Optional<String> refusal = requestedMode.flatMap(mode -> mode.refusalUnder(setting));
     if (refusal.isPresent()) {
       throw RefusedException.forbidden("transfer", refusal.get());
     }
-    return wanted.orElse(setting);
+    return requestedMode.orElse(setting);
   }
 }

@@ -62,7 +62,7 @@ public record CopyKeyRestrictions(
     if (concernsCopy && state.accessKeys().ownerOf(accessKeyId).isEmpty()) {
       throw RefusedException.notPermitted(FIELD, "this access key was deleted");
     }
-    of(state, accessKeyId).ifPresent(key -> key.require(command));
+    of(state, accessKeyId).ifPresent(restrictions -> restrictions.require(command));
   }
 
   private void require(Command command) {
@@ -130,7 +130,7 @@ public record CopyKeyRestrictions(
   }
 
   private Optional<ImageNameId> nameOf(String image) {
-    return ImageReference.find(state, account, image).map(found -> found.named().id());
+    return ImageReference.find(state, account, image).map(reference -> reference.versions().id());
   }
 
   private void requireRegion(String region) {
@@ -147,14 +147,14 @@ public record CopyKeyRestrictions(
   }
 
   private boolean covers(Optional<ImageNameId> name) {
-    return name.map(known -> scope.covers(account, known)).orElse(scope.images().isEmpty());
+    return name.map(nameId -> scope.covers(account, nameId)).orElse(scope.images().isEmpty());
   }
 
   private void requireOwnJob(CopyJobId id) {
     CopyJob job =
         state
             .job(id)
-            .filter(this::sees)
+            .filter(this::canSee)
             .orElseThrow(() -> RefusedException.notFound("jobId", "there is no " + id));
     if (!hasSubmitted(job)) {
       throw RefusedException.notPermitted(
@@ -167,7 +167,7 @@ public record CopyKeyRestrictions(
   }
 
   /** Whether the key may follow the job, which is true for each copy within its scope. */
-  public boolean sees(CopyJob job) {
+  public boolean canSee(CopyJob job) {
     return hasSubmitted(job)
         || (job.account().equals(account)
             && (job.kind() == JobKind.COPY || job.kind() == JobKind.SNAPSHOT_COPY)

@@ -47,14 +47,14 @@ public final class CopyRequestValidator {
   private final ClusterState state;
   private final CatalogPolicy policy;
   private final int maxTargets;
-  private final AccountScopedLookup own;
+  private final AccountScopedLookup lookup;
 
   public CopyRequestValidator(
       ClusterState state, CatalogPolicy policy, int maxTargets, AccountId account) {
     this.state = state;
     this.policy = policy;
     this.maxTargets = maxTargets;
-    this.own = new AccountScopedLookup(state, account);
+    this.lookup = new AccountScopedLookup(state, account);
   }
 
   /** Handles a refused target: a dry run collects the refusal, and a real request throws it. */
@@ -77,7 +77,7 @@ public final class CopyRequestValidator {
 
   /** The image or snapshot to copy. For an image, the system disk's snapshot is listed first. */
   private record Source(RegionId region, Optional<CopySource> image, List<Snapshot> snapshots) {
-    boolean hasOwnKey() {
+    boolean hasNonDefaultKey() {
       return !snapshots.get(0).keyReference().equals(KeyReference.DEFAULT);
     }
 
@@ -116,30 +116,32 @@ public final class CopyRequestValidator {
   private CopyPlan plan(CopyRequest request, Set<CopyOption> options, TargetRefusals refusals) {
     var token = RequestFieldValidator.token(request.requestToken());
     RegionId region = RequestFieldValidator.region("region", request.region(), state.regions());
-    List<RegionId> regions = regions(request.targets());
-    Source source = source(request, region, options);
+    List<RegionId> regions = validateTargetRegions(request.targets());
+    Source source = resolveSource(request, region, options);
     if (options.contains(CopyOption.LIMITED_SIZE) && source.diskBytes() > policy.maxImageBytes()) {
       throw new RefusedException(
           RefusalReason.IMAGE_TOO_LARGE, "imageId", source.diskBytes(), policy.maxImageBytes());
     }
     Optional<TransferMode> transfer = request.transfer().map(RequestFieldValidator::transfer);
-    CopyVersionResolver versions = new CopyVersionResolver(state, own.account(), options, regions);
+    CopyVersionResolver versionResolver =
+        new CopyVersionResolver(state, lookup.account(), options, regions);
     List<CopyPlan.Target> targets = new ArrayList<>();
     for (int i = 0; i < regions.size(); i++) {
       try {
-        RegionId to = regions.get(i);
+        RegionId targetRegion = regions.get(i);
         String field = "targets[" + i + "]";
-        RegionId from = HubRouting.between(state, region, to).orElse(region);
+        RegionId senderRegion = HubRouting.hubBetween(state, region, targetRegion).orElse(region);
         CopyPlan.Target target =
-            target(
+            planTarget(
                 field,
                 request.targets().get(i),
-                to,
+                targetRegion,
                 source,
-                versions,
-                policy.transfer(own.account(), from, to, transfer));
+                versionResolver,
+                policy.transfer(lookup.account(), senderRegion, targetRegion, transfer));
         if (!target.isPresent()) {
-          HubRouting.requireAtHub(state, field + ".region", source.snapshots(), to, regions);
+          HubRouting.requireAtHub(
+              state, field + ".region", source.snapshots(), targetRegion, regions);
         }
         targets.add(target);
       } catch (RefusedException e) {
@@ -164,7 +166,7 @@ public final class CopyRequestValidator {
         .sum();
   }
 
-  private List<RegionId> regions(List<CopyTargetRequest> targets) {
+  private List<RegionId> validateTargetRegions(List<CopyTargetRequest> targets) {
     if (targets.isEmpty()) {
       throw RefusedException.invalid("targets", "must name a region");
     }
@@ -190,30 +192,32 @@ public final class CopyRequestValidator {
     return regions;
   }
 
-  private Source source(CopyRequest request, RegionId region, Set<CopyOption> options) {
+  private Source resolveSource(CopyRequest request, RegionId region, Set<CopyOption> options) {
     if (request.imageId().isPresent() == request.snapshotId().isPresent()) {
       throw RefusedException.invalid(
           "imageId", "exactly one of imageId and snapshotId must be given");
     }
     if (request.snapshotId().isPresent()) {
-      Snapshot snapshot = own.requireDisk("snapshotId", region, request.snapshotId().get());
+      Snapshot snapshot = lookup.requireDisk("snapshotId", region, request.snapshotId().get());
       return new Source(region, Optional.empty(), List.of(snapshot));
     }
-    String given = request.imageId().orElseThrow();
+    String requestedImage = request.imageId().orElseThrow();
     String id =
         options.contains(CopyOption.ALWAYS_NEW_IMAGE)
-            ? given
-            : ImageReference.find(state, own.account(), given)
-                .filter(named -> named.image().isEmpty())
-                .map(named -> named.exactlyIn(region).imageId().value())
-                .orElse(given);
+            ? requestedImage
+            : ImageReference.find(state, lookup.account(), requestedImage)
+                .filter(reference -> reference.image().isEmpty())
+                .map(reference -> reference.exactlyIn(region).imageId().value())
+                .orElse(requestedImage);
     CopySource image =
-        CopySource.find(state, own.account(), region, id)
-            .orElseThrow(() -> AccountScopedLookup.noImage(AccountScopedLookup.in(id, region)));
+        CopySource.find(state, lookup.account(), region, id)
+            .orElseThrow(
+                () ->
+                    AccountScopedLookup.noImage(AccountScopedLookup.describeInRegion(id, region)));
     requireReady(image);
     List<Snapshot> snapshots = new ArrayList<>();
     for (SnapshotId snapshotId : image.image().snapshots()) {
-      snapshots.add(own.requireAvailable("imageId", snapshotId));
+      snapshots.add(lookup.requireAvailable("imageId", snapshotId));
     }
     return new Source(region, Optional.of(image), snapshots);
   }
@@ -231,62 +235,68 @@ public final class CopyRequestValidator {
     }
   }
 
-  private CopyPlan.Target target(
+  private CopyPlan.Target planTarget(
       String field,
-      CopyTargetRequest wanted,
+      CopyTargetRequest targetRequest,
       RegionId region,
       Source source,
-      CopyVersionResolver versions,
+      CopyVersionResolver versionResolver,
       TransferMode transfer) {
-    Set<CopyOption> options = versions.options();
-    requireEncryption(field, wanted, region, source);
-    Image.Attributes attributes = attributes(field, wanted, source, options);
+    Set<CopyOption> options = versionResolver.options();
+    requireValidEncryptionAndRegion(field, targetRequest, region, source);
+    Image.Attributes attributes = attributes(field, targetRequest, source, options);
 
     Optional<VersionId> version =
-        source.image().flatMap(image -> versions.of(field, image.image(), wanted.name(), region));
+        source
+            .image()
+            .flatMap(
+                image ->
+                    versionResolver.resolve(field, image.image(), targetRequest.name(), region));
     Optional<KeyReference> ruleKey =
-        wanted.encrypt().isEmpty()
-            ? version.flatMap(id -> own.ruleKey(field + ".keyId", id.nameId(), region))
+        targetRequest.encrypt().isEmpty()
+            ? version.flatMap(id -> lookup.ruleKey(field + ".keyId", id.nameId(), region))
             : Optional.empty();
-    KeyReference key = ruleKey.orElseGet(() -> key(field, wanted, region, source, options));
+    KeyReference key =
+        ruleKey.orElseGet(() -> selectKey(field, targetRequest, region, source, options));
     // Without "encrypt", also accept an existing copy under the default key: an earlier request may
     // have read a source with a different key, and so have chosen a different target key.
-    List<KeyReference> fitting =
-        wanted.encrypt().orElse(false) ? List.of(key) : List.of(key, KeyReference.DEFAULT);
+    List<KeyReference> acceptableKeys =
+        targetRequest.encrypt().orElse(false) ? List.of(key) : List.of(key, KeyReference.DEFAULT);
     CopyPlan.Target target =
         new CopyPlan.Target(
             region,
             key,
             attributes,
-            retention(field, wanted, source),
+            retention(field, targetRequest, source),
             transfer,
-            bases(field + ".baseId", wanted, region, source, transfer),
+            bases(field + ".baseId", targetRequest, region, source, transfer),
             version,
-            version.flatMap(id -> versions.existing(field, id, region, fitting)));
+            version.flatMap(
+                id -> versionResolver.findExistingImage(field, id, region, acceptableKeys)));
     if (source.image().isPresent() && !target.isPresent()) {
       // A copy within one region must set "encrypt", or it would only duplicate its source. A copy
       // under another name is exempt, except in the ECS API (ALWAYS_NEW_IMAGE).
-      boolean needsReason =
+      boolean duplicatesSource =
           options.contains(CopyOption.ALWAYS_NEW_IMAGE)
               || version.equals(source.image().map(image -> image.image().version()));
-      if (needsReason
+      if (duplicatesSource
           && source.image().get().needsEncryption(region)
-          && !wanted.encrypt().orElse(false)) {
+          && !targetRequest.encrypt().orElse(false)) {
         throw new RefusedException(RefusalReason.SAME_REGION, field + ".encrypt", region);
       }
-      requireRoom(field, wanted, region, source.image().get().image(), options);
+      requireCanCreateImage(field, targetRequest, region, source.image().get().image(), options);
     }
     if (!target.isPresent()) {
       QuotaValidator.requireCopyFits(
-          state, own.account(), field + ".region", region, source.snapshots());
+          state, lookup.account(), field + ".region", region, source.snapshots());
     }
     return target;
   }
 
-  private void requireEncryption(
-      String field, CopyTargetRequest wanted, RegionId region, Source source) {
-    boolean encrypt = wanted.encrypt().orElse(false);
-    if (wanted.keyId().isPresent() && !encrypt) {
+  private void requireValidEncryptionAndRegion(
+      String field, CopyTargetRequest target, RegionId region, Source source) {
+    boolean encrypt = target.encrypt().orElse(false);
+    if (target.keyId().isPresent() && !encrypt) {
       throw new RefusedException(RefusalReason.KEY_WITHOUT_ENCRYPT, field + ".keyId");
     }
     if (source.image().isPresent() && !source.image().get().mayCopyTo(region)) {
@@ -295,63 +305,69 @@ public final class CopyRequestValidator {
     if (source.image().isEmpty() && source.region().equals(region)) {
       throw new RefusedException(RefusalReason.SNAPSHOT_IN_SAME_REGION, field + ".region");
     }
-    if (source.hasOwnKey() && wanted.encrypt().equals(Optional.of(false))) {
+    if (source.hasNonDefaultKey() && target.encrypt().equals(Optional.of(false))) {
       throw new RefusedException(RefusalReason.SOURCE_HAS_OWN_KEY, field + ".encrypt");
     }
-    if (wanted.encrypt().equals(Optional.of(false)) && policy.encrypts(region)) {
+    if (target.encrypt().equals(Optional.of(false)) && policy.encrypts(region)) {
       throw new RefusedException(RefusalReason.ENCRYPTION_REQUIRED, field + ".encrypt", region);
     }
   }
 
-  private KeyReference key(
+  private KeyReference selectKey(
       String field,
-      CopyTargetRequest wanted,
+      CopyTargetRequest target,
       RegionId region,
       Source source,
       Set<CopyOption> options) {
-    if (wanted.keyId().isPresent()) {
-      return own.requireEncryptingKey(field + ".keyId", region, wanted.keyId().get());
+    if (target.keyId().isPresent()) {
+      return lookup.requireEncryptingKey(field + ".keyId", region, target.keyId().get());
     }
     boolean encrypts =
-        wanted.encrypt().orElse(policy.encrypts(region))
-            || (source.hasOwnKey() && !options.contains(CopyOption.DEFAULT_KEY));
+        target.encrypt().orElse(policy.encrypts(region))
+            || (source.hasNonDefaultKey() && !options.contains(CopyOption.DEFAULT_KEY));
     return encrypts ? KeyReference.SERVICE : KeyReference.DEFAULT;
   }
 
   private Image.Attributes attributes(
-      String field, CopyTargetRequest wanted, Source source, Set<CopyOption> options) {
-    wanted.name().ifPresent(name -> RequestFieldValidator.name(field + ".name", name));
-    RequestFieldValidator.description(field + ".description", wanted.description());
-    own.requireGroup(field + ".resourceGroup", wanted.resourceGroup());
-    Map<String, String> tags = wanted.tags().orElse(Map.of());
+      String field, CopyTargetRequest target, Source source, Set<CopyOption> options) {
+    target.name().ifPresent(name -> RequestFieldValidator.name(field + ".name", name));
+    RequestFieldValidator.description(field + ".description", target.description());
+    lookup.requireGroup(field + ".resourceGroup", target.resourceGroup());
+    Map<String, String> tags = target.tags().orElse(Map.of());
     RequestFieldValidator.newTags(field + ".tags", tags);
-    Optional<Image.Attributes> old = source.image().map(image -> image.image().attributes());
-    String sourceName = old.map(Image.Attributes::name).orElse(source.snapshots().get(0).name());
-    boolean inherits = !options.contains(CopyOption.NO_INHERITED_TEXTS);
-    Map<String, String> inherited =
+    Optional<Image.Attributes> sourceAttributes =
+        source.image().map(image -> image.image().attributes());
+    String sourceName =
+        sourceAttributes.map(Image.Attributes::name).orElse(source.snapshots().get(0).name());
+    boolean inheritsTexts = !options.contains(CopyOption.NO_INHERITED_TEXTS);
+    Map<String, String> inheritedTags =
         policy.inheritance() == TagInheritance.INHERITED
             ? source.image().map(CopySource::tags).orElse(Map.of())
             : Map.of();
     return new Image.Attributes(
-        wanted.name().orElse(inherits ? sourceName : ""),
-        wanted
+        target.name().orElse(inheritsTexts ? sourceName : ""),
+        target
             .description()
-            .or(() -> inherits ? old.flatMap(Image.Attributes::description) : Optional.empty()),
-        wanted.resourceGroup(),
-        RequestFieldValidator.merged(field + ".tags", inherited, tags));
+            .or(
+                () ->
+                    inheritsTexts
+                        ? sourceAttributes.flatMap(Image.Attributes::description)
+                        : Optional.empty()),
+        target.resourceGroup(),
+        RequestFieldValidator.mergeTags(field + ".tags", inheritedTags, tags));
   }
 
-  private void requireRoom(
+  private void requireCanCreateImage(
       String field,
-      CopyTargetRequest wanted,
+      CopyTargetRequest target,
       RegionId region,
       Image image,
       Set<CopyOption> options) {
-    own.requireNotCopied(field + ".region", image.imageId(), region);
-    if (options.contains(CopyOption.UNIQUE_NAMES) && wanted.name().isPresent()) {
-      own.requireFreeName(field + ".name", region, wanted.name().get(), Optional.empty());
+    lookup.requireNotCopied(field + ".region", image.imageId(), region);
+    if (options.contains(CopyOption.UNIQUE_NAMES) && target.name().isPresent()) {
+      lookup.requireFreeName(field + ".name", region, target.name().get(), Optional.empty());
     }
-    own.requireRoom(field + ".region", region, policy.maxImages());
+    lookup.requireBelowImageLimit(field + ".region", region, policy.maxImages());
   }
 
   /**
@@ -360,26 +376,26 @@ public final class CopyRequestValidator {
    */
   private List<SnapshotId> bases(
       String field,
-      CopyTargetRequest wanted,
+      CopyTargetRequest target,
       RegionId region,
       Source source,
       TransferMode transfer) {
-    if (wanted.baseId().isEmpty()) {
+    if (target.baseId().isEmpty()) {
       return List.of();
     }
     RequestFieldValidator.requireBaseAllowed(field, transfer);
-    String id = wanted.baseId().get();
+    String id = target.baseId().get();
     return source.image().isPresent()
-        ? own.requireDisks(field, region, id)
-        : List.of(own.requireDisk(field, region, id).snapshotId());
+        ? lookup.requireDisks(field, region, id)
+        : List.of(lookup.requireDisk(field, region, id).snapshotId());
   }
 
   private static Optional<Integer> retention(
-      String field, CopyTargetRequest wanted, Source source) {
-    if (source.image().isPresent() && wanted.retentionDays().isPresent()) {
+      String field, CopyTargetRequest target, Source source) {
+    if (source.image().isPresent() && target.retentionDays().isPresent()) {
       throw RefusedException.invalid(
           field + ".retentionDays", "allowed only for a copy of a snapshot");
     }
-    return RequestFieldValidator.retention(field + ".retentionDays", wanted.retentionDays());
+    return RequestFieldValidator.retention(field + ".retentionDays", target.retentionDays());
   }
 }

@@ -30,48 +30,53 @@ record CopyVersionResolver(
    * Returns the name and number of the copy of {@code source}, such as {@code web:7}. Empty if the
    * copy stays unnamed, which happens with {@code ALWAYS_NEW_IMAGE} and no {@code name}.
    */
-  Optional<VersionId> of(String field, Image source, Optional<String> name, RegionId region) {
+  Optional<VersionId> resolve(String field, Image source, Optional<String> name, RegionId region) {
     boolean isOwn = source.account().equals(account);
     String sourceName = source.version().nameId().name();
     if (options.contains(CopyOption.ALWAYS_NEW_IMAGE)) {
       return name.map(
-          given ->
-              isOwn && given.equals(sourceName)
-                  ? free(field, source.version(), region)
-                  : VersionNumbering.freeIn(state, under(given, source), region));
+          requestedName ->
+              isOwn && requestedName.equals(sourceName)
+                  ? requireAbsentInRegion(field, source.version(), region)
+                  : VersionNumbering.unusedIn(
+                      state, versionUnderName(requestedName, source), region));
     }
     if (isOwn
         && name.filter(
-                given -> !given.equals(sourceName) && !given.equals(source.attributes().name()))
+                requestedName ->
+                    !requestedName.equals(sourceName)
+                        && !requestedName.equals(source.attributes().name()))
             .isEmpty()) {
       return Optional.of(source.version());
     }
-    name.ifPresent(given -> ImageReference.requireNewName(field + ".name", given));
-    VersionId version = under(name.orElse(sourceName), source);
-    ImageVersions own = new ImageVersions(state, version.nameId());
+    name.ifPresent(requestedName -> ImageReference.requireNewName(field + ".name", requestedName));
+    VersionId version = versionUnderName(name.orElse(sourceName), source);
+    ImageVersions versions = new ImageVersions(state, version.nameId());
     // Require an explicit name if a copy of a shared image would become a new version of the
     // caller's own image. The sharing account chooses the source's name, and can change it at any
     // time.
     if (name.isEmpty()
-        && own.find(version.number()).isEmpty()
-        && own.newestFirst().findAny().isPresent()) {
+        && versions.find(version.number()).isEmpty()
+        && versions.newestFirst().findAny().isPresent()) {
       throw RefusedException.conflict(
           field + ".name",
           "you have an image %s, too; give the copy a name, also if it is to be the next version of that one"
               .formatted(sourceName));
     }
-    if (own.find(version.number()).isEmpty()) {
+    if (versions.find(version.number()).isEmpty()) {
       source
           .build(state)
           .ifPresent(
               build ->
                   ImportRequestValidator.requireNotWithdrawn(
-                      state, own.id(), field + ".name", build));
-      BootFacts.ofNewest(own).ifPresent(before -> requireNothingLost(field, source, before));
-      Optional<String> other = NextVersionValidator.otherContent(own, source);
-      if (other.isPresent()) {
+                      state, versions.id(), field + ".name", build));
+      BootFacts.ofNewest(versions)
+          .ifPresent(previous -> requireBootFactsPreserved(field, source, previous));
+      Optional<String> conflict = NextVersionValidator.contentConflict(versions, source);
+      if (conflict.isPresent()) {
         throw RefusedException.conflict(
-            field + ".name", other.get() + "; if that is intended, import its file with --force");
+            field + ".name",
+            conflict.get() + "; if that is intended, import its file with --force");
       }
     }
     return Optional.of(version);
@@ -81,35 +86,36 @@ record CopyVersionResolver(
    * Refuses a copy that would change the architecture, or drop boot facts of the name's previous
    * version. A copy has exactly the boot facts of its source, and inherits none.
    */
-  private void requireNothingLost(String field, Image source, BootFacts before) {
+  private void requireBootFactsPreserved(String field, Image source, BootFacts previous) {
     BootFacts facts = BootFacts.of(state, source);
-    Optional<String> lost = before.missingIn(facts.traits());
-    if (lost.isPresent()) {
+    Optional<String> lostFacts = previous.missingIn(facts.traits());
+    if (lostFacts.isPresent()) {
       throw RefusedException.conflict(
           field + ".name",
           ("%s has %s, which a copy of %s would lose; import the disk as %s, or state"
                   + " these values at the import of the source")
               .formatted(
-                  before.version(),
-                  lost.get(),
+                  previous.version(),
+                  lostFacts.get(),
                   source.version(),
-                  before.version().nameId().name()));
+                  previous.version().nameId().name()));
     }
-    Optional<String> other = NextVersionValidator.otherArchitecture(facts.architecture(), before);
-    if (other.isPresent()) {
-      throw RefusedException.conflict(field + ".name", other.get());
+    Optional<String> conflict =
+        NextVersionValidator.architectureConflict(facts.architecture(), previous);
+    if (conflict.isPresent()) {
+      throw RefusedException.conflict(field + ".name", conflict.get());
     }
   }
 
-  private VersionId under(String name, Image source) {
-    return VersionNumbering.under(state, new ImageNameId(account, name), source, targets);
+  private VersionId versionUnderName(String name, Image source) {
+    return VersionNumbering.forCopy(state, new ImageNameId(account, name), source, targets);
   }
 
   /**
    * Returns the version, or refuses the copy if the region already has an image of it. Giving the
    * copy a new version number instead would make old content the latest version.
    */
-  private VersionId free(String field, VersionId version, RegionId region) {
+  private VersionId requireAbsentInRegion(String field, VersionId version, RegionId region) {
     if (new ImageVersions(state, version.nameId())
         .in(version, region)
         .filter(image -> !ImageVersions.isFailedOrLost(image))
@@ -124,22 +130,23 @@ record CopyVersionResolver(
    * Returns the region's existing image of the version, if any. A usable image makes the copy
    * unnecessary; a failed or lost image is replaced by the copy.
    *
-   * @param keys the encryption keys that a usable image may have; with another key, the copy is
-   *     refused
+   * @param acceptableKeys the encryption keys that a usable image may have; with another key, the
+   *     copy is refused
    */
-  Optional<Image> existing(
-      String field, VersionId version, RegionId region, List<KeyReference> keys) {
-    Optional<Image> found = new ImageVersions(state, version.nameId()).in(version, region);
-    found.ifPresent(image -> check(field, image, keys));
-    return found;
+  Optional<Image> findExistingImage(
+      String field, VersionId version, RegionId region, List<KeyReference> acceptableKeys) {
+    Optional<Image> existingImage = new ImageVersions(state, version.nameId()).in(version, region);
+    existingImage.ifPresent(image -> requireReusableOrReplaceable(field, image, acceptableKeys));
+    return existingImage;
   }
 
-  private void check(String field, Image image, List<KeyReference> keys) {
+  private void requireReusableOrReplaceable(
+      String field, Image image, List<KeyReference> acceptableKeys) {
     if (ImageVersions.isFailedOrLost(image)) {
       DeletionValidator.requireUnused(state, image);
       return;
     }
-    if (!keys.contains(image.keyReference())) {
+    if (!acceptableKeys.contains(image.keyReference())) {
       throw new RefusedException(
           RefusalReason.VERSION_HAS_OTHER_KEY,
           field + ".keyId",
@@ -153,7 +160,7 @@ record CopyVersionResolver(
     }
     Optional<String> problem = UnusableReason.of(state, image).map(UnusableReason::reason);
     if (problem.isEmpty() && Restore.awaitsComparison(state, image.region())) {
-      problem = Optional.of(Restore.WAITS);
+      problem = Optional.of(Restore.AWAITING_COMPARISON_MESSAGE);
     }
     if (problem.isPresent()) {
       throw RefusedException.conflict(

@@ -49,20 +49,22 @@ public final class CreateImageValidator {
       AccountId account,
       CreateImageRequest request,
       Instant now) {
-    AccountScopedLookup own = new AccountScopedLookup(state, account);
+    AccountScopedLookup lookup = new AccountScopedLookup(state, account);
     RegionId region = RequestFieldValidator.region("region", request.region(), state.regions());
     requireWellFormed(request);
-    List<Snapshot> snapshots = snapshots(own, region, request.snapshots());
+    List<Snapshot> snapshots = requireSnapshots(lookup, region, request.snapshots());
     List<SnapshotId> ids = snapshots.stream().map(Snapshot::snapshotId).toList();
     ImageId id = idOf(account, request.token());
-    Optional<Image> before = state.image(id);
-    if (before.isPresent()) {
-      requireSame(before.get(), request, ids);
+    Optional<Image> existing = state.image(id);
+    if (existing.isPresent()) {
+      requireSame(existing.get(), request, ids);
       return CatalogChange.of(id.value());
     }
-    own.requireGroup("resourceGroup", request.resourceGroup());
-    request.name().ifPresent(name -> own.requireFreeName("name", region, name, Optional.empty()));
-    own.requireRoom("region", region, policy.maxImages());
+    lookup.requireGroup("resourceGroup", request.resourceGroup());
+    request
+        .name()
+        .ifPresent(name -> lookup.requireFreeName("name", region, name, Optional.empty()));
+    lookup.requireBelowImageLimit("region", region, policy.maxImages());
     Image image =
         new Image(
             id,
@@ -81,29 +83,31 @@ public final class CreateImageValidator {
             now,
             VersionNumbering.next(state, account, request.traits(), request.name())
                 .orElse(VersionId.unnamed(account, id)));
-    ExtendedImageAttributes profile =
+    ExtendedImageAttributes attributes =
         new ExtendedImageAttributes(
-            id, ExtendedImageAttributes.Status.CURRENT, traits(state, image, request.traits()));
-    return CatalogChange.of(id.value(), image, profile);
+            id,
+            ExtendedImageAttributes.Status.CURRENT,
+            resolveTraits(state, image, request.traits()));
+    return CatalogChange.of(id.value(), image, attributes);
   }
 
   /**
    * Fills in the boot facts that the request omits. They are taken from an image with the same
    * system disk, or else from the previous version.
    */
-  private static Traits traits(ClusterState state, Image image, Traits stated) {
-    SnapshotId system = image.snapshots().get(0);
-    Optional<BootFacts> ofDisk =
-        state.images().usingSnapshot(system).stream()
+  private static Traits resolveTraits(ClusterState state, Image image, Traits requested) {
+    SnapshotId systemDisk = image.snapshots().get(0);
+    Optional<BootFacts> diskFacts =
+        state.images().usingSnapshot(systemDisk).stream()
             .flatMap(id -> state.image(id).stream())
-            .filter(other -> other.snapshots().get(0).equals(system))
+            .filter(other -> other.snapshots().get(0).equals(systemDisk))
             .min(ImageIndex.NEWEST_FIRST)
             .map(other -> BootFacts.of(state, other));
-    Optional<BootFacts> before =
+    Optional<BootFacts> previousFacts =
         BootFacts.ofNewest(new ImageVersions(state, image.version().nameId()));
-    return Stream.concat(ofDisk.stream(), before.stream())
+    return Stream.concat(diskFacts.stream(), previousFacts.stream())
         .map(BootFacts::traits)
-        .reduce(stated, Traits::inheriting);
+        .reduce(requested, Traits::inheriting);
   }
 
   public static ImageId idOf(AccountId account, String token) {
@@ -125,27 +129,29 @@ public final class CreateImageValidator {
     RequestFieldValidator.newTags("tags", request.tags());
   }
 
-  private static List<Snapshot> snapshots(
-      AccountScopedLookup own, RegionId region, List<String> named) {
-    if (named.isEmpty()
-        || named.size() > SnapshotGeometry.MAX_DISKS
-        || new HashSet<>(named).size() < named.size()) {
-      throw new RefusedException(RefusalReason.WRONG_DISKS, "snapshotIds", named.size());
+  private static List<Snapshot> requireSnapshots(
+      AccountScopedLookup lookup, RegionId region, List<String> snapshotIds) {
+    if (snapshotIds.isEmpty()
+        || snapshotIds.size() > SnapshotGeometry.MAX_DISKS
+        || new HashSet<>(snapshotIds).size() < snapshotIds.size()) {
+      throw new RefusedException(RefusalReason.WRONG_DISKS, "snapshotIds", snapshotIds.size());
     }
-    List<Snapshot> found = named.stream().map(id -> snapshot(own, region, id)).toList();
-    if (found.stream().map(Snapshot::keyReference).distinct().count() > 1) {
+    List<Snapshot> snapshots =
+        snapshotIds.stream().map(id -> requireSnapshot(lookup, region, id)).toList();
+    if (snapshots.stream().map(Snapshot::keyReference).distinct().count() > 1) {
       throw new RefusedException(RefusalReason.DIFFERENT_KEYS, "snapshotIds");
     }
-    return found;
+    return snapshots;
   }
 
-  private static Snapshot snapshot(AccountScopedLookup own, RegionId region, String id) {
+  private static Snapshot requireSnapshot(AccountScopedLookup lookup, RegionId region, String id) {
     Snapshot snapshot =
-        own.snapshot(id)
+        lookup
+            .snapshot(id)
             .filter(candidate -> candidate.region().equals(region))
             .orElseThrow(
                 () -> new RefusedException(RefusalReason.NO_SUCH_SNAPSHOT, "snapshotIds", id));
-    ImageUsabilityValidator.require(own.state(), "snapshotIds", snapshot);
+    ImageUsabilityValidator.require(lookup.state(), "snapshotIds", snapshot);
     return snapshot;
   }
 }

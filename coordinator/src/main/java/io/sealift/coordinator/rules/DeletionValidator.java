@@ -58,9 +58,9 @@ public final class DeletionValidator {
     Image image =
         new AccountScopedLookup(state, account).requireImage(request.region(), request.imageId());
     requireIdle(state, image);
-    requireNotKept(state, image);
+    requireNotRetained(state, image);
     if (!request.force().orElse(false)) {
-      HoldValidator.requireNone(state, image);
+      HoldValidator.requireNoHolds(state, image);
     }
     return image;
   }
@@ -71,16 +71,16 @@ public final class DeletionValidator {
    *
    * @throws RefusedException with {@code CONFLICT}
    */
-  public static void requireRuleStays(ImageVersions named) {
-    if (named.rule().isPresent() && named.newestFirst().limit(2).count() == 1) {
+  public static void requireRuleStays(ImageVersions versions) {
+    if (versions.rule().isPresent() && versions.newestFirst().limit(2).count() == 1) {
       throw RefusedException.conflict(
               "imageId",
               "the replication rule of %1$s would end with its only version"
-                  .formatted(named.id().name()))
+                  .formatted(versions.id().name()))
           .remedy(
               "import another one first, or run",
               "image delete",
-              named.id().name(),
+              versions.id().name(),
               "--all-versions");
     }
   }
@@ -90,29 +90,30 @@ public final class DeletionValidator {
    *
    * @throws RefusedException with {@code CONFLICT}
    */
-  public static void requireNotKept(ClusterState state, Image image) {
-    ImageVersions named = new ImageVersions(state, image.version().nameId());
-    boolean isLast =
-        image.isFinished() && named.images(image.version()).filter(Image::isFinished).count() == 1;
-    if (isLast && Version.of(state, image.version()).pinned()) {
+  public static void requireNotRetained(ClusterState state, Image image) {
+    ImageVersions versions = new ImageVersions(state, image.version().nameId());
+    boolean isLastCopy =
+        image.isFinished()
+            && versions.images(image.version()).filter(Image::isFinished).count() == 1;
+    if (isLastCopy && Version.of(state, image.version()).pinned()) {
       throw RefusedException.conflict(
           "imageId", "%s is pinned; unpin it first".formatted(image.version()));
     }
-    if (named.images(image.version()).count() == 1) {
-      requireRuleStays(named);
+    if (versions.images(image.version()).count() == 1) {
+      requireRuleStays(versions);
     }
-    Optional<ReplicationRule> rule = named.rule();
+    Optional<ReplicationRule> rule = versions.rule();
     if (rule.isEmpty() || !image.isFinished()) {
       return;
     }
-    boolean wouldReturn =
+    boolean wouldBeReplicatedAgain =
         image.status() == ImageStatus.AVAILABLE
             && rule.get().covers(image.region())
-            && named.in(image.version(), image.region()).equals(Optional.of(image))
-            && RetainedVersions.of(named, rule.get()).wants(image.version(), image.region());
-    boolean isLastOfLatest =
-        isLast && named.latest().map(Version::id).equals(Optional.of(image.version()));
-    if (wouldReturn || isLastOfLatest) {
+            && versions.in(image.version(), image.region()).equals(Optional.of(image))
+            && RetainedVersions.of(versions, rule.get()).wants(image.version(), image.region());
+    boolean isLastCopyOfLatest =
+        isLastCopy && versions.latest().map(Version::id).equals(Optional.of(image.version()));
+    if (wouldBeReplicatedAgain || isLastCopyOfLatest) {
       throw RefusedException.conflict(
           "imageId",
           "the replication rule keeps %s in region %s; delete this version in all regions, or change the rule"
@@ -135,7 +136,7 @@ public final class DeletionValidator {
   }
 
   private static void requireIdle(ClusterState state, Image image) {
-    AccountScopedLookup own = new AccountScopedLookup(state, image.account());
+    AccountScopedLookup lookup = new AccountScopedLookup(state, image.account());
     ImageId id = image.imageId();
     if (image.isBeingCreated()) {
       throw new RefusedException(
@@ -146,7 +147,8 @@ public final class DeletionValidator {
           id,
           image.jobId());
     }
-    own.copyOf(id, Optional.empty())
+    lookup
+        .runningCopyOf(id, Optional.empty())
         .ifPresent(
             copy -> {
               throw new RefusedException(
@@ -162,7 +164,7 @@ public final class DeletionValidator {
                 .covering(image.version())
                 .anyMatch(share -> share.subject().number().isPresent());
     if (isVersionShared
-        || (image.isFinished() && !state.shares().naming(Share.Subject.of(id)).isEmpty())) {
+        || (image.isFinished() && !state.shares().withSubject(Share.Subject.of(id)).isEmpty())) {
       throw new RefusedException(RefusalReason.IMAGE_SHARED, "imageId", id);
     }
   }
@@ -175,9 +177,9 @@ public final class DeletionValidator {
    * @throws RefusedException with {@code SNAPSHOT_BEING_COPIED} while the owner copies a snapshot
    *     of the image
    */
-  public static List<SnapshotId> snapshotsOnlyOf(ClusterState state, Image image) {
-    AccountScopedLookup own = new AccountScopedLookup(state, image.account());
-    image.snapshots().forEach(id -> own.requireNotCopied("imageId", id));
+  public static List<SnapshotId> exclusiveSnapshots(ClusterState state, Image image) {
+    AccountScopedLookup lookup = new AccountScopedLookup(state, image.account());
+    image.snapshots().forEach(id -> lookup.requireNotCopied("imageId", id));
     return image
         .disks(state)
         .filter(snapshot -> image.status() != ImageStatus.LOST || snapshot.isLost())
@@ -194,15 +196,15 @@ public final class DeletionValidator {
    */
   public static Snapshot requireDeletableSnapshot(
       ClusterState state, AccountId account, String id) {
-    AccountScopedLookup own = new AccountScopedLookup(state, account);
-    Snapshot snapshot = own.requireSnapshot(id);
+    AccountScopedLookup lookup = new AccountScopedLookup(state, account);
+    Snapshot snapshot = lookup.requireSnapshot(id);
     state.images().usingSnapshot(snapshot.snapshotId()).stream()
         .findFirst()
         .ifPresent(
             image -> {
               throw new RefusedException(RefusalReason.SNAPSHOT_USED, "snapshotId", image);
             });
-    own.requireNotCopied("snapshotId", snapshot.snapshotId());
+    lookup.requireNotCopied("snapshotId", snapshot.snapshotId());
     return snapshot;
   }
 }

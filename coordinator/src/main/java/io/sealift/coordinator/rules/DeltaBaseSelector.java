@@ -39,14 +39,14 @@ public record DeltaBaseSelector(ClusterState state) {
    * The minimum fraction of data that a base must share with the new disk. Below it, the savings do
    * not justify indexing the base.
    */
-  private static final double MIN_SHARE = 0.05;
+  private static final double MIN_SIMILARITY = 0.05;
 
   /**
    * The nearest version of the same image name is the preferred base. Another disk is chosen only
    * if its fraction of matching data is higher by this margin. The margin allows for the sampling
    * error of sketches.
    */
-  private static final double MARGIN = 0.2;
+  private static final double SIMILARITY_MARGIN = 0.2;
 
   /**
    * A disk that a region will receive.
@@ -70,21 +70,24 @@ public record DeltaBaseSelector(ClusterState state) {
    * Selects the base for one disk of a copy; {@code position} is the disk's index in the image.
    * Empty if no base fits, if the copy stays within one region, or if it must send all blocks.
    */
-  public Optional<SnapshotId> ofCopy(TargetCopy target, int position, Snapshot copy) {
+  public Optional<SnapshotId> selectForCopy(TargetCopy target, int position, Snapshot copy) {
     return copy.source()
         .map(SourceSnapshot::region)
         .filter(source -> !source.equals(target.region()) && target.transfer() != TransferMode.FULL)
-        .map(source -> disk(target, position, copy, other -> maySearch(target, source, other)))
-        .flatMap(this::ofCopy)
+        .map(
+            source ->
+                incomingDisk(
+                    target, position, copy, candidate -> maySearch(target, source, candidate)))
+        .flatMap(this::selectForCopy)
         .map(Snapshot::snapshotId);
   }
 
-  private Optional<Snapshot> ofCopy(IncomingDisk disk) {
-    return equal(disk)
+  private Optional<Snapshot> selectForCopy(IncomingDisk disk) {
+    return identicalDisks(disk)
         .filter(
-            other ->
-                disk.senderMayRead().test(other)
-                    || importerMayRead(disk.account(), disk.versions(), other).orElse(false))
+            candidate ->
+                disk.senderMayRead().test(candidate)
+                    || importerMayRead(disk.account(), disk.versions(), candidate).orElse(false))
         .findFirst()
         .or(() -> mostSimilar(disk));
   }
@@ -103,12 +106,12 @@ public record DeltaBaseSelector(ClusterState state) {
             importer ->
                 Stream.concat(
                         Stream.of(disk), state.health().copiesOf(disk, Snapshot.Status.AVAILABLE))
-                    .flatMap(copy -> seenImages(account, copy.snapshotId()))
+                    .flatMap(copy -> visibleImages(account, copy.snapshotId()))
                     .anyMatch(
                         image ->
                             state
                                 .account(account)
-                                .filter(own -> own.covers(importer.accessKeyId(), image))
+                                .filter(owner -> owner.covers(importer.accessKeyId(), image))
                                 .isPresent()));
   }
 
@@ -118,14 +121,14 @@ public record DeltaBaseSelector(ClusterState state) {
    *
    * @param isInScope tests whether an image is in the scope of the uploader's access key
    */
-  public Optional<SnapshotId> ofImport(
+  public Optional<SnapshotId> selectForImport(
       TargetCopy target, int position, Snapshot imported, Predicate<Image> isInScope) {
     // Exclude other accounts' images: the upload's ticket could still work after the share ends.
     Predicate<Snapshot> mayRead =
-        other ->
-            other.account().equals(target.account())
-                && state.imagesOf(other.snapshotId()).anyMatch(isInScope);
-    IncomingDisk disk = disk(target, position, imported, mayRead);
+        candidate ->
+            candidate.account().equals(target.account())
+                && state.imagesOf(candidate.snapshotId()).anyMatch(isInScope);
+    IncomingDisk disk = incomingDisk(target, position, imported, mayRead);
     if (target.transfer() == TransferMode.FULL) {
       return Optional.empty();
     }
@@ -133,12 +136,12 @@ public record DeltaBaseSelector(ClusterState state) {
         .base()
         .flatMap(state::snapshot)
         .filter(mayRead)
-        .or(() -> equal(disk).filter(mayRead).findFirst())
+        .or(() -> identicalDisks(disk).filter(mayRead).findFirst())
         .or(() -> mostSimilar(disk).filter(mayRead))
         .map(Snapshot::snapshotId);
   }
 
-  private IncomingDisk disk(
+  private IncomingDisk incomingDisk(
       TargetCopy target, int position, Snapshot disk, Predicate<Snapshot> senderMayRead) {
     return new IncomingDisk(
         target.account(), target.region(), versions(target), position, disk, senderMayRead);
@@ -147,21 +150,21 @@ public record DeltaBaseSelector(ClusterState state) {
   private List<VersionId> versions(TargetCopy target) {
     Optional<Image> image = target.image(state);
     Optional<Image> source =
-        image.flatMap(Image::source).flatMap(found -> state.image(found.imageId()));
+        image.flatMap(Image::source).flatMap(sourceImage -> state.image(sourceImage.imageId()));
     return Stream.concat(image.stream(), source.stream()).map(Image::version).distinct().toList();
   }
 
   /** Returns the older version that each disk of a planned copy would use. */
-  public List<SnapshotId> planned(AccountId account, CopyPlan plan, CopyPlan.Target target) {
-    RegionId to = target.region();
+  public List<SnapshotId> plannedBases(AccountId account, CopyPlan plan, CopyPlan.Target target) {
+    RegionId targetRegion = target.region();
     if (!target.bases().isEmpty()
         || target.transfer() == TransferMode.FULL
-        || to.equals(plan.sourceRegion())) {
+        || targetRegion.equals(plan.sourceRegion())) {
       return target.bases();
     }
 
     RegionId sender =
-        HubRouting.between(state, plan.sourceRegion(), to).orElse(plan.sourceRegion());
+        HubRouting.hubBetween(state, plan.sourceRegion(), targetRegion).orElse(plan.sourceRegion());
     List<Snapshot> sources = plan.sourceSnapshots();
     List<VersionId> versions =
         Stream.concat(target.version().stream(), plan.sourceImage().map(Image::version).stream())
@@ -172,12 +175,12 @@ public record DeltaBaseSelector(ClusterState state) {
             i ->
                 new IncomingDisk(
                     account,
-                    to,
+                    targetRegion,
                     versions,
                     i,
                     sources.get(i),
-                    other -> maySearch(account, versions, sender, other)))
-        .flatMap(disk -> ofCopy(disk).stream())
+                    candidate -> maySearch(account, versions, sender, candidate)))
+        .flatMap(disk -> selectForCopy(disk).stream())
         .map(Snapshot::snapshotId)
         .toList();
   }
@@ -188,13 +191,14 @@ public record DeltaBaseSelector(ClusterState state) {
    * {@link #maySearch} forbids its use. Prefers the snapshot that was the base when the sender
    * received {@code source}, because a hub still has that patch in its cache.
    */
-  public Optional<SnapshotId> atSender(TargetCopy target, SourceSnapshot source, Snapshot disk) {
-    Optional<SnapshotId> own = state.snapshot(source.snapshotId()).flatMap(Snapshot::base);
+  public Optional<SnapshotId> baseAtSender(
+      TargetCopy target, SourceSnapshot source, Snapshot disk) {
+    Optional<SnapshotId> senderBase = state.snapshot(source.snapshotId()).flatMap(Snapshot::base);
     return maySearch(target, source.region(), disk)
         ? copiesIn(source.region(), disk)
             .map(Snapshot::snapshotId)
             .min(
-                Comparator.<SnapshotId, Boolean>comparing(id -> !own.equals(Optional.of(id)))
+                Comparator.<SnapshotId, Boolean>comparing(id -> !senderBase.equals(Optional.of(id)))
                     .thenComparing(Comparator.naturalOrder()))
         : Optional.empty();
   }
@@ -231,7 +235,7 @@ public record DeltaBaseSelector(ClusterState state) {
    * the base is deleted, or no longer shared with the account.
    */
   public Optional<BaseJson> describe(AccountId account, SnapshotId base) {
-    return seenImages(account, base)
+    return visibleImages(account, base)
         .findFirst()
         .map(
             image ->
@@ -248,21 +252,21 @@ public record DeltaBaseSelector(ClusterState state) {
   }
 
   /** Returns the account's own and shared images that contain this disk. */
-  private Stream<Image> seenImages(AccountId account, SnapshotId disk) {
+  private Stream<Image> visibleImages(AccountId account, SnapshotId disk) {
     return state
         .imagesOf(disk)
         .filter(image -> state.images().relation(account, image).isPresent());
   }
 
-  private Stream<Snapshot> equal(IncomingDisk disk) {
+  private Stream<Snapshot> identicalDisks(IncomingDisk disk) {
     return state
-        .contents()
+        .similarity()
         .equalIn(disk.account(), disk.target(), disk.content())
         .filter(
-            other ->
-                other.account().equals(disk.account())
-                    || seenImages(disk.account(), other.snapshotId()).findAny().isPresent())
-        .filter(other -> isUsable(other, disk));
+            candidate ->
+                candidate.account().equals(disk.account())
+                    || visibleImages(disk.account(), candidate.snapshotId()).findAny().isPresent())
+        .filter(candidate -> isUsable(candidate, disk));
   }
 
   /**
@@ -270,40 +274,51 @@ public record DeltaBaseSelector(ClusterState state) {
    * sketches show that another disk is clearly more similar.
    */
   private Optional<Snapshot> mostSimilar(IncomingDisk disk) {
-    Optional<Snapshot> sameName =
+    Optional<Snapshot> sameNameBase =
         (disk.versions().isEmpty()
-                ? sameName(disk)
-                : disk.versions().stream().flatMap(version -> nearest(disk, version)))
-            .filter(other -> other.account().equals(disk.account()) && isUsable(other, disk))
+                ? snapshotsWithSameName(disk)
+                : disk.versions().stream()
+                    .flatMap(version -> disksOfNearestVersions(disk, version)))
+            .filter(
+                candidate ->
+                    candidate.account().equals(disk.account()) && isUsable(candidate, disk))
             .findFirst();
-    Optional<Snapshot> best = sameName;
-    double most = sameName.map(other -> share(disk, other).orElse(1.0) + MARGIN).orElse(0.0);
-    for (Snapshot other :
-        state.contents().similarIn(disk.account(), disk.target(), disk.content()).toList()) {
-      double share = share(disk, other).orElseThrow();
-      if (share > Math.max(most, MIN_SHARE)
-          && isUsable(other, disk)
-          && disk.senderMayRead().test(other)) {
-        best = Optional.of(other);
-        most = share;
+    Optional<Snapshot> best = sameNameBase;
+    double bestSimilarity =
+        sameNameBase
+            .map(candidate -> estimateSimilarity(disk, candidate).orElse(1.0) + SIMILARITY_MARGIN)
+            .orElse(0.0);
+    for (Snapshot candidate :
+        state.similarity().similarIn(disk.account(), disk.target(), disk.content()).toList()) {
+      double similarity = estimateSimilarity(disk, candidate).orElseThrow();
+      if (similarity > Math.max(bestSimilarity, MIN_SIMILARITY)
+          && isUsable(candidate, disk)
+          && disk.senderMayRead().test(candidate)) {
+        best = Optional.of(candidate);
+        bestSimilarity = similarity;
       }
     }
     return best;
   }
 
   /**
-   * Estimates which fraction (0 to 1) of {@code disk} is also in {@code other}, by comparing their
-   * sketches. Empty if either has none. An importer can forge a sketch, so that of {@code other}
-   * counts for no more pages than the snapshot really holds.
+   * Estimates which fraction (0 to 1) of {@code disk} is also in {@code candidate}, by comparing
+   * their sketches. Empty if either has none. An importer can forge a sketch, so that of {@code
+   * candidate} counts for no more pages than the snapshot really holds.
    */
-  private Optional<Double> share(IncomingDisk disk, Snapshot other) {
-    long pages = state.segments().plainBytes(other.snapshotId()) / PageHasher.BYTES + 1;
+  private Optional<Double> estimateSimilarity(IncomingDisk disk, Snapshot candidate) {
+    long pages = state.segments().plainBytes(candidate.snapshotId()) / PageHasher.PAGE_BYTES + 1;
     return disk.content()
         .sketch()
-        .flatMap(sketch -> other.sketch().map(claim -> sketch.shareIn(claim.atMost(pages))));
+        .flatMap(
+            sketch ->
+                candidate
+                    .sketch()
+                    .map(
+                        claimedSketch -> sketch.sharedFraction(claimedSketch.withMaxPages(pages))));
   }
 
-  private Stream<Snapshot> sameName(IncomingDisk disk) {
+  private Stream<Snapshot> snapshotsWithSameName(IncomingDisk disk) {
     String name = disk.content().name();
     return state.snapshots().newest(disk.account(), disk.target()).stream()
         .limit(MAX_CANDIDATES)
@@ -314,8 +329,8 @@ public record DeltaBaseSelector(ClusterState state) {
    * Returns the corresponding disk of the name's versions in the target region, the nearest version
    * first, and on a tie the older one. For {@code web:7}, the order is 7, 6, 8, 5, 9.
    */
-  private Stream<Snapshot> nearest(IncomingDisk disk, VersionId version) {
-    ImageVersions named = new ImageVersions(state, version.nameId());
+  private Stream<Snapshot> disksOfNearestVersions(IncomingDisk disk, VersionId version) {
+    ImageVersions versions = new ImageVersions(state, version.nameId());
     return state
         .names()
         .numbers(version.nameId())
@@ -324,7 +339,7 @@ public record DeltaBaseSelector(ClusterState state) {
         .sorted(
             Comparator.<Integer, Integer>comparing(number -> Math.abs(number - version.number()))
                 .thenComparing(Comparator.naturalOrder()))
-        .flatMap(number -> named.in(version.nameId().version(number), disk.target()).stream())
+        .flatMap(number -> versions.in(version.nameId().version(number), disk.target()).stream())
         .filter(image -> image.snapshots().size() > disk.position())
         .flatMap(image -> state.snapshot(image.snapshots().get(disk.position())).stream());
   }

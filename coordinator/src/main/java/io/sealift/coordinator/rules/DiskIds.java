@@ -20,24 +20,24 @@ public final class DiskIds {
    */
   public static Optional<String> of(ClusterState state, Snapshot snapshot) {
     if (isImported(snapshot)) {
-      return Optional.of(id(snapshot.snapshotId()));
+      return Optional.of(toDiskId(snapshot.snapshotId()));
     }
-    return state.snapshots().takenOf(snapshot).map(DiskIds::id);
+    return state.snapshots().sourceDiskOf(snapshot).map(DiskIds::toDiskId);
   }
 
   /**
    * Resolves a disk id of the ECS API to the account's imported snapshot, which has the same id
    * apart from the prefix. Empty if there is none.
    */
-  static Optional<Snapshot> find(AccountScopedLookup owned, String diskId) {
+  static Optional<Snapshot> find(AccountScopedLookup lookup, String diskId) {
     return diskId.startsWith(PREFIX)
-        ? owned
+        ? lookup
             .snapshot(SnapshotId.PREFIX + diskId.substring(PREFIX.length()))
             .filter(DiskIds::isImported)
         : Optional.empty();
   }
 
-  private static String id(SnapshotId snapshotId) {
+  private static String toDiskId(SnapshotId snapshotId) {
     return PREFIX + snapshotId.value().substring(SnapshotId.PREFIX.length());
   }
 

@@ -20,20 +20,20 @@ import java.util.stream.Stream;
  * it.
  */
 public final class HoldValidator {
-  public static final int MAX_FOR_IMAGE = 1_000;
-  private static final int MAX_FOR_ACCOUNT = 10_000;
+  public static final int MAX_HOLDS_PER_IMAGE = 1_000;
+  private static final int MAX_HOLDS_PER_ACCOUNT = 10_000;
 
   /**
    * The maximum number of holds that one access key may have on one image. It is below the limit
    * per image, so that one host cannot use up all holds.
    */
-  public static final int MAX_FOR_KEY_AND_IMAGE = 800;
+  public static final int MAX_HOLDS_PER_KEY_AND_IMAGE = 800;
 
   /**
    * The maximum total size of one access key's hold records, enough for about 1,500 holds. Holds
    * are part of each backup, and a branch site accepts only backups up to 4 MiB.
    */
-  private static final int MAX_BYTES_FOR_KEY = 256 << 10;
+  private static final int MAX_BYTES_PER_KEY = 256 << 10;
 
   private static final int MAX_HOST_CHARACTERS = 255;
   private static final int MAX_PATH_CHARACTERS = 512;
@@ -60,45 +60,45 @@ public final class HoldValidator {
       throw new RefusedException(
           RefusalReason.IMAGE_NOT_AVAILABLE, FIELD, image.imageId(), image.status());
     }
-    if (isFull(state, image)) {
+    if (isAtHoldLimit(state, image)) {
       throw RefusedException.conflict(
           FIELD,
           "an image can have %d holds, and an account %d; detach some disks first"
-              .formatted(MAX_FOR_IMAGE, MAX_FOR_ACCOUNT));
+              .formatted(MAX_HOLDS_PER_IMAGE, MAX_HOLDS_PER_ACCOUNT));
     }
-    String key = request.accessKeyId();
-    if (state.counts().holdBytes(key) >= MAX_BYTES_FOR_KEY
+    String accessKeyId = request.accessKeyId();
+    if (state.counts().holdBytes(accessKeyId) >= MAX_BYTES_PER_KEY
         || Hold.on(state, image.imageId()).stream()
-                .filter(hold -> hold.accessKeys().contains(key))
+                .filter(hold -> hold.accessKeys().contains(accessKeyId))
                 .count()
-            >= MAX_FOR_KEY_AND_IMAGE) {
+            >= MAX_HOLDS_PER_KEY_AND_IMAGE) {
       throw RefusedException.conflict(
           FIELD,
           "access key %s has as many holds as one key may have; detach some disks, or give each host its own key"
-              .formatted(key));
+              .formatted(accessKeyId));
     }
   }
 
   /** The holds of access keys that are no longer valid take no room from those of other keys. */
-  private static boolean isFull(ClusterState state, Image image) {
-    Stream<ImageId> counted =
-        state.counts().holds(image.account()) < MAX_FOR_ACCOUNT
+  private static boolean isAtHoldLimit(ClusterState state, Image image) {
+    Stream<ImageId> imageIds =
+        state.counts().holds(image.account()) < MAX_HOLDS_PER_ACCOUNT
             ? Stream.of(image.imageId())
             : state.counts().heldImages(image.account());
-    List<Hold> valid =
-        counted
+    List<Hold> validHolds =
+        imageIds
             .flatMap(id -> Hold.on(state, id).stream())
             .filter(hold -> hold.accessKeys().stream().anyMatch(state.accessKeys()::isValid))
             .toList();
-    return valid.size() >= MAX_FOR_ACCOUNT
-        || valid.stream().filter(hold -> hold.imageId().equals(image.imageId())).count()
-            >= MAX_FOR_IMAGE;
+    return validHolds.size() >= MAX_HOLDS_PER_ACCOUNT
+        || validHolds.stream().filter(hold -> hold.imageId().equals(image.imageId())).count()
+            >= MAX_HOLDS_PER_IMAGE;
   }
 
-  private static void requireText(String field, String text, int most) {
-    if (text.isBlank() || text.length() > most || !TextSanitizer.isPrintable(text)) {
+  private static void requireText(String field, String text, int max) {
+    if (text.isBlank() || text.length() > max || !TextSanitizer.isPrintable(text)) {
       throw RefusedException.invalid(
-          field, "must have 1 to %d printable characters".formatted(most));
+          field, "must have 1 to %d printable characters".formatted(max));
     }
   }
 
@@ -107,13 +107,13 @@ public final class HoldValidator {
    *
    * @throws RefusedException with {@code IMAGE_HELD}
    */
-  public static void requireNone(ClusterState state, Image image) {
-    List<Hold> holds = needing(state, image);
+  public static void requireNoHolds(ClusterState state, Image image) {
+    List<Hold> holds = holdsOn(state, image);
     if (!holds.isEmpty()) {
       Hold first = holds.get(0);
-      String more = holds.size() > 1 ? " and %d more".formatted(holds.size() - 1) : "";
+      String suffix = holds.size() > 1 ? " and %d more".formatted(holds.size() - 1) : "";
       throw new RefusedException(
-              RefusalReason.IMAGE_HELD, FIELD, image.imageId(), first.location() + more)
+              RefusalReason.IMAGE_HELD, FIELD, image.imageId(), first.location() + suffix)
           .remedy(
               "without the file",
               "disk detach",
@@ -131,7 +131,10 @@ public final class HoldValidator {
    * @throws RefusedException with {@code IMAGE_HELD}
    */
   public static void requireCancellable(ClusterState state, TargetCopy target) {
-    target.image(state).filter(Image::isBeingCreated).ifPresent(image -> requireNone(state, image));
+    target
+        .image(state)
+        .filter(Image::isBeingCreated)
+        .ifPresent(image -> requireNoHolds(state, image));
   }
 
   /**
@@ -141,10 +144,11 @@ public final class HoldValidator {
    * @throws RefusedException with {@code CONFLICT}
    */
   public static void requireNotReplaced(ClusterState state, Image image) {
-    Optional<Image> later = new ImageVersions(state, image.version().nameId()).replacement(image);
-    if (later.isPresent() && !Hold.on(state, image.imageId()).isEmpty()) {
+    Optional<Image> replacement =
+        new ImageVersions(state, image.version().nameId()).replacement(image);
+    if (replacement.isPresent() && !Hold.on(state, image.imageId()).isEmpty()) {
       throw RefusedException.conflict(
-          "jobId", "job %s has replaced this copy".formatted(later.get().jobId()));
+          "jobId", "job %s has replaced this copy".formatted(replacement.get().jobId()));
     }
   }
 
@@ -153,13 +157,15 @@ public final class HoldValidator {
    * lost copy read from that copy's source or replacement, so their holds count for those images
    * too.
    */
-  public static List<Hold> needing(ClusterState state, Image image) {
+  public static List<Hold> holdsOn(ClusterState state, Image image) {
     return state
         .counts()
         .heldImages(image.account())
         .flatMap(id -> state.image(id).stream())
-        .filter(held -> held.imageId().equals(image.imageId()) || standsIn(image, held))
-        .flatMap(held -> Hold.on(state, held.imageId()).stream())
+        .filter(
+            heldImage ->
+                heldImage.imageId().equals(image.imageId()) || substitutesFor(image, heldImage))
+        .flatMap(heldImage -> Hold.on(state, heldImage.imageId()).stream())
         .toList();
   }
 
@@ -167,14 +173,18 @@ public final class HoldValidator {
    * Whether linked disks need any image of the version. Retention then keeps all images of that
    * version.
    */
-  public static boolean keeps(ImageVersions named, VersionId version) {
-    return named.images(version).anyMatch(image -> !needing(named.state(), image).isEmpty());
+  public static boolean isHeld(ImageVersions versions, VersionId version) {
+    return versions.images(version).anyMatch(image -> !holdsOn(versions.state(), image).isEmpty());
   }
 
-  private static boolean standsIn(Image image, Image held) {
-    return ImageVersions.isFailedOrLost(held)
+  private static boolean substitutesFor(Image image, Image heldImage) {
+    return ImageVersions.isFailedOrLost(heldImage)
         && !ImageVersions.isFailedOrLost(image)
-        && ((held.region().equals(image.region()) && held.version().equals(image.version()))
-            || held.source().filter(from -> from.imageId().equals(image.imageId())).isPresent());
+        && ((heldImage.region().equals(image.region())
+                && heldImage.version().equals(image.version()))
+            || heldImage
+                .source()
+                .filter(source -> source.imageId().equals(image.imageId()))
+                .isPresent());
   }
 }

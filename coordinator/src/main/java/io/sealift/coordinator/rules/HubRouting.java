@@ -33,7 +33,8 @@ public final class HubRouting {
    * Returns the hub between a source and a target. Empty if the target fetches directly from the
    * source.
    */
-  public static Optional<RegionId> between(ClusterState state, RegionId source, RegionId target) {
+  public static Optional<RegionId> hubBetween(
+      ClusterState state, RegionId source, RegionId target) {
     return RegionSettings.of(state, target)
         .via()
         .filter(hub -> !hub.equals(source) && !source.equals(target));
@@ -43,12 +44,13 @@ public final class HubRouting {
    * Returns the hub that a job's new target must fetch from, if any. Empty for a repair job, which
    * has already chosen its source.
    */
-  public static Optional<CopySourceOverride> hop(ClusterState state, CopyJob job, RegionId target) {
+  public static Optional<CopySourceOverride> sourceOverride(
+      ClusterState state, CopyJob job, RegionId target) {
     if (job.kind() == JobKind.REPAIR) {
       return Optional.empty();
     }
     return job.sourceRegion()
-        .flatMap(source -> between(state, source, target))
+        .flatMap(source -> hubBetween(state, source, target))
         .map(CopySourceOverride::waitingFor);
   }
 
@@ -60,10 +62,10 @@ public final class HubRouting {
     RegionId source = disks.get(0).region();
     List<RegionId> route =
         new ArrayList<>(
-            between(state, source, target)
+            hubBetween(state, source, target)
                 .map(
                     hub ->
-                        copyIn(state, hub, disks).isPresent()
+                        copiesAtHub(state, hub, disks).isPresent()
                             ? List.of(hub)
                             : route(state, disks, hub))
                 .orElse(List.of(source)));
@@ -75,15 +77,15 @@ public final class HubRouting {
    * Whether the target region may fetch directly from the source region, without a hub in between.
    */
   public static boolean isDirect(ClusterState state, RegionId source, RegionId target) {
-    return between(state, source, target).isEmpty();
+    return hubBetween(state, source, target).isEmpty();
   }
 
   /**
    * Returns the hub's usable copies of these disks. Empty unless the hub has a copy of every disk.
    */
-  public static Optional<List<Snapshot>> copyIn(
+  public static Optional<List<Snapshot>> copiesAtHub(
       ClusterState state, RegionId hub, List<Snapshot> disks) {
-    List<Snapshot> found =
+    List<Snapshot> copies =
         disks.stream()
             .flatMap(
                 disk ->
@@ -98,14 +100,14 @@ public final class HubRouting {
                         .min(Comparator.comparing(Snapshot::snapshotId))
                         .stream())
             .toList();
-    return found.size() == disks.size() ? Optional.of(found) : Optional.empty();
+    return copies.size() == disks.size() ? Optional.of(copies) : Optional.empty();
   }
 
   /**
    * Whether a running copy, repair or seed import is bringing one of these disks to the hub. Other
    * imports with the same digest are ignored, because their digests are unverified.
    */
-  public static boolean isComing(ClusterState state, RegionId hub, List<Snapshot> disks) {
+  public static boolean isInTransitToHub(ClusterState state, RegionId hub, List<Snapshot> disks) {
     Set<SnapshotId> origins = disks.stream().map(Snapshot::origin).collect(Collectors.toSet());
     return state
         .references()
@@ -118,8 +120,8 @@ public final class HubRouting {
 
   /**
    * Refuses a copy to a region unless its hub has the disks, is receiving them, or is among the
-   * request's targets ({@code named}). The hub is not added automatically, because users decide
-   * which regions get an image.
+   * request's targets ({@code requestedRegions}). The hub is not added automatically, because users
+   * decide which regions get an image.
    *
    * @throws RefusedException with {@code NOT_AT_HUB}
    */
@@ -128,26 +130,26 @@ public final class HubRouting {
       String field,
       List<Snapshot> disks,
       RegionId target,
-      List<RegionId> named) {
-    Optional<RegionId> lacking =
-        between(state, disks.get(0).region(), target)
+      List<RegionId> requestedRegions) {
+    Optional<RegionId> hubWithoutDisks =
+        hubBetween(state, disks.get(0).region(), target)
             .filter(
                 hub ->
-                    !named.contains(hub)
-                        && copyIn(state, hub, disks).isEmpty()
-                        && !isComing(state, hub, disks));
-    if (lacking.isPresent()) {
+                    !requestedRegions.contains(hub)
+                        && copiesAtHub(state, hub, disks).isEmpty()
+                        && !isInTransitToHub(state, hub, disks));
+    if (hubWithoutDisks.isPresent()) {
       throw new RefusedException(
-          RefusalReason.NOT_AT_HUB, field, target, lacking.get(), lacking.get());
+          RefusalReason.NOT_AT_HUB, field, target, hubWithoutDisks.get(), hubWithoutDisks.get());
     }
   }
 
   /** Whether other regions fetch from this one. */
   public static boolean isHub(ClusterState state, RegionId region) {
-    return !behind(state, region).isEmpty();
+    return !regionsBehind(state, region).isEmpty();
   }
 
-  public static List<RegionId> behind(ClusterState state, RegionId hub) {
+  public static List<RegionId> regionsBehind(ClusterState state, RegionId hub) {
     return state.regions().stream()
         .filter(region -> RegionSettings.of(state, region).via().equals(Optional.of(hub)))
         .toList();
@@ -164,7 +166,7 @@ public final class HubRouting {
           Stream.iterate(
                   Optional.of(region),
                   Optional::isPresent,
-                  next -> next.flatMap(one -> RegionSettings.of(state, one).via()))
+                  current -> current.flatMap(hop -> RegionSettings.of(state, hop).via()))
               .limit(MAX_HUBS + 2)
               .map(Optional::orElseThrow)
               .toList();

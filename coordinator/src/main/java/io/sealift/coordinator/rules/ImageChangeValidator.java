@@ -28,9 +28,9 @@ public final class ImageChangeValidator {
   /**
    * The maximum number of accounts that one request can add to or remove from an image's shares.
    */
-  public static final int ACCOUNTS_PER_CALL = 10;
+  public static final int MAX_ACCOUNTS_PER_CALL = 10;
 
-  private static final List<String> SUPPORT = List.of("supported", "unsupported");
+  private static final List<String> NVME_SUPPORT_VALUES = List.of("supported", "unsupported");
 
   private ImageChangeValidator() {}
 
@@ -42,15 +42,15 @@ public final class ImageChangeValidator {
    *     {@code NOT_DEPRECATED}, {@code IMDS_GOES_BACK} or {@code CONFLICT}
    */
   public static CatalogChange modify(ClusterState state, AccountId account, ImageChange change) {
-    AccountScopedLookup own = new AccountScopedLookup(state, account);
+    AccountScopedLookup lookup = new AccountScopedLookup(state, account);
     requireWellFormed(change);
-    Image image = own.requireImage(Optional.of(change.region()), change.imageId());
+    Image image = lookup.requireImage(Optional.of(change.region()), change.imageId());
     if (image.isBeingCreated()) {
       throw new RefusedException(
           RefusalReason.IMAGE_BEING_COPIED, "imageId", image.imageId(), image.jobId());
     }
-    ExtendedImageAttributes profile = ExtendedImageAttributes.of(state, image.imageId());
-    if (profile.traits().imdsSupport().equals(Optional.of("v2"))
+    ExtendedImageAttributes extendedAttributes = ExtendedImageAttributes.of(state, image.imageId());
+    if (extendedAttributes.traits().imdsSupport().equals(Optional.of("v2"))
         && change.imdsSupport().equals(Optional.of("v1"))) {
       throw new RefusedException(RefusalReason.IMDS_GOES_BACK, "imdsSupport");
     }
@@ -58,25 +58,28 @@ public final class ImageChangeValidator {
         .name()
         .ifPresent(
             name ->
-                own.requireFreeName("name", image.region(), name, Optional.of(image.imageId())));
-    Image.Attributes old = image.attributes();
+                lookup.requireFreeName("name", image.region(), name, Optional.of(image.imageId())));
+    Image.Attributes oldAttributes = image.attributes();
     Image.Attributes attributes =
-        old.withName(change.name().orElse(old.name()))
-            .withDescription(change.description().or(old::description));
-    Traits before = profile.traits();
+        oldAttributes
+            .withName(change.name().orElse(oldAttributes.name()))
+            .withDescription(change.description().or(oldAttributes::description));
+    Traits oldTraits = extendedAttributes.traits();
     Traits traits =
-        before
+        oldTraits
             .with()
-            .family(change.family().or(before::family))
-            .bootMode(change.bootMode().or(before::bootMode))
-            .licenseType(change.licenseType().or(before::licenseType))
-            .nvmeSupport(change.nvmeSupport().or(before::nvmeSupport))
-            .imdsSupport(change.imdsSupport().or(before::imdsSupport))
+            .family(change.family().or(oldTraits::family))
+            .bootMode(change.bootMode().or(oldTraits::bootMode))
+            .licenseType(change.licenseType().or(oldTraits::licenseType))
+            .nvmeSupport(change.nvmeSupport().or(oldTraits::nvmeSupport))
+            .imdsSupport(change.imdsSupport().or(oldTraits::imdsSupport))
             .build();
     return CatalogChange.of(
         image.imageId().value(),
-        image.withAttributes(attributes).withVersion(version(state, image, change)),
-        profile.withStatus(status(state, image, profile, change)).withTraits(traits));
+        image.withAttributes(attributes).withVersion(versionAfter(state, image, change)),
+        extendedAttributes
+            .withStatus(statusAfter(state, image, extendedAttributes, change))
+            .withTraits(traits));
   }
 
   /**
@@ -84,27 +87,28 @@ public final class ImageChangeValidator {
    * another name if its {@code ImageFamily} changes, or if its {@code ImageName} changes and it has
    * no separate family.
    */
-  private static VersionId version(ClusterState state, Image image, ImageChange change) {
-    String current = image.version().nameId().name();
+  private static VersionId versionAfter(ClusterState state, Image image, ImageChange change) {
+    String currentName = image.version().nameId().name();
     boolean followsName =
         image.attributes().name().isEmpty()
             ? ExtendedImageAttributes.of(state, image.imageId()).traits().family().isEmpty()
-            : current.equals(image.attributes().name());
-    Optional<String> other =
+            : currentName.equals(image.attributes().name());
+    Optional<String> newName =
         change
             .family()
             .or(() -> followsName ? change.name() : Optional.empty())
-            .filter(name -> !name.equals(current));
-    if (other.isEmpty()) {
+            .filter(name -> !name.equals(currentName));
+    if (newName.isEmpty()) {
       return image.version();
     }
-    DeletionValidator.requireNotKept(state, image);
+    DeletionValidator.requireNotRetained(state, image);
     // Refuse to rename an image if its name or version is shared: the shares would no longer cover
     // the image, but tickets issued under them would still work.
     if (state.shares().covering(image.version()).findAny().isPresent()) {
       throw new RefusedException(RefusalReason.IMAGE_SHARED, "name", image.imageId());
     }
-    return VersionNumbering.moved(state, new ImageNameId(image.account(), other.get()), image);
+    return VersionNumbering.forRename(
+        state, new ImageNameId(image.account(), newName.get()), image);
   }
 
   private static void requireWellFormed(ImageChange change) {
@@ -114,53 +118,56 @@ public final class ImageChangeValidator {
         .family()
         .ifPresent(
             name -> RequestFieldValidator.name(RefusalReason.MALFORMED_FAMILY, "family", name));
-    RequestFieldValidator.oneOf(
+    RequestFieldValidator.requireOneOf(
         RefusalReason.MALFORMED_BOOT_MODE,
         "bootMode",
         change.bootMode(),
         List.of("BIOS", "UEFI", "UEFI-Preferred"));
-    RequestFieldValidator.oneOf(
+    RequestFieldValidator.requireOneOf(
         RefusalReason.MALFORMED_LICENSE_TYPE, "licenseType", change.licenseType(), List.of("BYOL"));
-    RequestFieldValidator.oneOf(
-        RefusalReason.MALFORMED_NVME_SUPPORT, "nvmeSupport", change.nvmeSupport(), SUPPORT);
-    RequestFieldValidator.oneOf(
+    RequestFieldValidator.requireOneOf(
+        RefusalReason.MALFORMED_NVME_SUPPORT,
+        "nvmeSupport",
+        change.nvmeSupport(),
+        NVME_SUPPORT_VALUES);
+    RequestFieldValidator.requireOneOf(
         RefusalReason.MALFORMED_IMDS_SUPPORT,
         "imdsSupport",
         change.imdsSupport(),
         List.of("v1", "v2"));
-    RequestFieldValidator.oneOf(
+    RequestFieldValidator.requireOneOf(
         RefusalReason.MALFORMED_STATUS,
         "status",
         change.status(),
         List.of("Deprecated", "Available"));
   }
 
-  private static Status status(
-      ClusterState state, Image image, ExtendedImageAttributes profile, ImageChange change) {
+  private static Status statusAfter(
+      ClusterState state, Image image, ExtendedImageAttributes attributes, ImageChange change) {
     if (change.status().isEmpty()) {
-      return profile.status();
+      return attributes.status();
     }
     if (change.status().get().equals("Available")) {
-      if (profile.status() != Status.DEPRECATED
+      if (attributes.status() != Status.DEPRECATED
           && !Version.of(state, image.version()).has(Version.Status.WITHDRAWN)) {
         throw new RefusedException(RefusalReason.NOT_DEPRECATED, "status", image.imageId());
       }
       return Status.CURRENT;
     }
-    requireCurrent(image, profile);
-    if (!state.shares().naming(Subject.of(image.imageId())).isEmpty()) {
+    requireCurrent(image, attributes);
+    if (!state.shares().withSubject(Subject.of(image.imageId())).isEmpty()) {
       throw new RefusedException(RefusalReason.IMAGE_SHARED, "status", image.imageId());
     }
     return Status.DEPRECATED;
   }
 
-  private static void requireCurrent(Image image, ExtendedImageAttributes profile) {
-    if (image.status() != ImageStatus.AVAILABLE || profile.status() == Status.DEPRECATED) {
+  private static void requireCurrent(Image image, ExtendedImageAttributes attributes) {
+    if (image.status() != ImageStatus.AVAILABLE || attributes.status() == Status.DEPRECATED) {
       throw new RefusedException(
           RefusalReason.IMAGE_NOT_AVAILABLE,
           "imageId",
           image.imageId(),
-          profile.status() == Status.DEPRECATED ? profile.status() : image.status());
+          attributes.status() == Status.DEPRECATED ? attributes.status() : image.status());
     }
   }
 
@@ -195,7 +202,7 @@ public final class ImageChangeValidator {
       readers.remove(removed);
     }
     for (String added : limitToOneCall(request.add())) {
-      readers.add(receiver(state, owner, "addAccounts", added).value());
+      readers.add(requireRecipient(state, owner, "addAccounts", added).value());
       requireWithinShareLimit(policy, readers.size());
     }
     return image;
@@ -203,7 +210,7 @@ public final class ImageChangeValidator {
 
   /** Returns the first ten accounts. Further ones are ignored, as the ECS API specifies. */
   public static List<String> limitToOneCall(List<String> accounts) {
-    return accounts.subList(0, Math.min(ACCOUNTS_PER_CALL, accounts.size()));
+    return accounts.subList(0, Math.min(MAX_ACCOUNTS_PER_CALL, accounts.size()));
   }
 
   /**
@@ -241,7 +248,8 @@ public final class ImageChangeValidator {
    * @throws RefusedException with {@code NO_SUCH_ACCOUNT}, or with {@code OWN_ACCOUNT} if it is the
    *     owner
    */
-  public static AccountId receiver(ClusterState state, AccountId owner, String field, String name) {
+  public static AccountId requireRecipient(
+      ClusterState state, AccountId owner, String field, String name) {
     if (name.equals(owner.value())) {
       throw new RefusedException(RefusalReason.OWN_ACCOUNT, field);
     }

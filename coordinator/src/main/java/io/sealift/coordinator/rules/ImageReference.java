@@ -31,22 +31,22 @@ import java.util.regex.Pattern;
  * @param inScope the regions that a refusal may name
  */
 public record ImageReference(
-    ImageVersions named,
+    ImageVersions versions,
     Optional<Integer> number,
     Optional<Image> image,
     Predicate<RegionId> inScope) {
 
-  private static final Pattern ID = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{20}");
+  private static final Pattern ID_PATTERN = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{20}");
   private static final String FIELD = "imageId";
-  private static final int MAX_DIGITS = 9;
-  private static final int NAMED_VERSIONS = 12;
+  private static final int MAX_VERSION_DIGITS = 9;
+  private static final int MAX_LISTED_VERSIONS = 12;
 
-  public ImageReference(ImageVersions named, Optional<Integer> number, Optional<Image> image) {
-    this(named, number, image, any -> true);
+  public ImageReference(ImageVersions versions, Optional<Integer> number, Optional<Image> image) {
+    this(versions, number, image, unused -> true);
   }
 
   public ImageReference within(Predicate<RegionId> scope) {
-    return new ImageReference(named, number, image, scope);
+    return new ImageReference(versions, number, image, scope);
   }
 
   /**
@@ -73,29 +73,33 @@ public record ImageReference(
 
   private static Optional<ImageReference> find(
       ClusterState state, AccountId caller, ImageName name) {
-    Optional<ImageDigest> digest = name.digest().map(ImageReference::digest);
+    Optional<ImageDigest> digest = name.digest().map(ImageReference::parseDigest);
     Optional<Integer> number =
         name.version()
             .filter(digits -> !digits.equals("latest"))
-            .map(digits -> digits.length() > MAX_DIGITS ? 0 : Integer.parseInt(digits));
+            .map(digits -> digits.length() > MAX_VERSION_DIGITS ? 0 : Integer.parseInt(digits));
     return (name.account().isEmpty()
             ? Optional.of(caller)
             : name.account().flatMap(state::account).map(Account::accountId))
         .map(owner -> new ImageVersions(state, new ImageNameId(owner, name.name()), caller))
-        .filter(named -> named.newestFirst().findAny().isPresent())
+        .filter(versions -> versions.newestFirst().findAny().isPresent())
         .map(
-            named ->
+            versions ->
                 new ImageReference(
-                    named,
+                    versions,
                     digest
                         .map(
-                            wanted ->
-                                named.withDigest(wanted).findFirst().map(Version::number).orElse(0))
+                            requestedDigest ->
+                                versions
+                                    .withDigest(requestedDigest)
+                                    .findFirst()
+                                    .map(Version::number)
+                                    .orElse(0))
                         .or(() -> number),
                     Optional.empty()));
   }
 
-  private static ImageDigest digest(String text) {
+  private static ImageDigest parseDigest(String text) {
     try {
       return new ImageDigest(text);
     } catch (IllegalArgumentException e) {
@@ -120,12 +124,12 @@ public record ImageReference(
    * @throws RefusedException with {@code NOT_PERMITTED} if the image is only shared with the caller
    */
   public static ImageReference requireOwn(ClusterState state, AccountId caller, String text) {
-    ImageReference found = require(state, caller, text);
-    if (!found.named.id().account().equals(caller)) {
+    ImageReference reference = require(state, caller, text);
+    if (!reference.versions.id().account().equals(caller)) {
       throw RefusedException.notPermitted(
           FIELD, "only the owner of %s can change it".formatted(text));
     }
-    return found;
+    return reference;
   }
 
   /**
@@ -133,7 +137,7 @@ public record ImageReference(
    * the id of a deleted image cannot resolve to a different image.
    */
   private static boolean looksLikeId(String text) {
-    return ID.matcher(text).matches();
+    return ID_PATTERN.matcher(text).matches();
   }
 
   /**
@@ -156,7 +160,7 @@ public record ImageReference(
    * Returns the version if the user's text selects one, as {@code web:7} and {@code web:latest} do.
    * Empty for a bare name such as {@code web}.
    */
-  public Optional<VersionId> named(String text) {
+  public Optional<VersionId> explicitVersion(String text) {
     return number.isPresent() || ImageName.hasVersion(text)
         ? Optional.of(version().id())
         : Optional.empty();
@@ -170,18 +174,19 @@ public record ImageReference(
    */
   public Version version() {
     if (number.isEmpty()) {
-      return named
+      return versions
           .latest()
-          .or(() -> unfinished(any -> true))
-          .orElseThrow(() -> unreleased(RefusalReason.NOT_FOUND, ""));
+          .or(() -> newestMarkedReleased(unused -> true))
+          .orElseThrow(() -> noReleasedVersionError(RefusalReason.NOT_FOUND, ""));
     }
     return number
-        .filter(given -> given > 0)
-        .flatMap(named::find)
+        .filter(requestedNumber -> requestedNumber > 0)
+        .flatMap(versions::find)
         .orElseThrow(
             () ->
                 RefusedException.notFound(
-                    FIELD, "%s has no such version; there are: %s".formatted(name(), numbers())));
+                    FIELD,
+                    "%s has no such version; there are: %s".formatted(name(), describeVersions())));
   }
 
   /**
@@ -194,7 +199,7 @@ public record ImageReference(
   public Image in(RegionId region) {
     if (image.isPresent()) {
       return image
-          .filter(found -> found.region().equals(region))
+          .filter(candidate -> candidate.region().equals(region))
           .orElseThrow(
               () ->
                   RefusedException.notFound(
@@ -203,13 +208,14 @@ public record ImageReference(
                           .formatted(image.get().imageId(), image.get().region(), region)));
     }
     if (number.isEmpty()) {
-      return named
+      return versions
           .latestIn(region)
           .or(
               () ->
-                  unfinished(version -> named.in(version.id(), region).isPresent())
-                      .flatMap(version -> named.in(version.id(), region)))
-          .orElseThrow(() -> unreleased(RefusalReason.NOT_IN_REGION, " in region " + region));
+                  newestMarkedReleased(version -> versions.in(version.id(), region).isPresent())
+                      .flatMap(version -> versions.in(version.id(), region)))
+          .orElseThrow(
+              () -> noReleasedVersionError(RefusalReason.NOT_IN_REGION, " in region " + region));
     }
     return exactlyIn(region);
   }
@@ -223,18 +229,20 @@ public record ImageReference(
    */
   public Image exactlyIn(RegionId region) {
     VersionId version = version().id();
-    return named.in(version, region).orElseThrow(() -> notIn(region, version));
+    return versions.in(version, region).orElseThrow(() -> notInRegionError(region, version));
   }
 
-  private RefusedException notIn(RegionId region, VersionId version) {
-    List<RegionId> others =
-        named.images(version).map(Image::region).filter(inScope).sorted().distinct().toList();
+  private RefusedException notInRegionError(RegionId region, VersionId version) {
+    List<RegionId> otherRegions =
+        versions.images(version).map(Image::region).filter(inScope).sorted().distinct().toList();
     return new RefusedException(
         RefusalReason.NOT_IN_REGION,
         FIELD,
         "region %s does not have %s%s"
             .formatted(
-                region, version, others.isEmpty() ? "" : "; it is in: " + ShortList.of(others)));
+                region,
+                version,
+                otherRegions.isEmpty() ? "" : "; it is in: " + ShortList.of(otherRegions)));
   }
 
   /**
@@ -244,26 +252,28 @@ public record ImageReference(
    * @throws RefusedException as {@link #in} does, if no region has one
    */
   public Image inAnyOf(List<RegionId> regions) {
-    Optional<RegionId> ordinary =
-        regions.stream().filter(region -> !named.pilots().contains(region)).findFirst();
+    Optional<RegionId> nonPilotRegion =
+        regions.stream().filter(region -> !versions.pilots().contains(region)).findFirst();
     return regions.stream()
         .flatMap(
             region ->
                 (number.isEmpty()
-                        ? (ordinary.isEmpty() ? named.latestIn(region) : releasedIn(region))
-                        : image.or(() -> named.in(version().id(), region)))
+                        ? (nonPilotRegion.isEmpty()
+                            ? versions.latestIn(region)
+                            : releasedIn(region))
+                        : image.or(() -> versions.in(version().id(), region)))
                     .stream())
         .max(
-            Comparator.<Image>comparingInt(found -> found.version().number())
-                .thenComparing(named::isUsable))
-        .orElseGet(() -> in(ordinary.orElse(regions.get(0))));
+            Comparator.<Image>comparingInt(candidate -> candidate.version().number())
+                .thenComparing(versions::isUsable))
+        .orElseGet(() -> in(nonPilotRegion.orElse(regions.get(0))));
   }
 
   private Optional<Image> releasedIn(RegionId region) {
-    return named
+    return versions
         .newestFirst()
-        .filter(named::isReleased)
-        .flatMap(version -> named.in(version.id(), region).filter(Image::isFinished).stream())
+        .filter(versions::isReleased)
+        .flatMap(version -> versions.in(version.id(), region).filter(Image::isFinished).stream())
         .findFirst();
   }
 
@@ -275,14 +285,14 @@ public record ImageReference(
   public Image anywhere(Predicate<RegionId> hasAgent, Function<RegionId, Reachability> links) {
     return image.orElseGet(
         () ->
-            named
+            versions
                 .images(version().id())
                 .min(
-                    Comparator.<Image, Boolean>comparing(found -> !named.isUsable(found))
-                        .thenComparing(found -> !hasAgent.test(found.region()))
-                        .thenComparing(found -> links.apply(found.region()).rank())
-                        .thenComparing(found -> !found.isFinished())
-                        .thenComparing(found -> found.source().isPresent())
+                    Comparator.<Image, Boolean>comparing(candidate -> !versions.isUsable(candidate))
+                        .thenComparing(candidate -> !hasAgent.test(candidate.region()))
+                        .thenComparing(candidate -> links.apply(candidate.region()).rank())
+                        .thenComparing(candidate -> !candidate.isFinished())
+                        .thenComparing(candidate -> candidate.source().isPresent())
                         .thenComparing(Image::createdAt)
                         .thenComparing(Image::imageId))
                 .orElseThrow());
@@ -292,36 +302,37 @@ public record ImageReference(
    * Returns a warning for the user if the resolved image is withdrawn, or if a name without a
    * version number resolved to it although it is unreleased or a newer version exists.
    */
-  public Optional<String> notice(Image found) {
-    if (Version.of(named.state(), found.version()).has(Version.Status.WITHDRAWN)) {
-      return Optional.of(found.version() + " is withdrawn");
+  public Optional<String> notice(Image resolved) {
+    if (Version.of(versions.state(), resolved.version()).has(Version.Status.WITHDRAWN)) {
+      return Optional.of(resolved.version() + " is withdrawn");
     }
-    if (number.isEmpty() && Version.of(named.state(), found.version()).has(Version.Status.READY)) {
+    if (number.isEmpty()
+        && Version.of(versions.state(), resolved.version()).has(Version.Status.READY)) {
       return Optional.of(
           "%s is not released yet; %s uses it as a pilot"
-              .formatted(found.version(), found.region()));
+              .formatted(resolved.version(), resolved.region()));
     }
-    return named
+    return versions
         .latest()
-        .filter(latest -> number.isEmpty() && latest.number() > found.version().number())
+        .filter(latest -> number.isEmpty() && latest.number() > resolved.version().number())
         .map(
             latest ->
                 "region %s is behind: it has %s, and the latest is %s"
-                    .formatted(found.region(), found.version(), latest.id()))
-        .or(() -> coming(found));
+                    .formatted(resolved.region(), resolved.version(), latest.id()))
+        .or(() -> newerVersionNotice(resolved));
   }
 
-  private Optional<String> coming(Image found) {
-    return named
+  private Optional<String> newerVersionNotice(Image resolved) {
+    return versions
         .newestFirst()
-        .takeWhile(newest -> number.isEmpty() && newest.number() > found.version().number())
-        .filter(newest -> newest.status().isOpen())
-        .filter(newest -> !named.images(newest.id()).allMatch(ImageVersions::isFailedOrLost))
+        .takeWhile(version -> number.isEmpty() && version.number() > resolved.version().number())
+        .filter(version -> version.status().isOpen())
+        .filter(version -> !versions.images(version.id()).allMatch(ImageVersions::isFailedOrLost))
         .findFirst()
         .map(
-            newest ->
+            version ->
                 "%s is newer, but not released yet; this is %s"
-                    .formatted(newest.id(), found.version()));
+                    .formatted(version.id(), resolved.version()));
   }
 
   /**
@@ -329,37 +340,37 @@ public record ImageReference(
    * images is finished. This fallback lets the error message say that the image is unfinished or
    * has failed.
    */
-  private Optional<Version> unfinished(Predicate<Version> fits) {
-    return named
+  private Optional<Version> newestMarkedReleased(Predicate<Version> filter) {
+    return versions
         .newestFirst()
         .filter(version -> version.has(Version.Status.RELEASED))
-        .filter(fits)
+        .filter(filter)
         .findFirst();
   }
 
-  private RefusedException unreleased(RefusalReason reason, String where) {
+  private RefusedException noReleasedVersionError(RefusalReason reason, String where) {
     return new RefusedException(
             reason,
             FIELD,
             "%s has no released version%s; its versions are: %s"
-                .formatted(name(), where, numbers()))
+                .formatted(name(), where, describeVersions()))
         .remedy("to see their regions", "image list");
   }
 
   private String name() {
-    return named.id().name();
+    return versions.id().name();
   }
 
   /** Returns the newest versions as a comma-separated list for error messages. */
-  public String numbers() {
-    List<String> newest =
-        named
+  public String describeVersions() {
+    List<String> newestVersions =
+        versions
             .newestFirst()
-            .limit(NAMED_VERSIONS + 1)
+            .limit(MAX_LISTED_VERSIONS + 1)
             .map(version -> version.id().toString())
             .toList();
-    return newest.size() > NAMED_VERSIONS
-        ? String.join(", ", newest.subList(0, NAMED_VERSIONS)) + " and older ones"
-        : String.join(", ", newest);
+    return newestVersions.size() > MAX_LISTED_VERSIONS
+        ? String.join(", ", newestVersions.subList(0, MAX_LISTED_VERSIONS)) + " and older ones"
+        : String.join(", ", newestVersions);
   }
 }

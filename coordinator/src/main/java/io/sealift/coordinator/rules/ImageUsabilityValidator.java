@@ -53,20 +53,21 @@ public final class ImageUsabilityValidator {
   /** Refuses a snapshot that is unfinished, lost, damaged, unreachable or without a usable key. */
   static void require(ClusterState state, String field, Snapshot snapshot) {
     Optional<UnusableReason> cause = UnusableReason.of(state, snapshot);
-    cause.ifPresent(found -> requireEnabledKey(field, "snapshot " + snapshot.snapshotId(), found));
+    cause.ifPresent(
+        reason -> requireEnabledKey(field, "snapshot " + snapshot.snapshotId(), reason));
     if (cause.isPresent() || snapshot.status() != Snapshot.Status.AVAILABLE) {
       throw new RefusedException(
           RefusalReason.SNAPSHOT_NOT_AVAILABLE,
           field,
           snapshot.snapshotId(),
-          cause.map(ImageUsabilityValidator::words).orElse(snapshot.status().name()));
+          cause.map(ImageUsabilityValidator::describe).orElse(snapshot.status().name()));
     }
   }
 
   static void refuse(Image image, UnusableReason cause) {
     requireEnabledKey("imageId", "image " + image.imageId(), cause);
     throw new RefusedException(
-        RefusalReason.IMAGE_NOT_AVAILABLE, "imageId", image.imageId(), words(cause));
+        RefusalReason.IMAGE_NOT_AVAILABLE, "imageId", image.imageId(), describe(cause));
   }
 
   // Refuses a disabled encryption key with a distinct reason, because the API documents a separate
@@ -74,11 +75,11 @@ public final class ImageUsabilityValidator {
   private static void requireEnabledKey(String field, String subject, UnusableReason cause) {
     if (cause.status() == ImageStatus.KEY_DISABLED) {
       throw new RefusedException(
-          RefusalReason.SOURCE_KEY_NOT_ENABLED, field, subject, words(cause));
+          RefusalReason.SOURCE_KEY_NOT_ENABLED, field, subject, describe(cause));
     }
   }
 
-  private static String words(UnusableReason cause) {
+  private static String describe(UnusableReason cause) {
     return cause.status() + ": " + cause.reason();
   }
 }

@@ -30,10 +30,10 @@ import java.util.regex.Pattern;
  * decides whether an import needs an upload at all.
  */
 public record ImportRequestValidator(ClusterState state, AccountId account) {
-  private static final int MAX_READ_AS = 300;
-  private static final Pattern CHECKSUM =
+  private static final int MAX_READ_AS_LENGTH = 300;
+  private static final Pattern CHECKSUM_PATTERN =
       Pattern.compile("sha256:[0-9a-f]{64}|sha512:[0-9a-f]{128}");
-  private static final Pattern ADDRESS =
+  private static final Pattern ADDRESS_PATTERN =
       Pattern.compile("(?=.{0,1000}$)https?://[!-~&&[^/@?#]]+(/[!-~&&[^?#]]*)?");
 
   /**
@@ -46,15 +46,15 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
    */
   public ImportPlan plan(CatalogPolicy policy, ImportRequest request, Optional<SeedImport> seed) {
     RegionId region = requireWellFormed(request);
-    AccountScopedLookup own = new AccountScopedLookup(state, account);
+    AccountScopedLookup lookup = new AccountScopedLookup(state, account);
     Image.Attributes attributes =
         new Image.Attributes(
             request.name(),
             request.description(),
             request.resourceGroup(),
             request.tags().orElse(Map.of()));
-    own.requireGroup("resourceGroup", request.resourceGroup());
-    own.requireRoom("region", region, policy.maxImages());
+    lookup.requireGroup("resourceGroup", request.resourceGroup());
+    lookup.requireBelowImageLimit("region", region, policy.maxImages());
     QuotaValidator.requireNotUsedUp(state, account, region);
     TransferMode transfer =
         policy.transfer(
@@ -68,8 +68,8 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
     request.baseId().ifPresent(id -> RequestFieldValidator.requireBaseAllowed("baseId", transfer));
     Optional<Image> original = seed.map(SeedImport::original);
     KeyReference key =
-        chosenKey(request, region).orElseGet(() -> usualKey(own, region, request, seed));
-    seed.ifPresent(found -> found.requireReplaceable(state, key));
+        requestedKey(request, region).orElseGet(() -> implicitKey(lookup, region, request, seed));
+    seed.ifPresent(seedImport -> seedImport.requireReplaceable(state, key));
     return new ImportPlan(
         RequestFieldValidator.token(request.requestToken()),
         region,
@@ -78,9 +78,9 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
             .map(image -> ExtendedImageAttributes.of(state, image.imageId()).traits())
             .orElseGet(() -> newTraits(request)),
         key,
-        disks(request.disks()),
+        requireValidDisks(request.disks()),
         transfer,
-        request.baseId().map(id -> own.requireDisks("baseId", region, id)).orElse(List.of()),
+        request.baseId().map(id -> lookup.requireDisks("baseId", region, id)).orElse(List.of()),
         Optional.of(
             original
                 .map(Image::version)
@@ -95,9 +95,9 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
    * Refuses a new version with the same build as a withdrawn one. Otherwise, running a CI job again
    * would publish the withdrawn content under a new number.
    */
-  static void requireNotWithdrawn(ClusterState state, ImageNameId id, String field, Build wanted) {
+  static void requireNotWithdrawn(ClusterState state, ImageNameId id, String field, Build build) {
     for (ImageNameRecord.WithdrawnBuild withdrawn : ImageNameRecord.of(state, id).withdrawn()) {
-      if (wanted.matches(withdrawn.build())) {
+      if (build.matches(withdrawn.build())) {
         VersionId version = id.version(withdrawn.number());
         throw RefusedException.conflict(
                 field, "this build equals %s, which is withdrawn".formatted(version))
@@ -120,15 +120,15 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
   }
 
   Traits newTraits(ImportRequest request) {
-    ImageVersions named = new ImageVersions(state, new ImageNameId(account, request.name()));
+    ImageVersions versions = new ImageVersions(state, new ImageNameId(account, request.name()));
     return new BootFactsResolver(request)
-        .after(BootFacts.ofNewest(named))
+        .resolve(BootFacts.ofNewest(versions))
         .traits()
         .withContent(NextVersionValidator.knownContent(request));
   }
 
-  private static void requireKnownMachine(ImportRequest request) {
-    RequestFieldValidator.oneOf(
+  private static void requireValidBootFacts(ImportRequest request) {
+    RequestFieldValidator.requireOneOf(
         RefusalReason.MALFORMED_BOOT_MODE, "bootMode", request.bootMode(), Traits.BOOT_MODES);
     if (request.architecture().filter(name -> !Traits.ARCHITECTURES.contains(name)).isPresent()) {
       throw RefusedException.invalid(
@@ -148,7 +148,7 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
     request.importedFrom().ifPresent(ImportRequestValidator::requireValid);
     RequestFieldValidator.description("description", request.description());
     RequestFieldValidator.newTags("tags", request.tags().orElse(Map.of()));
-    requireKnownMachine(request);
+    requireValidBootFacts(request);
     if (request.keyId().isPresent() && !request.encrypt().orElse(false)) {
       throw new RefusedException(RefusalReason.KEY_WITHOUT_ENCRYPT, "keyId");
     }
@@ -162,11 +162,11 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
    * Returns the encryption key that the request specifies, if any. Refuses the request if that key
    * cannot be used for encryption.
    */
-  Optional<KeyReference> chosenKey(ImportRequest request, RegionId region) {
-    AccountScopedLookup own = new AccountScopedLookup(state, account);
+  Optional<KeyReference> requestedKey(ImportRequest request, RegionId region) {
+    AccountScopedLookup lookup = new AccountScopedLookup(state, account);
     return request
         .keyId()
-        .map(id -> own.requireEncryptingKey("keyId", region, id))
+        .map(id -> lookup.requireEncryptingKey("keyId", region, id))
         .or(
             () ->
                 request
@@ -178,20 +178,25 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
    * Returns the encryption key for a request that names none. A seed import uses the same key as a
    * copy of the version to this region would.
    */
-  private static KeyReference usualKey(
-      AccountScopedLookup own, RegionId region, ImportRequest request, Optional<SeedImport> seed) {
+  private static KeyReference implicitKey(
+      AccountScopedLookup lookup,
+      RegionId region,
+      ImportRequest request,
+      Optional<SeedImport> seed) {
     return seed.flatMap(SeedImport::replaced)
         .filter(Image::isBeingCreated)
         .map(Image::keyReference)
-        .or(() -> own.ruleKey("keyId", new ImageNameId(own.account(), request.name()), region))
+        .or(
+            () ->
+                lookup.ruleKey("keyId", new ImageNameId(lookup.account(), request.name()), region))
         .or(() -> seed.flatMap(SeedImport::replaced).map(Image::keyReference))
         .orElse(
-            seed.filter(found -> found.original().isEncrypted()).isPresent()
+            seed.filter(seedImport -> seedImport.original().isEncrypted()).isPresent()
                 ? KeyReference.SERVICE
                 : KeyReference.DEFAULT);
   }
 
-  private static List<ImportRequest.Disk> disks(List<ImportRequest.Disk> disks) {
+  private static List<ImportRequest.Disk> requireValidDisks(List<ImportRequest.Disk> disks) {
     if (disks.isEmpty() || disks.size() > SnapshotGeometry.MAX_DISKS) {
       throw new RefusedException(RefusalReason.WRONG_DISKS, "disks", disks.size());
     }
@@ -208,20 +213,23 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
   }
 
   private static void requireValid(ImportedFrom file) {
-    if (file.checksum().filter(sum -> !CHECKSUM.matcher(sum).matches()).isPresent()) {
+    if (file.checksum()
+        .filter(checksum -> !CHECKSUM_PATTERN.matcher(checksum).matches())
+        .isPresent()) {
       throw RefusedException.invalid(
           "importedFrom.checksum", "must be sha256: or sha512: and the digits in lower case");
     }
-    if (file.address().filter(text -> !ADDRESS.matcher(text).matches()).isPresent()) {
+    if (file.address().filter(text -> !ADDRESS_PATTERN.matcher(text).matches()).isPresent()) {
       throw RefusedException.invalid(
           "importedFrom.address",
           "must be an HTTP address of up to 1000 characters, without credentials or query");
     }
     if (file.readAs()
-        .filter(text -> text.length() > MAX_READ_AS || !TextSanitizer.isPrintable(text))
+        .filter(text -> text.length() > MAX_READ_AS_LENGTH || !TextSanitizer.isPrintable(text))
         .isPresent()) {
       throw RefusedException.invalid(
-          "importedFrom.readAs", "must have up to %d printable characters".formatted(MAX_READ_AS));
+          "importedFrom.readAs",
+          "must have up to %d printable characters".formatted(MAX_READ_AS_LENGTH));
     }
   }
 }

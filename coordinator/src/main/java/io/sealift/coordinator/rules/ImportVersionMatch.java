@@ -12,18 +12,18 @@ import java.util.stream.Stream;
  *
  * @param image the image that the import continues or repeats, or the source of the copy
  * @param seed present if the import adds an existing version to a region
- * @param rivals the unfinished imports of the same disks that this one cannot continue
+ * @param competingImports the unfinished imports of the same disks that this one cannot continue
  * @param notices messages that the client shows to the user
  */
 public record ImportVersionMatch(
     Outcome outcome,
     Optional<Image> image,
     Optional<SeedImport> seed,
-    List<Image> rivals,
+    List<Image> competingImports,
     List<String> notices) {
 
   public ImportVersionMatch {
-    rivals = List.copyOf(rivals);
+    competingImports = List.copyOf(competingImports);
     notices = List.copyOf(notices);
   }
 
@@ -37,7 +37,7 @@ public record ImportVersionMatch(
         outcome, Optional.of(image), Optional.empty(), List.of(), List.of());
   }
 
-  static ImportVersionMatch filling(SeedImport seed) {
+  static ImportVersionMatch ofSeed(SeedImport seed) {
     return new ImportVersionMatch(
         Outcome.FILLS, Optional.empty(), Optional.of(seed), List.of(), List.of());
   }
@@ -47,12 +47,16 @@ public record ImportVersionMatch(
     return image.or(() -> seed.map(SeedImport::original)).map(Image::version);
   }
 
-  ImportVersionMatch withRivals(List<Image> others) {
-    return new ImportVersionMatch(outcome, image, seed, others, notices);
+  ImportVersionMatch withCompetingImports(List<Image> imports) {
+    return new ImportVersionMatch(outcome, image, seed, imports, notices);
   }
 
-  public ImportVersionMatch withNotice(Optional<String> line) {
+  public ImportVersionMatch withNotice(Optional<String> notice) {
     return new ImportVersionMatch(
-        outcome, image, seed, rivals, Stream.concat(notices.stream(), line.stream()).toList());
+        outcome,
+        image,
+        seed,
+        competingImports,
+        Stream.concat(notices.stream(), notice.stream()).toList());
   }
 }

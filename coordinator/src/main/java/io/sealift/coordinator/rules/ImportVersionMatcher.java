@@ -38,14 +38,14 @@ import java.util.stream.Stream;
  */
 public final class ImportVersionMatcher {
   /** How many versions are searched for unfinished imports, to keep the response small. */
-  private static final int LISTED_VERSIONS = 20;
+  private static final int MAX_SEARCHED_VERSIONS = 20;
 
   private final ClusterState state;
-  private final ImportRequestValidator rules;
+  private final ImportRequestValidator validator;
   private final ImportRequest request;
   private final Predicate<Image> isInScope;
   private final RegionId region;
-  private final ImageVersions named;
+  private final ImageVersions versions;
 
   /**
    * Creates a matcher, and refuses malformed request fields. This needs no disk digests, so a
@@ -56,11 +56,11 @@ public final class ImportVersionMatcher {
   public ImportVersionMatcher(
       ClusterState state, AccountId account, ImportRequest request, Predicate<Image> isInScope) {
     this.state = state;
-    this.rules = new ImportRequestValidator(state, account);
+    this.validator = new ImportRequestValidator(state, account);
     this.request = request;
     this.isInScope = isInScope;
-    this.region = rules.requireWellFormed(request);
-    this.named = new ImageVersions(state, new ImageNameId(account, request.name()));
+    this.region = validator.requireWellFormed(request);
+    this.versions = new ImageVersions(state, new ImageNameId(account, request.name()));
   }
 
   /**
@@ -69,60 +69,67 @@ public final class ImportVersionMatcher {
    * @throws RefusedException with {@code CONFLICT} for a withdrawn build, disks that are not the
    *     version that the request demands, and boot facts that contradict the files.
    */
-  public ImportVersionMatch verdict() {
+  public ImportVersionMatch match() {
     if (request.disks().isEmpty()) {
-      return ofUnreadFile();
+      return matchWithoutDisks();
     }
     Build build = request.build();
-    ImportRequestValidator.requireNotWithdrawn(state, named.id(), "name", build);
-    Optional<VersionId> equal = demandedVersion(build).or(() -> equalVersion(build));
+    ImportRequestValidator.requireNotWithdrawn(state, versions.id(), "name", build);
+    Optional<VersionId> matchingVersion =
+        requestedVersion(build).or(() -> findVersionWithBuild(build));
     Optional<SeedImport> seed =
-        equal.flatMap(version -> SeedImport.of(named, version, region, isInScope));
+        matchingVersion.flatMap(version -> SeedImport.of(versions, version, region, isInScope));
     List<Image> running = runningImports(build, seed);
-    ImportVersionMatch verdict =
+    ImportVersionMatch match =
         running.stream()
             .filter(image -> canContinue(image, seed))
             .findFirst()
             .map(image -> ImportVersionMatch.of(Outcome.CONTINUES, image))
-            .orElseGet(() -> ofFinished(equal, seed).withRivals(running));
-    requireDemandedVersion(verdict);
-    return withBootFacts(verdict);
+            .orElseGet(() -> matchFinished(matchingVersion, seed).withCompetingImports(running));
+    requireRequestedVersion(match);
+    return checkBootFacts(match);
   }
 
-  private ImportVersionMatch ofFinished(Optional<VersionId> equal, Optional<SeedImport> seed) {
-    if (equal.isEmpty()) {
+  private ImportVersionMatch matchFinished(
+      Optional<VersionId> matchingVersion, Optional<SeedImport> seed) {
+    if (matchingVersion.isEmpty()) {
       return ImportVersionMatch.of(Outcome.NEW_VERSION);
     }
-    return seed.map(ImportVersionMatch::filling)
-        .or(() -> unchanged(equal.get()))
-        .map(verdict -> verdict.withNotice(olderThanNewest(equal.get())))
+    return seed.map(ImportVersionMatch::ofSeed)
+        .or(() -> matchExistingVersion(matchingVersion.get()))
+        .map(match -> match.withNotice(olderVersionNotice(matchingVersion.get())))
         .orElseGet(
             () ->
                 ImportVersionMatch.of(Outcome.NEW_VERSION)
                     .withNotice(
                         Optional.of(
                             "this build equals %s, but this access key cannot copy it, so a new version is imported"
-                                .formatted(equal.get()))));
+                                .formatted(matchingVersion.get()))));
   }
 
   /**
    * Decides an import from the file's checksum or digest alone, so that the client need not
    * download a known file. If that is not enough, asks the client for the disks' digests.
    */
-  private ImportVersionMatch ofUnreadFile() {
+  private ImportVersionMatch matchWithoutDisks() {
     if (request.version().isPresent()) {
       // A request with a version number is a seed import, which must upload the local file.
       return ImportVersionMatch.of(Outcome.DISKS_NEEDED);
     }
     Optional<Build> build = request.digest().or(this::digestOfSameFile).map(request::build);
     build.ifPresent(
-        known -> ImportRequestValidator.requireNotWithdrawn(state, named.id(), "name", known));
+        requestedBuild ->
+            ImportRequestValidator.requireNotWithdrawn(
+                state, versions.id(), "name", requestedBuild));
     return build
-        .flatMap(this::equalVersion)
+        .flatMap(this::findVersionWithBuild)
         .filter(
             version ->
-                named.in(version, region).filter(ImportVersionMatcher::isRunningImport).isEmpty())
-        .flatMap(this::unchanged)
+                versions
+                    .in(version, region)
+                    .filter(ImportVersionMatcher::isRunningImport)
+                    .isEmpty())
+        .flatMap(this::matchExistingVersion)
         .orElse(ImportVersionMatch.of(Outcome.DISKS_NEEDED));
   }
 
@@ -132,8 +139,8 @@ public final class ImportVersionMatcher {
    */
   private Optional<ImageDigest> digestOfSameFile() {
     Stream<Version> withdrawn =
-        ImageNameRecord.of(state, named.id()).withdrawn().stream()
-            .flatMap(entry -> named.find(entry.number()).stream());
+        ImageNameRecord.of(state, versions.id()).withdrawn().stream()
+            .flatMap(entry -> versions.find(entry.number()).stream());
     return Stream.concat(newestFinished().stream(), withdrawn)
         .filter(version -> version.importedFrom().filter(this::isSameFile).isPresent())
         .flatMap(version -> readableImages(version.id()))
@@ -141,14 +148,14 @@ public final class ImportVersionMatcher {
         .findFirst();
   }
 
-  private boolean isSameFile(ImportedFrom known) {
-    return known.checksum().isPresent()
+  private boolean isSameFile(ImportedFrom previousFile) {
+    return previousFile.checksum().isPresent()
         && request
             .importedFrom()
             .filter(
                 file ->
-                    file.checksum().equals(known.checksum())
-                        && file.readAs().equals(known.readAs()))
+                    file.checksum().equals(previousFile.checksum())
+                        && file.readAs().equals(previousFile.readAs()))
             .isPresent();
   }
 
@@ -157,17 +164,17 @@ public final class ImportVersionMatcher {
    * its images are lost. Ignores a duplicate of an earlier version, because the duplicate's digest
    * may be forged.
    */
-  private Optional<VersionId> demandedVersion(Build wanted) {
+  private Optional<VersionId> requestedVersion(Build requestedBuild) {
     return request
         .version()
-        .flatMap(named::find)
+        .flatMap(versions::find)
         .map(Version::id)
-        .filter(version -> !named.duplicates().containsKey(version))
+        .filter(version -> !versions.duplicates().containsKey(version))
         .filter(
             version ->
-                SeedImport.originals(named, version)
+                SeedImport.originals(versions, version)
                     .filter(image -> !DigestMismatch.isReportedByOwner(state, image))
-                    .anyMatch(image -> isBuildOf(image, wanted)));
+                    .anyMatch(image -> isBuildOf(image, requestedBuild)));
   }
 
   /**
@@ -178,29 +185,29 @@ public final class ImportVersionMatcher {
    * Importing an old build there creates a new version, which lets a CI job revert a change. In
    * other regions any version can match, because shipping a disk to a site may take days.
    */
-  private Optional<VersionId> equalVersion(Build wanted) {
-    boolean isHome =
+  private Optional<VersionId> findVersionWithBuild(Build requestedBuild) {
+    boolean isOriginRegion =
         newestFinished()
-            .filter(newest -> named.originRegion(newest.id()).equals(region))
+            .filter(newest -> versions.originRegion(newest.id()).equals(region))
             .isPresent();
-    int oldest = isHome ? newestFinished().map(Version::number).orElse(0) : 0;
-    return named
+    int minVersionNumber = isOriginRegion ? newestFinished().map(Version::number).orElse(0) : 0;
+    return versions
         .newestFirst()
-        .takeWhile(version -> version.number() >= oldest)
-        .filter(named::isFinished)
+        .takeWhile(version -> version.number() >= minVersionNumber)
+        .filter(versions::isFinished)
         .map(Version::id)
         .filter(
             version ->
-                named
+                versions
                     .images(version)
-                    .filter(named::isUsable)
+                    .filter(versions::isUsable)
                     .filter(image -> !DigestMismatch.isReportedByOwner(state, image))
-                    .anyMatch(image -> isBuildOf(image, wanted)))
+                    .anyMatch(image -> isBuildOf(image, requestedBuild)))
         // Prefer a version that the region has, then the oldest. A newer one might only claim this
         // digest. If we seeded it, a repair would send the real data to the forger's region.
         .min(
             Comparator.<VersionId, Boolean>comparing(
-                    version -> named.in(version, region).filter(Image::isFinished).isEmpty())
+                    version -> versions.in(version, region).filter(Image::isFinished).isEmpty())
                 .thenComparing(VersionId::number));
   }
 
@@ -210,12 +217,12 @@ public final class ImportVersionMatcher {
    * longer become the latest version.
    */
   private List<Image> runningImports(Build build, Optional<SeedImport> seed) {
-    Stream<Image> ofNewVersions =
-        named
+    Stream<Image> newVersionImages =
+        versions
             .newestFirst()
-            .takeWhile(version -> !named.isFinished(version))
-            .flatMap(version -> named.images(version.id()));
-    return Stream.concat(ofNewVersions, seed.flatMap(SeedImport::replaced).stream())
+            .takeWhile(version -> !versions.isFinished(version))
+            .flatMap(version -> versions.images(version.id()));
+    return Stream.concat(newVersionImages, seed.flatMap(SeedImport::replaced).stream())
         .filter(image -> isRunningImport(image) && isInScope.test(image))
         .filter(image -> isBuildOf(image, build))
         .toList();
@@ -226,14 +233,15 @@ public final class ImportVersionMatcher {
    * even those that the request omits. Otherwise an attacker with a stolen access key could plant
    * boot facts that a publisher later signs unknowingly.
    */
-  private boolean isBuildOf(Image image, Build wanted) {
+  private boolean isBuildOf(Image image, Build requestedBuild) {
     return image
         .build(state)
-        .filter(wanted::matches)
+        .filter(requestedBuild::matches)
         .filter(
             build ->
                 !Version.of(state, image.version()).has(Version.Status.UNSIGNED)
-                    || build.isSameAs(rules.newTraits(request).buildOf(wanted.digest())))
+                    || build.isSameAs(
+                        validator.newTraits(request).buildOf(requestedBuild.digest())))
         .isPresent();
   }
 
@@ -244,17 +252,17 @@ public final class ImportVersionMatcher {
   /** Whether region, key, label and file match this upload. A seed needs only the first two. */
   private boolean canContinue(Image image, Optional<SeedImport> seed) {
     Version version = Version.of(state, image.version());
-    boolean fills = seed.flatMap(SeedImport::replaced).equals(Optional.of(image));
+    boolean isSeedTarget = seed.flatMap(SeedImport::replaced).equals(Optional.of(image));
     return image.region().equals(region)
-        && hasWantedKey(image)
-        && (fills
+        && hasRequestedKey(image)
+        && (isSeedTarget
             || (version.label().equals(request.label())
                 && version.importedFrom().equals(request.importedFrom())));
   }
 
   /** Whether the image uses the requested encryption key. True if the request names none. */
-  private boolean hasWantedKey(Image image) {
-    return rules.chosenKey(request, region).map(image.keyReference()::equals).orElse(true);
+  private boolean hasRequestedKey(Image image) {
+    return validator.requestedKey(request, region).map(image.keyReference()::equals).orElse(true);
   }
 
   /**
@@ -264,16 +272,16 @@ public final class ImportVersionMatcher {
    *
    * @return empty if the access key may read no image of the version
    */
-  private Optional<ImportVersionMatch> unchanged(VersionId version) {
+  private Optional<ImportVersionMatch> matchExistingVersion(VersionId version) {
     return readableImages(version)
         .min(
             Comparator.<Image, Boolean>comparing(image -> !image.region().equals(region))
-                .thenComparing(image -> !named.isUsable(image))
+                .thenComparing(image -> !versions.isUsable(image))
                 .thenComparing(image -> RegionAbsence.of(state, image.region()).isPresent()))
         .map(
             image ->
                 ImportVersionMatch.of(
-                    image.region().equals(region) && hasWantedKey(image)
+                    image.region().equals(region) && hasRequestedKey(image)
                         ? Outcome.UP_TO_DATE
                         : Outcome.COPIES,
                     image));
@@ -281,40 +289,40 @@ public final class ImportVersionMatcher {
 
   /** Returns the version's complete images in the access key's scope. Includes offline regions. */
   private Stream<Image> readableImages(VersionId version) {
-    Set<ImageStatus> complete = Set.of(ImageStatus.AVAILABLE, ImageStatus.UNREACHABLE);
-    return named
+    Set<ImageStatus> completeStatuses = Set.of(ImageStatus.AVAILABLE, ImageStatus.UNREACHABLE);
+    return versions
         .images(version)
         .filter(isInScope)
-        .filter(image -> complete.contains(ImageStatusResolver.of(state, image)));
+        .filter(image -> completeStatuses.contains(ImageStatusResolver.of(state, image)));
   }
 
   /**
    * Checks the import's boot facts. If they conflict with those of a finished version with the same
    * content, the verdict gets a warning and the import is not refused.
    */
-  private ImportVersionMatch withBootFacts(ImportVersionMatch verdict) {
-    BootFactsResolver machine = new BootFactsResolver(request);
-    machine.requireTypedModeFits();
-    Optional<Image> same = verdict.image().or(() -> verdict.seed().map(SeedImport::original));
-    if (same.isEmpty()) {
-      new NextVersionValidator(named, request).requireFit();
-      return verdict.withNotice(machine.after(BootFacts.ofNewest(named)).notice());
+  private ImportVersionMatch checkBootFacts(ImportVersionMatch match) {
+    BootFactsResolver bootFacts = new BootFactsResolver(request);
+    bootFacts.requireCompatibleBootMode();
+    Optional<Image> matchingImage = match.image().or(() -> match.seed().map(SeedImport::original));
+    if (matchingImage.isEmpty()) {
+      new NextVersionValidator(versions, request).requireCompatible();
+      return match.withNotice(bootFacts.resolve(BootFacts.ofNewest(versions)).notice());
     }
-    BootFacts facts = BootFacts.of(state, same.get());
-    return verdict.withNotice(
-        named.isFinished(Version.of(state, facts.version()))
-            ? machine.objection(facts)
-            : machine.continuing(facts));
+    BootFacts facts = BootFacts.of(state, matchingImage.get());
+    return match.withNotice(
+        versions.isFinished(Version.of(state, facts.version()))
+            ? bootFacts.findConflict(facts)
+            : bootFacts.checkResumedImport(facts));
   }
 
-  private Optional<String> olderThanNewest(VersionId equal) {
+  private Optional<String> olderVersionNotice(VersionId matchingVersion) {
     return newestFinished()
         .map(Version::id)
-        .filter(newest -> newest.number() > equal.number())
+        .filter(newest -> newest.number() > matchingVersion.number())
         .map(
             newest ->
                 "this build equals an older version, %s; to make it the newest one, import it where %s was imported"
-                    .formatted(equal, newest));
+                    .formatted(matchingVersion, newest));
   }
 
   /**
@@ -323,22 +331,22 @@ public final class ImportVersionMatcher {
    * and retention would delete older ones.
    */
   private Optional<Version> newestFinished() {
-    return named
+    return versions
         .newestFirst()
-        .filter(version -> named.isFinished(version) && !version.has(Version.Status.UNSIGNED))
+        .filter(version -> versions.isFinished(version) && !version.has(Version.Status.UNSIGNED))
         .findFirst();
   }
 
-  private void requireDemandedVersion(ImportVersionMatch verdict) {
-    Optional<Integer> equal = verdict.version().map(VersionId::number);
-    if (request.version().isPresent() && !request.version().equals(equal)) {
-      String found =
-          equal
+  private void requireRequestedVersion(ImportVersionMatch match) {
+    Optional<Integer> matchedNumber = match.version().map(VersionId::number);
+    if (request.version().isPresent() && !request.version().equals(matchedNumber)) {
+      String description =
+          matchedNumber
               .map("is version %d"::formatted)
               .orElse(
                   "equals no version that this access key can fill"
                       + " here (without the number, it becomes a new version)");
-      throw RefusedException.conflict("name", "the file " + found)
+      throw RefusedException.conflict("name", "the file " + description)
           .remedy(
               "compare its digest and copies with",
               "image show",
@@ -347,54 +355,54 @@ public final class ImportVersionMatcher {
   }
 
   /** Returns what a publisher must sign for this import. Empty while its disks are not known. */
-  public Optional<PublisherStatement> statement(ImportVersionMatch verdict) {
-    if (verdict.outcome() == Outcome.NEW_VERSION) {
+  public Optional<PublisherStatement> statement(ImportVersionMatch match) {
+    if (match.outcome() == Outcome.NEW_VERSION) {
       return Optional.of(
-          VersionNumbering.next(state, named.id())
-              .statement(rules.newTraits(request).buildOf(request.build().digest())));
+          VersionNumbering.next(state, versions.id())
+              .statement(validator.newTraits(request).buildOf(request.build().digest())));
     }
-    return verdict
+    return match
         .image()
-        .or(() -> verdict.seed().map(SeedImport::original))
+        .or(() -> match.seed().map(SeedImport::original))
         .flatMap(image -> image.build(state).map(image.version()::statement));
   }
 
   /** Returns the response to a dry run of the import, including the statement to sign. */
-  public ImportAnswer check() {
-    ImportVersionMatch verdict = verdict();
-    return answer(verdict).withToSign(statement(verdict).map(this::toSign));
+  public ImportAnswer dryRun() {
+    ImportVersionMatch match = match();
+    return toResponse(match).withToSign(statement(match).map(this::toSign));
   }
 
   private ImportAnswer.ToSign toSign(PublisherStatement statement) {
-    Version version = Version.of(state, named.id().version(statement.version()));
+    Version version = Version.of(state, versions.id().version(statement.version()));
     return new ImportAnswer.ToSign(
         statement.owner(),
         statement.version(),
         statement.build(),
-        named.signatures(version).map(PublisherSignature::signer).toList());
+        versions.signatures(version).map(PublisherSignature::signer).toList());
   }
 
   /** Converts the match to the API's response. The caller adds the job, if it starts one. */
-  public ImportAnswer answer(ImportVersionMatch verdict) {
+  public ImportAnswer toResponse(ImportVersionMatch match) {
     return ImportAnswerBuilder.builder()
-        .outcome(OpenEnum.of(verdict.outcome()))
+        .outcome(OpenEnum.of(match.outcome()))
         .name(request.name())
-        .version(verdict.version().map(VersionId::number))
-        .notices(verdict.notices())
-        .unfinished(unfinished(verdict.version()))
+        .version(match.version().map(VersionId::number))
+        .notices(match.notices())
+        .unfinished(unfinishedImports(match.version()))
         .build();
   }
 
   /**
    * Returns the unfinished imports of this image name in the region, except the import of version
-   * {@code own}.
+   * {@code excludedVersion}.
    */
-  public List<UnfinishedImport> unfinished(Optional<VersionId> own) {
-    return named
+  public List<UnfinishedImport> unfinishedImports(Optional<VersionId> excludedVersion) {
+    return versions
         .newestFirst()
-        .limit(LISTED_VERSIONS)
-        .filter(version -> !own.equals(Optional.of(version.id())))
-        .flatMap(version -> named.in(version.id(), region).stream())
+        .limit(MAX_SEARCHED_VERSIONS)
+        .filter(version -> !excludedVersion.equals(Optional.of(version.id())))
+        .flatMap(version -> versions.in(version.id(), region).stream())
         .filter(image -> isRunningImport(image) && isInScope.test(image))
         .map(image -> new UnfinishedImport(image.version().number(), image.jobId()))
         .toList();

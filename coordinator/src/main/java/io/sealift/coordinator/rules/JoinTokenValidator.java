@@ -18,13 +18,13 @@ import java.util.Optional;
 
 /** Decides whether a machine may join with a token. Refuses with {@link RefusedException}. */
 public final class JoinTokenValidator {
-  private static final Duration VALID = Duration.ofHours(1);
+  private static final Duration MAX_LIFETIME = Duration.ofHours(1);
 
   /**
    * How long a join token is kept after it expires, so that the same machine can repeat its join,
    * and others are refused with "expired" instead of "unknown".
    */
-  private static final Duration KEPT = Duration.ofDays(1);
+  private static final Duration RETENTION_AFTER_EXPIRY = Duration.ofDays(1);
 
   private static final int MAX_TOKENS = 1000;
 
@@ -38,16 +38,17 @@ public final class JoinTokenValidator {
    *     for a disabled account or too many tokens
    */
   public static JoinTokens createToken(
-      ClusterState state, AccountId caller, JoinTokenCommand.CreateJoinToken create, Instant now) {
+      ClusterState state, AccountId caller, JoinTokenCommand.CreateJoinToken request, Instant now) {
     new AccountScopedLookup(state, caller).requireAdministrator();
-    RegionId region = RequestFieldValidator.region("region", create.region(), state.regions());
-    long seconds = create.expiresInSeconds().orElse(VALID.toSeconds());
-    if (seconds < 1 || seconds > VALID.toSeconds()) {
-      throw RefusedException.invalid("expiresInSeconds", "must be 1 to " + VALID.toSeconds());
+    RegionId region = RequestFieldValidator.region("region", request.region(), state.regions());
+    long seconds = request.expiresInSeconds().orElse(MAX_LIFETIME.toSeconds());
+    if (seconds < 1 || seconds > MAX_LIFETIME.toSeconds()) {
+      throw RefusedException.invalid(
+          "expiresInSeconds", "must be 1 to " + MAX_LIFETIME.toSeconds());
     }
-    JoinTokens before = JoinTokens.of(state, Region.active(state, region).orElseThrow());
-    List<JoinTokens.Token> tokens = new ArrayList<>(before.tokens());
-    tokens.removeIf(token -> token.expiresAt().plus(KEPT).isBefore(now));
+    JoinTokens regionTokens = JoinTokens.of(state, Region.active(state, region).orElseThrow());
+    List<JoinTokens.Token> tokens = new ArrayList<>(regionTokens.tokens());
+    tokens.removeIf(token -> token.expiresAt().plus(RETENTION_AFTER_EXPIRY).isBefore(now));
     if (tokens.size() >= MAX_TOKENS) {
       throw RefusedException.conflict(
           "region",
@@ -55,16 +56,20 @@ public final class JoinTokenValidator {
     }
     tokens.add(
         new JoinTokens.Token(
-            create.tokenId(),
+            request.tokenId(),
             now.plusSeconds(seconds),
             caller,
-            create.accessKeyId(),
+            request.accessKeyId(),
             Optional.empty(),
-            create
+            request
                 .imagesOf()
-                .map(name -> new JoinedMachineAccessKeys(state, region).account(name).accountId()),
+                .map(
+                    name ->
+                        new JoinedMachineAccessKeys(state, region)
+                            .requireEnabledAccount(name)
+                            .accountId()),
             Optional.empty()));
-    return before.with(tokens);
+    return regionTokens.withTokens(tokens);
   }
 
   /**
@@ -75,29 +80,31 @@ public final class JoinTokenValidator {
    *     token's account is disabled or has too many access keys
    */
   public static CatalogChange useToken(
-      ClusterState state, JoinTokenCommand.UseJoinToken use, Instant now) {
-    JoinTokens all = requireValidToken(state, use, now);
-    JoinTokens.Token token = all.find(use.tokenId()).orElseThrow();
-    String region = all.region().value();
+      ClusterState state, JoinTokenCommand.UseJoinToken request, Instant now) {
+    JoinTokens regionTokens = requireValidToken(state, request, now);
+    JoinTokens.Token token = regionTokens.find(request.tokenId()).orElseThrow();
+    String region = regionTokens.region().value();
     if (token.usedBy().isPresent()) {
       return CatalogChange.of(region);
     }
-    Optional<CatalogChange> key =
+    Optional<CatalogChange> keyChange =
         token
             .imagesOf()
             .flatMap(
                 account ->
-                    use.login()
+                    request
+                        .login()
                         .map(
                             login ->
-                                new JoinedMachineAccessKeys(state, all.region())
+                                new JoinedMachineAccessKeys(state, regionTokens.region())
                                     .grant(
                                         account,
                                         login,
-                                        creator(state, token)
+                                        creatorAccessKey(state, token)
                                             .flatMap(Account.StoredAccessKey::expiresAt))));
-    List<Entity> records = new ArrayList<>(key.map(CatalogChange::put).orElse(List.of()));
-    records.add(all.replace(token.used(use.holder(), key.map(CatalogChange::subject))));
+    List<Entity> records = new ArrayList<>(keyChange.map(CatalogChange::put).orElse(List.of()));
+    records.add(
+        regionTokens.replace(token.used(request.holder(), keyChange.map(CatalogChange::subject))));
     return new CatalogChange(region, records, List.of());
   }
 
@@ -109,37 +116,42 @@ public final class JoinTokenValidator {
    *     another machine, or if its creator's access key no longer works
    */
   public static JoinTokens requireValidToken(
-      ClusterState state, JoinTokenCommand.UseJoinToken use, Instant now) {
-    JoinTokens all =
+      ClusterState state, JoinTokenCommand.UseJoinToken request, Instant now) {
+    JoinTokens regionTokens =
         state.regions().stream()
             .flatMap(region -> Region.active(state, region).stream())
             .map(region -> JoinTokens.of(state, region))
-            .filter(tokens -> tokens.find(use.tokenId()).isPresent())
+            .filter(tokens -> tokens.find(request.tokenId()).isPresent())
             .findFirst()
-            .orElseThrow(JoinTokenValidator::unknown);
-    JoinTokens.Token token = all.find(use.tokenId()).orElseThrow();
-    if (!token.usedBy().orElse(use.holder()).equals(use.holder())) {
-      throw refused("was used by another machine", all.region().value());
+            .orElseThrow(JoinTokenValidator::unknownToken);
+    JoinTokens.Token token = regionTokens.find(request.tokenId()).orElseThrow();
+    if (!token.usedBy().orElse(request.holder()).equals(request.holder())) {
+      throw refused("was used by another machine", regionTokens.region().value());
     }
-    if (!token.expiresAt().plus(token.usedBy().isPresent() ? KEPT : Duration.ZERO).isAfter(now)) {
-      throw refused("expired on " + ReadableTime.utc(token.expiresAt()), all.region().value());
+    if (!token
+        .expiresAt()
+        .plus(token.usedBy().isPresent() ? RETENTION_AFTER_EXPIRY : Duration.ZERO)
+        .isAfter(now)) {
+      throw refused(
+          "expired on " + ReadableTime.utc(token.expiresAt()), regionTokens.region().value());
     }
-    if (creator(state, token)
+    if (creatorAccessKey(state, token)
         .filter(key -> key.enabled() && now.isBefore(key.expiresAt().orElse(Instant.MAX)))
         .isEmpty()) {
-      throw refused("was created with an access key that no longer works", all.region().value());
+      throw refused(
+          "was created with an access key that no longer works", regionTokens.region().value());
     }
-    return all;
+    return regionTokens;
   }
 
-  private static Optional<Account.StoredAccessKey> creator(
+  private static Optional<Account.StoredAccessKey> creatorAccessKey(
       ClusterState state, JoinTokens.Token token) {
     return state
         .account(token.createdBy())
         .flatMap(account -> account.accessKey(token.createdWith()));
   }
 
-  public static RefusedException unknown() {
+  public static RefusedException unknownToken() {
     return refused("is unknown to this cluster", "NAME");
   }
 

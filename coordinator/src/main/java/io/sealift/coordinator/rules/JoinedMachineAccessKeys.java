@@ -35,7 +35,7 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
    */
   public Optional<AccountId> defaultAccount(AccountId caller) {
     return state.find(JoinTokens.class, JoinTokens.KIND + region).stream()
-        .flatMap(all -> all.tokens().stream())
+        .flatMap(joinTokens -> joinTokens.tokens().stream())
         .reduce((earlier, later) -> later)
         .map(JoinTokens.Token::imagesOf)
         .orElseGet(() -> hasJoinedBefore() ? accountOfKeys() : Optional.of(caller));
@@ -43,9 +43,9 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
 
   private boolean hasJoinedBefore() {
     return Region.of(state, region)
-        .filter(found -> found.status() == Region.Status.ADDED)
+        .filter(entity -> entity.status() == Region.Status.ADDED)
         .filter(
-            found -> found.replacedAt().isPresent() || RegionStore.of(state, region).isPresent())
+            entity -> entity.replacedAt().isPresent() || RegionStore.of(state, region).isPresent())
         .isPresent();
   }
 
@@ -63,7 +63,7 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
             .filter(
                 account ->
                     account.accessKeys().stream()
-                        .anyMatch(key -> isOwn(key) && (key.enabled() || isReplaced)))
+                        .anyMatch(key -> belongsToRegion(key) && (key.enabled() || isReplaced)))
             .map(Account::accountId)
             .toList();
     return owners.size() == 1 ? Optional.of(owners.get(0)) : Optional.empty();
@@ -77,7 +77,7 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
   public List<String> ids() {
     return accounts().stream()
         .flatMap(account -> account.accessKeys().stream())
-        .filter(this::isOwn)
+        .filter(this::belongsToRegion)
         .map(StoredAccessKey::id)
         .toList();
   }
@@ -86,7 +86,7 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
    * Returns the account with this name. Refuses it if all its access keys are disabled, because
    * adding a key for the joining machine would reactivate the account.
    */
-  Account account(String name) {
+  Account requireEnabledAccount(String name) {
     Account account =
         state
             .account(name)
@@ -95,7 +95,7 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
                     RefusedException.notFound(FIELD, "there is no such account")
                         .remedy("to see all", "account list"));
     if (account.accessKeys().stream().noneMatch(StoredAccessKey::enabled)) {
-      throw unusable(account, "is disabled: it has no enabled access key");
+      throw unusableAccountError(account, "is disabled: it has no enabled access key");
     }
     return account;
   }
@@ -110,20 +110,20 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
    */
   CatalogChange grant(
       AccountId owner, JoinTokenCommand.RequestedLogin login, Optional<Instant> expiresAt) {
-    Account account = account(owner.value());
-    Optional<StoredAccessKey> earlier =
+    Account account = requireEnabledAccount(owner.value());
+    Optional<StoredAccessKey> earlierKey =
         login
             .earlierKeyId()
             .flatMap(account::accessKey)
-            .filter(key -> isOwn(key) && key.enabled())
+            .filter(key -> belongsToRegion(key) && key.enabled())
             .filter(
                 key ->
                     !key.expiresAt().orElse(Instant.MAX).isBefore(expiresAt.orElse(Instant.MAX)));
-    if (earlier.isPresent()) {
-      return CatalogChange.of(earlier.get().id());
+    if (earlierKey.isPresent()) {
+      return CatalogChange.of(earlierKey.get().id());
     }
     if (account.accessKeys().size() >= AccountCommandValidator.MAX_ALL_KEYS) {
-      throw unusable(
+      throw unusableAccountError(
           account,
           "has %d access keys already; delete one first"
               .formatted(AccountCommandValidator.MAX_ALL_KEYS));
@@ -153,12 +153,14 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
     for (Account account : accounts()) {
       List<StoredAccessKey> keys = account.accessKeys();
       keys.stream()
-          .filter(this::isOwn)
+          .filter(this::belongsToRegion)
           .forEach(key -> suspensions.add(SuspendedRight.AccessKey.key(key.id())));
-      if (keys.stream().anyMatch(key -> isOwn(key) && key.enabled())) {
+      if (keys.stream().anyMatch(key -> belongsToRegion(key) && key.enabled())) {
         accounts.add(
             account.withAccessKeys(
-                keys.stream().map(key -> isOwn(key) ? key.withEnabled(false) : key).toList()));
+                keys.stream()
+                    .map(key -> belongsToRegion(key) ? key.withEnabled(false) : key)
+                    .toList()));
       }
     }
     return new CatalogChange(region.value(), accounts, suspensions);
@@ -169,17 +171,17 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
    * the new key is tied to the same region, so that it is also disabled when the machine is
    * replaced.
    */
-  static StoredAccessKey successor(StoredAccessKey old, StoredAccessKey next) {
-    return old.joinedRegion().isPresent() && old.scope().equals(next.scope())
-        ? next.withJoinedRegion(old.joinedRegion())
-        : next;
+  static StoredAccessKey successor(StoredAccessKey oldKey, StoredAccessKey newKey) {
+    return oldKey.joinedRegion().isPresent() && oldKey.scope().equals(newKey.scope())
+        ? newKey.withJoinedRegion(oldKey.joinedRegion())
+        : newKey;
   }
 
-  private boolean isOwn(StoredAccessKey key) {
+  private boolean belongsToRegion(StoredAccessKey key) {
     return key.joinedRegion().equals(Optional.of(region));
   }
 
-  private RefusedException unusable(Account account, String problem) {
+  private RefusedException unusableAccountError(Account account, String problem) {
     return RefusedException.conflict(
             "account", "account %s %s".formatted(account.accountId(), problem))
         .remedy(

@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
 
 /** Validates changes to encryption keys, including their aliases and deletion protection. */
 public record KeyChangeValidator(ClusterState state, AccountId account) {
-  private static final Pattern FORM = Pattern.compile("alias/[A-Za-z0-9_/-]{1,249}");
-  private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,63}");
+  private static final Pattern ALIAS_PATTERN = Pattern.compile("alias/[A-Za-z0-9_/-]{1,249}");
+  private static final Pattern NAME_PATTERN = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,63}");
   private static final String FIELD = "aliasName";
 
   /** The maximum number of aliases per key. All aliases of a key must fit in one message. */
@@ -37,12 +37,12 @@ public record KeyChangeValidator(ClusterState state, AccountId account) {
    *     ALIAS_EXISTS}, {@code NO_SUCH_ALIAS} or {@code KEY_PENDING_DELETION}, or with {@code
    *     FORBIDDEN} if the key has too many aliases
    */
-  public CatalogChange put(PutAlias request) {
-    requireForm(request.alias());
+  public CatalogChange putAlias(PutAlias request) {
+    requireValidAlias(request.alias());
     KeyDescription key =
         new AccountScopedLookup(state, account)
             .key(request.keyId())
-            .filter(found -> found.region().value().equals(request.region()))
+            .filter(candidate -> candidate.region().value().equals(request.region()))
             .orElseThrow(() -> AccountScopedLookup.noKey("keyId", request.keyId()));
     KeyAlias alias = new KeyAlias(key.region(), account, request.alias(), key.keyId());
     boolean exists = state.find(alias.key()).isPresent();
@@ -55,8 +55,8 @@ public record KeyChangeValidator(ClusterState state, AccountId account) {
     if (key.state() == KeyState.PENDING_DELETION) {
       throw new RefusedException(RefusalReason.KEY_PENDING_DELETION, "keyId");
     }
-    Collection<KeyAlias> others = state.references().aliasesOf(key.keyId());
-    if (others.size() >= MAX_ALIASES && !others.contains(alias)) {
+    Collection<KeyAlias> existingAliases = state.references().aliasesOf(key.keyId());
+    if (existingAliases.size() >= MAX_ALIASES && !existingAliases.contains(alias)) {
       throw RefusedException.forbidden(
           FIELD, "a key can have %d aliases; delete one first".formatted(MAX_ALIASES));
     }
@@ -69,23 +69,23 @@ public record KeyChangeValidator(ClusterState state, AccountId account) {
    * @throws RefusedException with {@code INVALID} for a malformed or reserved name, {@code
    *     ALIAS_EXISTS} if it is taken, or {@code CONFLICT} if a key of this name is being created
    */
-  public KeyAlias named(RegionId region, String name, KeyId key) {
-    if (!NAME.matcher(name).matches()
+  public KeyAlias newAlias(RegionId region, String name, KeyId key) {
+    if (!NAME_PATTERN.matcher(name).matches()
         || name.startsWith(KeyId.PREFIX)
         || name.startsWith("acs")
-        || KeyAlias.OF_REGIONS.containsKey(name)) {
+        || KeyAlias.BUILT_IN_KEYS.containsKey(name)) {
       throw RefusedException.invalid(
           "name",
           "a name must be a letter and up to 63 letters, digits, '_' or '-'; not default or"
               + " service, and not start with key- or acs");
     }
     KeyAlias alias = new KeyAlias(region, account, KeyAlias.PREFIX + name, key);
-    Optional<KeyAlias> taken = state.find(KeyAlias.class, alias.key());
-    String words = "key %s in region %s".formatted(name, region);
-    if (taken.isPresent()) {
-      throw state.key(taken.get().keyId()).isPresent()
-          ? new RefusedException(RefusalReason.ALIAS_EXISTS, "name", words)
-          : RefusedException.conflict("name", words + " is still being created")
+    Optional<KeyAlias> existingAlias = state.find(KeyAlias.class, alias.key());
+    String subject = "key %s in region %s".formatted(name, region);
+    if (existingAlias.isPresent()) {
+      throw state.key(existingAlias.get().keyId()).isPresent()
+          ? new RefusedException(RefusalReason.ALIAS_EXISTS, "name", subject)
+          : RefusedException.conflict("name", subject + " is still being created")
               .remedy("see", "operation list");
     }
     return alias;
@@ -96,21 +96,22 @@ public record KeyChangeValidator(ClusterState state, AccountId account) {
    * a rebuild has found the key. Empty if the key has this name already.
    *
    * @throws RefusedException with {@code NOT_FOUND} for an unknown key, with {@code CONFLICT} if
-   *     the key has another name, or as {@link #named} does
+   *     the key has another name, or as {@link #newAlias} does
    */
-  public Optional<PutAlias> naming(KeyId id, String name) {
+  public Optional<PutAlias> aliasCommand(KeyId id, String name) {
     KeyDescription key =
         new AccountScopedLookup(state, account)
             .key(id.value())
             .orElseThrow(() -> RefusedException.notFound("keyId", "there is no key " + id));
     if (state.references().aliasesOf(id).isEmpty()) {
-      String alias = named(key.region(), name, id).name();
+      String alias = newAlias(key.region(), name, id).name();
       return Optional.of(
           new PutAlias(key.region().value(), alias, id.value(), ExistingAlias.REFUSED));
     }
-    String old = KeyDisplayNames.nameOf(state, KeyReference.of(id));
-    if (!old.equals(name)) {
-      throw RefusedException.conflict("name", "the key has the name %s already".formatted(old));
+    String currentName = KeyDisplayNames.nameOf(state, KeyReference.of(id));
+    if (!currentName.equals(name)) {
+      throw RefusedException.conflict(
+          "name", "the key has the name %s already".formatted(currentName));
     }
     return Optional.empty();
   }
@@ -121,8 +122,8 @@ public record KeyChangeValidator(ClusterState state, AccountId account) {
    * @throws RefusedException with {@code MALFORMED_ALIAS}, {@code UNKNOWN_REGION} or {@code
    *     NO_SUCH_ALIAS}
    */
-  public CatalogChange delete(DeleteAlias request) {
-    requireForm(request.alias());
+  public CatalogChange deleteAlias(DeleteAlias request) {
+    requireValidAlias(request.alias());
     RegionId region = RequestFieldValidator.region("region", request.region(), state.regions());
     String key = KeyAlias.key(region, account, request.alias());
     if (state.find(key).isEmpty()) {
@@ -142,15 +143,16 @@ public record KeyChangeValidator(ClusterState state, AccountId account) {
     request
         .description()
         .ifPresent(text -> RequestFieldValidator.requirePrintable("description", text));
-    KeyDescription key = owned(request.keyId());
+    KeyDescription key = requireOwnedKey(request.keyId());
     if (key.state() == KeyState.PENDING_DELETION) {
       throw new RefusedException(RefusalReason.KEY_PENDING_DELETION, "keyId");
     }
     // A running change might schedule the key's deletion, which the check above cannot see yet.
     requireNoRunningChange(state, key.keyId());
-    KeyAttributes old = KeyAttributes.of(state, key.keyId());
+    KeyAttributes attributes = KeyAttributes.of(state, key.keyId());
     return CatalogChange.of(
-        request.keyId(), old.withProtection(request.deletionProtected(), request.description()));
+        request.keyId(),
+        attributes.withProtection(request.deletionProtected(), request.description()));
   }
 
   /**
@@ -159,13 +161,13 @@ public record KeyChangeValidator(ClusterState state, AccountId account) {
    * @throws RefusedException with {@code NO_SUCH_KEY} unless the account owns the key
    */
   public CatalogChange keepIntervalText(CatalogCommand.KeepIntervalText request) {
-    KeyId keyId = owned(request.keyId()).keyId();
+    KeyId keyId = requireOwnedKey(request.keyId()).keyId();
     return CatalogChange.of(
         request.keyId(),
         KeyAttributes.of(state, keyId).withIntervalText(Optional.of(request.text())));
   }
 
-  private KeyDescription owned(String keyId) {
+  private KeyDescription requireOwnedKey(String keyId) {
     return new AccountScopedLookup(state, account)
         .key(keyId)
         .orElseThrow(() -> AccountScopedLookup.noKey("keyId", keyId));
@@ -178,7 +180,7 @@ public record KeyChangeValidator(ClusterState state, AccountId account) {
    * @throws RefusedException with {@code CONFLICT}
    */
   public static void requireNoRunningChange(ClusterState state, KeyId keyId) {
-    if (state.work().isChanging(keyId)) {
+    if (state.openWork().hasRunningKeyChange(keyId)) {
       throw RefusedException.conflict(
           "keyId",
           "another change of key "
@@ -187,10 +189,10 @@ public record KeyChangeValidator(ClusterState state, AccountId account) {
     }
   }
 
-  private static void requireForm(String alias) {
-    if (!FORM.matcher(alias).matches()
+  private static void requireValidAlias(String alias) {
+    if (!ALIAS_PATTERN.matcher(alias).matches()
         || alias.startsWith("alias/acs")
-        || KeyAlias.OF_REGIONS.containsKey(alias.substring(KeyAlias.PREFIX.length()))) {
+        || KeyAlias.BUILT_IN_KEYS.containsKey(alias.substring(KeyAlias.PREFIX.length()))) {
       throw new RefusedException(RefusalReason.MALFORMED_ALIAS, FIELD);
     }
   }

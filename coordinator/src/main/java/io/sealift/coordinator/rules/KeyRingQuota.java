@@ -17,7 +17,7 @@ import java.util.Map;
  */
 public record KeyRingQuota(ClusterState state, AccountId account, RegionId region) {
   private static final int MAX_KEYS = 500;
-  private static final int MAX_CHARACTERS = 131_072;
+  private static final int MAX_DESCRIPTION_CHARACTERS = 131_072;
 
   /**
    * The most bytes that one account's keys may take in the key ring file, because a backup of that
@@ -43,15 +43,15 @@ public record KeyRingQuota(ClusterState state, AccountId account, RegionId regio
           "the account has %d keys in %s, and the limit is %d"
               .formatted(lengths.size(), region, MAX_KEYS));
     }
-    int added = description.length() - lengths.getOrDefault(key, 0);
-    long used = lengths.values().stream().mapToLong(Integer::longValue).sum();
-    if (added > 0 && used + added > MAX_CHARACTERS) {
+    int addedCharacters = description.length() - lengths.getOrDefault(key, 0);
+    long usedCharacters = lengths.values().stream().mapToLong(Integer::longValue).sum();
+    if (addedCharacters > 0 && usedCharacters + addedCharacters > MAX_DESCRIPTION_CHARACTERS) {
       throw RefusedException.forbidden(
           "description",
           "the account's key descriptions in %s must have at most %d characters in total"
-              .formatted(region, MAX_CHARACTERS));
+              .formatted(region, MAX_DESCRIPTION_CHARACTERS));
     }
-    if (added > 0 || !lengths.containsKey(key)) {
+    if (addedCharacters > 0 || !lengths.containsKey(key)) {
       requireRoomInBackup();
     }
   }
@@ -65,7 +65,7 @@ public record KeyRingQuota(ClusterState state, AccountId account, RegionId regio
   public void requireRoomInBackup() {
     long bytes =
         state.references().keysIn(region).stream()
-            .filter(key -> !key.isOfRegion() && key.isShownTo(account))
+            .filter(key -> !key.isRegionOwned() && key.isVisibleTo(account))
             .map(RegionKey::description)
             .mapToLong(
                 key ->
@@ -84,13 +84,13 @@ public record KeyRingQuota(ClusterState state, AccountId account, RegionId regio
   private Map<KeyId, Integer> descriptionLengths() {
     Map<KeyId, Integer> lengths = new HashMap<>();
     for (RegionKey key : state.references().keysIn(region)) {
-      if (!key.isOfRegion() && key.isShownTo(account)) {
+      if (!key.isRegionOwned() && key.isVisibleTo(account)) {
         lengths.put(key.description().keyId(), key.description().description().length());
       }
     }
-    for (Operation running : state.work().keyChangesIn(region)) {
-      if (running.account().equals(account)
-          && running.kind() instanceof Operation.KeyChange change) {
+    for (Operation operation : state.openWork().keyChangesIn(region)) {
+      if (operation.account().equals(account)
+          && operation.kind() instanceof Operation.KeyChange change) {
         lengths.merge(change.keyId(), change.description().length(), Math::max);
       }
     }

@@ -20,24 +20,24 @@ import java.util.function.Predicate;
  * Compares an import with the version before, so that a failed or mistaken build does not replace
  * it. The evidence comes from the client, so this guards only against accidents.
  */
-public record NextVersionValidator(ImageVersions named, ImportRequest request) {
+public record NextVersionValidator(ImageVersions versions, ImportRequest request) {
   static final String ARM = "arm64";
 
   /** Empty file systems have less data than this, and even small operating systems have more. */
-  private static final long SMALLEST_SYSTEM_BYTES = 8 << 20;
+  private static final long MIN_SYSTEM_BYTES = 8 << 20;
 
   private static final int SUSPICIOUS_SHRINK_FACTOR = 20;
 
   /** Partition tables, or a server's error message, have no more data than this. */
-  private static final long BLANK_BYTES = 64 << 10;
+  private static final long MAX_BLANK_BYTES = 64 << 10;
 
   /** A version of unknown kind with this much data may be a system that 0.1.0 has imported. */
-  private static final long USUAL_SYSTEM_BYTES = 256 << 20;
+  private static final long TYPICAL_SYSTEM_BYTES = 256 << 20;
 
   /**
    * Refuses the import with {@code CONFLICT} if it cannot be the next version, unless it is forced.
    */
-  void requireFit() {
+  void requireCompatible() {
     if (request.force().orElse(false)) {
       return;
     }
@@ -47,102 +47,109 @@ public record NextVersionValidator(ImageVersions named, ImportRequest request) {
             .flatMap(BootFindings::processor)
             .map(family -> family == ProcessorFamily.ARM ? ARM : Build.DEFAULT_ARCHITECTURE);
     Optional<String> architecture = request.architecture().or(() -> detected);
-    if (detected.isPresent() && differ(detected.get(), architecture.orElseThrow())) {
+    if (detected.isPresent() && areIncompatible(detected.get(), architecture.orElseThrow())) {
       throw RefusedException.conflict(
           "architecture",
           "the disk's boot loader is for %s; correct the option, or add --force"
               .formatted(detected.get()));
     }
-    Optional<Image> before = before(named);
+    Optional<Image> previous = previousImage(versions);
     // An import of the same bytes only corrects the boot facts.
-    if (before.isEmpty()
-        || before.get().digest(named.state()).equals(Optional.of(request.build().digest()))) {
+    if (previous.isEmpty()
+        || previous.get().digest(versions.state()).equals(Optional.of(request.build().digest()))) {
       return;
     }
-    BootFacts facts = BootFacts.of(named.state(), before.get());
-    Optional<String> objection =
+    BootFacts facts = BootFacts.of(versions.state(), previous.get());
+    Optional<String> conflict =
         architecture
             .flatMap(
-                own ->
-                    otherArchitecture(own, facts)
+                newArchitecture ->
+                    architectureConflict(newArchitecture, facts)
                         .map(
                             text ->
                                 "%s, or import with --architecture %s --force"
-                                    .formatted(text, own)))
+                                    .formatted(text, newArchitecture)))
             .or(
                 () ->
                     contentConflict(
-                            named.state(),
+                            versions.state(),
                             request.findings().flatMap(BootFindings::content),
                             request.disks().get(0).sketch(),
                             request.disks().size(),
-                            before.get())
+                            previous.get())
                         .map(text -> text + "; check the build, or add --force"));
-    if (objection.isPresent()) {
-      throw RefusedException.conflict("name", objection.get());
+    if (conflict.isPresent()) {
+      throw RefusedException.conflict("name", conflict.get());
     }
   }
 
   /** Describes the conflict if the hosts of the version before cannot run this architecture. */
-  static Optional<String> otherArchitecture(String architecture, BootFacts before) {
-    return differ(architecture, before.architecture())
+  static Optional<String> architectureConflict(String architecture, BootFacts previous) {
+    return areIncompatible(architecture, previous.architecture())
         ? Optional.of(
             "this build is for %s, but %s is for %s; use one name for each architecture, such as %s-%1$s"
                 .formatted(
                     architecture,
-                    before.version(),
-                    before.architecture(),
-                    before.version().nameId().name()))
+                    previous.version(),
+                    previous.architecture(),
+                    previous.version().nameId().name()))
         : Optional.empty();
   }
 
-  private static boolean differ(String architecture, String other) {
+  private static boolean areIncompatible(String architecture, String other) {
     return architecture.equals(ARM) != other.equals(ARM);
   }
 
   /** Describes why a copy of this image cannot be the name's next version, if that is so. */
-  static Optional<String> otherContent(ImageVersions named, Image source) {
-    ClusterState state = named.state();
-    return before(named)
+  static Optional<String> contentConflict(ImageVersions versions, Image source) {
+    ClusterState state = versions.state();
+    return previousImage(versions)
         .flatMap(
-            before ->
+            previous ->
                 contentConflict(
                     state,
                     BootFacts.of(state, source).traits().content(),
                     sketch(state, source),
                     source.snapshots().size(),
-                    before));
+                    previous));
   }
 
-  /** Without {@code found}, as from a client of release 0.1.0, it compares only the sizes. */
+  /**
+   * Without {@code detectedContent}, as from a client of release 0.1.0, it compares only the sizes.
+   */
   private static Optional<String> contentConflict(
       ClusterState state,
-      Optional<DiskContent> found,
+      Optional<DiskContent> detectedContent,
       Optional<DiskSketch> sketch,
-      int disks,
-      Image before) {
-    DiskContent old = BootFacts.of(state, before).traits().content().orElse(DiskContent.UNKNOWN);
-    DiskContent content = found.orElse(old);
+      int diskCount,
+      Image previous) {
+    DiskContent oldContent =
+        BootFacts.of(state, previous).traits().content().orElse(DiskContent.UNKNOWN);
+    DiskContent content = detectedContent.orElse(oldContent);
     long bytes = sketch.map(DiskSketch::dataBytes).orElse(Long.MAX_VALUE);
-    long oldBytes = sketch(state, before).map(DiskSketch::dataBytes).orElse(0L);
+    long oldBytes = sketch(state, previous).map(DiskSketch::dataBytes).orElse(0L);
     boolean isEmptied =
-        old == DiskContent.SYSTEM
-            ? bytes < Math.min(SMALLEST_SYSTEM_BYTES, oldBytes / SUSPICIOUS_SHRINK_FACTOR)
-            : bytes <= BLANK_BYTES && oldBytes >= USUAL_SYSTEM_BYTES;
+        oldContent == DiskContent.SYSTEM
+            ? bytes < Math.min(MIN_SYSTEM_BYTES, oldBytes / SUSPICIOUS_SHRINK_FACTOR)
+            : bytes <= MAX_BLANK_BYTES && oldBytes >= TYPICAL_SYSTEM_BYTES;
     if (isEmptied) {
       return Optional.of(
           "the disk is almost empty: it has %s of data, but %s has %s"
-              .formatted(ByteSize.rounded(bytes), before.version(), ByteSize.rounded(oldBytes)));
+              .formatted(
+                  ByteSize.formatRounded(bytes),
+                  previous.version(),
+                  ByteSize.formatRounded(oldBytes)));
     }
-    boolean gainsBootLoader = old == DiskContent.DATA && content == DiskContent.SYSTEM;
-    if (old != DiskContent.UNKNOWN && content != old && !gainsBootLoader) {
+    boolean gainsBootLoader = oldContent == DiskContent.DATA && content == DiskContent.SYSTEM;
+    if (oldContent != DiskContent.UNKNOWN && content != oldContent && !gainsBootLoader) {
       return Optional.of(
-          "the disk %s, but %s %s".formatted(describe(content), before.version(), describe(old)));
+          "the disk %s, but %s %s"
+              .formatted(describe(content), previous.version(), describe(oldContent)));
     }
-    return old == DiskContent.SYSTEM && disks < before.snapshots().size()
+    return oldContent == DiskContent.SYSTEM && diskCount < previous.snapshots().size()
         ? Optional.of(
             "%s has %d disks, but this build has only %d"
-                .formatted(before.version(), before.snapshots().size(), disks))
+                .formatted(previous.version(), previous.snapshots().size(), diskCount))
         : Optional.empty();
   }
 
@@ -168,18 +175,24 @@ public record NextVersionValidator(ImageVersions named, ImportRequest request) {
    */
   public Optional<Integer> sharedPercent(Predicate<Image> isInScope) {
     return knownContent(request)
-        .flatMap(known -> before(named))
-        .filter(image -> named.images(image.version()).anyMatch(isInScope))
-        .flatMap(image -> sketch(named.state(), image))
-        .flatMap(old -> request.disks().get(0).sketch().map(own -> (int) (100 * own.shareIn(old))));
+        .flatMap(content -> previousImage(versions))
+        .filter(image -> versions.images(image.version()).anyMatch(isInScope))
+        .flatMap(image -> sketch(versions.state(), image))
+        .flatMap(
+            oldSketch ->
+                request
+                    .disks()
+                    .get(0)
+                    .sketch()
+                    .map(newSketch -> (int) (100 * newSketch.sharedFraction(oldSketch))));
   }
 
   /** Ignores a withdrawn version, because that may have been the mistaken build. */
-  private static Optional<Image> before(ImageVersions named) {
-    return BootFacts.ofNewest(named)
+  private static Optional<Image> previousImage(ImageVersions versions) {
+    return BootFacts.ofNewest(versions)
         .map(BootFacts::version)
-        .filter(id -> !Version.of(named.state(), id).has(Version.Status.WITHDRAWN))
-        .flatMap(id -> named.images(id).filter(Image::isFinished).findFirst());
+        .filter(id -> !Version.of(versions.state(), id).has(Version.Status.WITHDRAWN))
+        .flatMap(id -> versions.images(id).filter(Image::isFinished).findFirst());
   }
 
   private static Optional<DiskSketch> sketch(ClusterState state, Image image) {

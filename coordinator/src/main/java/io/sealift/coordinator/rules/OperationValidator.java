@@ -60,12 +60,13 @@ public final class OperationValidator {
    * @throws RefusedException with {@code NOT_FOUND} if the account has no such operation, or with
    *     {@code CONFLICT} if it cannot cancel it
    */
-  public static Optional<Operation> toCancel(ClusterState state, AccountId account, CopyJobId id) {
+  public static Optional<Operation> requireCancellable(
+      ClusterState state, AccountId account, CopyJobId id) {
 
     Operation operation =
         state
             .operation(id)
-            .filter(found -> found.account().equals(account))
+            .filter(candidate -> candidate.account().equals(account))
             .orElseThrow(() -> RefusedException.notFound(FIELD, "there is no operation " + id));
     if (operation.state() == OperationState.CANCELLED) {
       return Optional.empty();

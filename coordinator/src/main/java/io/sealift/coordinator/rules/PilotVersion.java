@@ -21,13 +21,13 @@ import java.util.Optional;
  * The version that a rule's pilots use, and the result of their test. The engine, lists, problems
  * and dry runs share this code, so that they agree.
  */
-public record PilotVersion(ImageVersions named, ReplicationRule rule, Version version) {
+public record PilotVersion(ImageVersions versions, ReplicationRule rule, Version version) {
 
   /** Empty if the rule has no pilots, or no version is ready. */
-  public static Optional<PilotVersion> of(ImageVersions named, ReplicationRule rule) {
+  public static Optional<PilotVersion> of(ImageVersions versions, ReplicationRule rule) {
     return rule.pilots()
-        .flatMap(any -> named.ready())
-        .map(ready -> new PilotVersion(named, rule, ready));
+        .flatMap(unused -> versions.ready())
+        .map(ready -> new PilotVersion(versions, rule, ready));
   }
 
   /** Returns the earliest time of day of the automatic release; empty if a user must act first. */
@@ -36,11 +36,11 @@ public record PilotVersion(ImageVersions named, ReplicationRule rule, Version ve
     Instant start =
         version
             .pilotSince()
-            .filter(any -> named.pilots().containsAll(rule.pilotRegions()))
-            .map(since -> ClockReading.timeOfDay(named.state(), since))
+            .filter(unused -> versions.pilots().containsAll(rule.pilotRegions()))
+            .map(since -> ClockReading.timeOfDay(versions.state(), since))
             .orElse(now);
     return rule.releaseAfterSeconds()
-        .filter(any -> !UnconfirmedImageName.isHeld(named.state(), named.id()))
+        .filter(unused -> !UnconfirmedImageName.isHeld(versions.state(), versions.id()))
         .map(start::plusSeconds);
   }
 
@@ -54,55 +54,57 @@ public record PilotVersion(ImageVersions named, ReplicationRule rule, Version ve
    * hosts count, so that an account with a share can neither approve nor block a version.
    */
   public List<ReleaseObstacle> obstacles() {
-    ClusterState state = named.state();
-    List<FollowingHost> all =
-        FollowingHost.of(state, named.id().account(), named.id()).stream()
+    ClusterState state = versions.state();
+    List<FollowingHost> validHosts =
+        FollowingHost.of(state, versions.id().account(), versions.id()).stream()
             .filter(state.accessKeys()::isValid)
             .toList();
-    List<ReleaseObstacle> found = new ArrayList<>();
+    List<ReleaseObstacle> obstacles = new ArrayList<>();
     for (RegionId pilot : rule.pilotRegions()) {
       List<FollowingHost> hosts =
-          all.stream().filter(host -> host.report().region().equals(pilot)).toList();
+          validHosts.stream().filter(host -> host.report().region().equals(pilot)).toList();
       if (RegionAbsence.of(state, pilot).isPresent()) {
-        found.add(in(pilot, "the pilot %s is offline".formatted(pilot)));
+        obstacles.add(obstacleIn(pilot, "the pilot %s is offline".formatted(pilot)));
       } else if (hosts.isEmpty()) {
-        found.add(in(pilot, "no host of this account follows the image in " + pilot));
+        obstacles.add(obstacleIn(pilot, "no host of this account follows the image in " + pilot));
       }
-      hosts.forEach(host -> obstacle(host).ifPresent(found::add));
+      hosts.forEach(host -> obstacle(host).ifPresent(obstacles::add));
     }
-    named
-        .lacking(version.id(), AwaitedRegions.of(state, rule))
-        .forEach(region -> found.add(in(region, "it is not available in " + region)));
+    versions
+        .regionsLacking(version.id(), AwaitedRegions.of(state, rule))
+        .forEach(region -> obstacles.add(obstacleIn(region, "it is not available in " + region)));
     if (!version.isTrusted()) {
-      found.add(
+      obstacles.add(
           new ReleaseObstacle(
               Optional.empty(),
               "the access key of its import was disabled, or has expired",
               false));
     }
-    found.sort(Comparator.comparing(obstacle -> !obstacle.failed()));
-    return found;
+    obstacles.sort(Comparator.comparing(obstacle -> !obstacle.failed()));
+    return obstacles;
   }
 
   private Optional<ReleaseObstacle> obstacle(FollowingHost host) {
     HostReportApi.HostReport report = host.report();
-    String who = "host %s in %s (%s)".formatted(report.host(), report.region(), report.entry());
-    boolean hasIt = report.version().equals(Optional.of(version.number()));
-    if (host.isSilent(named.state())) {
-      return Optional.of(in(report.region(), who + " has stopped reporting"));
+    String hostDescription =
+        "host %s in %s (%s)".formatted(report.host(), report.region(), report.entry());
+    boolean hasVersion = report.version().equals(Optional.of(version.number()));
+    if (host.isSilent(versions.state())) {
+      return Optional.of(obstacleIn(report.region(), hostDescription + " has stopped reporting"));
     }
     // An error from before the test belongs to another version.
     if (report.error().isPresent()
-        && (hasIt || version.pilotSince().filter(host.heardAt()::isAfter).isPresent())) {
+        && (hasVersion || version.pilotSince().filter(host.heardAt()::isAfter).isPresent())) {
       return Optional.of(
-          new ReleaseObstacle(Optional.of(report.region()), who + " reports an error", true));
+          new ReleaseObstacle(
+              Optional.of(report.region()), hostDescription + " reports an error", true));
     }
-    return hasIt
+    return hasVersion
         ? Optional.empty()
-        : Optional.of(in(report.region(), who + " has not reported success"));
+        : Optional.of(obstacleIn(report.region(), hostDescription + " has not reported success"));
   }
 
-  private static ReleaseObstacle in(RegionId region, String reason) {
+  private static ReleaseObstacle obstacleIn(RegionId region, String reason) {
     return new ReleaseObstacle(Optional.of(region), reason, false);
   }
 }

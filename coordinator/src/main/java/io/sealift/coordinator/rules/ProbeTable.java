@@ -23,14 +23,16 @@ public final class ProbeTable {
     for (RegionId source : probedBy(target)) {
       bySource.computeIfPresent(
           source,
-          (same, probes) -> {
+          (unused, probes) -> {
             probes.remove(target);
             return probes.isEmpty() ? null : probes;
           });
     }
     byTarget.put(target, report.links());
     for (LinkProbeResult probe : report.links()) {
-      bySource.computeIfAbsent(probe.source(), any -> new HashMap<>()).putIfAbsent(target, probe);
+      bySource
+          .computeIfAbsent(probe.source(), unused -> new HashMap<>())
+          .putIfAbsent(target, probe);
     }
   }
 
@@ -49,53 +51,53 @@ public final class ProbeTable {
    * Predicts whether the target reaches the source. The target's own probe decides. Most pairs have
    * none, and then the probes of other regions decide.
    *
-   * @param counts whether a probe by the given region is still valid
+   * @param isValid whether a probe by the given region is still valid
    */
-  public Reachability expected(
-      RegionId source, RegionId target, BiPredicate<RegionId, LinkProbeResult> counts) {
+  public Reachability predict(
+      RegionId source, RegionId target, BiPredicate<RegionId, LinkProbeResult> isValid) {
     if (source.equals(target)) {
       return Reachability.OPEN;
     }
-    Optional<LinkProbeResult> own =
-        between(source, target).filter(probe -> counts.test(target, probe));
-    if (own.isEmpty()) {
-      return ofSource(source, hasTunnel(target), counts);
+    Optional<LinkProbeResult> targetProbe =
+        between(source, target).filter(probe -> isValid.test(target, probe));
+    if (targetProbe.isEmpty()) {
+      return predictForSource(source, hasTunnel(target), isValid);
     }
-    if (own.get().problem().isPresent()) {
+    if (targetProbe.get().problem().isPresent()) {
       return hasTunnel(target) && isHeadOffice(source)
           ? Reachability.INTERRUPTED
           : Reachability.CLOSED;
     }
-    return isDirect(own.get()) ? Reachability.OPEN : throughTunnel(source);
+    return isDirect(targetProbe.get()) ? Reachability.OPEN : throughTunnel(source);
   }
 
   /**
    * Predicts how a caller without a probe of its own reaches the source. A branch that has a tunnel
    * counts as relayed until a probe finds its ports open, because most branches are behind NAT.
    */
-  public Reachability ofSource(
-      RegionId source, boolean callerHasTunnel, BiPredicate<RegionId, LinkProbeResult> counts) {
+  public Reachability predictForSource(
+      RegionId source, boolean callerHasTunnel, BiPredicate<RegionId, LinkProbeResult> isValid) {
     if (callerHasTunnel && isHeadOffice(source)) {
       return Reachability.OPEN;
     }
-    Reachability direct = Reachability.UNKNOWN;
+    Reachability withoutTunnel = Reachability.UNKNOWN;
     boolean sourceHasTunnel = hasTunnel(source);
     for (var probe : bySource.getOrDefault(source, Map.of()).entrySet()) {
-      if (counts.test(probe.getKey(), probe.getValue())) {
+      if (isValid.test(probe.getKey(), probe.getValue())) {
         if (isDirect(probe.getValue())) {
           return Reachability.OPEN;
         }
-        direct = Reachability.CLOSED;
+        withoutTunnel = Reachability.CLOSED;
         sourceHasTunnel |= probe.getValue().problem().isEmpty();
       }
     }
-    return callerHasTunnel && sourceHasTunnel ? throughTunnel(source) : direct;
+    return callerHasTunnel && sourceHasTunnel ? throughTunnel(source) : withoutTunnel;
   }
 
   /**
    * Records whether the agent's region can use tunnels. This stays known while the agent is absent.
    */
-  public void registered(AgentRegistered agent) {
+  public void recordRegistration(AgentRegistered agent) {
     tunnels.put(agent.region(), agent.tunnel());
   }
 

@@ -14,21 +14,21 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Verifies publishers' signatures, and limits how many a version stores. Has no side effects. */
-public record PublisherSignatureValidator(ImageVersions named) {
+public record PublisherSignatureValidator(ImageVersions versions) {
   /**
    * The maximum number of signatures per version. Every site downloads all signatures, so the limit
    * keeps an attacker with a stolen key from flooding the sites.
    */
-  static final int MOST_SIGNATURES = 8;
+  static final int MAX_SIGNATURES = 8;
 
-  private static final int MOST_KEYS = 32;
+  private static final int MAX_KEYS = 32;
   private static final String FIELD = "signature";
 
   /** Parses the SSH public keys that a replication rule trusts, and drops duplicates. */
-  static List<PublisherKey> keys(List<String> lines) {
-    if (lines.size() > MOST_KEYS) {
+  static List<PublisherKey> parseKeys(List<String> lines) {
+    if (lines.size() > MAX_KEYS) {
       throw RefusedException.invalid(
-          "trust", "must have at most %d keys, not %d".formatted(MOST_KEYS, lines.size()));
+          "trust", "must have at most %d keys, not %d".formatted(MAX_KEYS, lines.size()));
     }
     Map<String, PublisherKey> keys = new LinkedHashMap<>();
     for (int i = 0; i < lines.size(); i++) {
@@ -48,24 +48,24 @@ public record PublisherSignatureValidator(ImageVersions named) {
    * @throws RefusedException with {@code INVALID} if it is malformed, {@code SIGNATURE_MISMATCH} if
    *     it does not verify, or {@code CONFLICT} if the version has too many signatures
    */
-  public PublisherSignature check(PublisherStatement statement, String given) {
+  public PublisherSignature check(PublisherStatement statement, String signatureText) {
     Optional<PublisherSignature> verified;
     try {
-      verified = PublisherSignature.verify(statement, given);
+      verified = PublisherSignature.verify(statement, signatureText);
     } catch (IllegalArgumentException e) {
       throw RefusedException.invalid(FIELD, String.valueOf(e.getMessage()));
     }
     PublisherSignature signature =
         verified.orElseThrow(
             () -> new RefusedException(RefusalReason.SIGNATURE_MISMATCH, FIELD, statement.text()));
-    Version version = Version.of(named.state(), named.id().version(statement.version()));
-    if (adding(version, signature).isEmpty()) {
+    Version version = Version.of(versions.state(), versions.id().version(statement.version()));
+    if (addSignature(version, signature).isEmpty()) {
       throw RefusedException.conflict(
               FIELD,
               "%s has %d signatures, and takes more only from the keys of its rule"
-                  .formatted(version.id(), MOST_SIGNATURES))
+                  .formatted(version.id(), MAX_SIGNATURES))
           .remedy(
-              "to name your key there", "image replicate", named.id().name(), "--trust", "FILE");
+              "to name your key there", "image replicate", versions.id().name(), "--trust", "FILE");
     }
     return signature;
   }
@@ -77,27 +77,28 @@ public record PublisherSignatureValidator(ImageVersions named) {
    *
    * @return empty if there is no room
    */
-  public Optional<Version> adding(Version version, PublisherSignature signature) {
-    List<PublisherSignature> all = new ArrayList<>(version.signatures());
-    if (all.stream()
+  public Optional<Version> addSignature(Version version, PublisherSignature signature) {
+    List<PublisherSignature> signatures = new ArrayList<>(version.signatures());
+    if (signatures.stream()
         .anyMatch(
-            old ->
-                old.signer().equals(signature.signer()) && old.text().equals(signature.text()))) {
+            existing ->
+                existing.signer().equals(signature.signer())
+                    && existing.text().equals(signature.text()))) {
       return Optional.of(version);
     }
-    if (all.size() >= MOST_SIGNATURES && isOfRule(signature)) {
+    if (signatures.size() >= MAX_SIGNATURES && isTrustedByRule(signature)) {
       version.signatures().stream()
-          .filter(old -> !isOfRule(old))
+          .filter(existing -> !isTrustedByRule(existing))
           .reduce((earlier, later) -> later)
-          .ifPresent(all::remove);
+          .ifPresent(signatures::remove);
     }
-    all.add(signature);
-    return all.size() <= MOST_SIGNATURES
-        ? Optional.of(version.withSignatures(all))
+    signatures.add(signature);
+    return signatures.size() <= MAX_SIGNATURES
+        ? Optional.of(version.withSignatures(signatures))
         : Optional.empty();
   }
 
-  private boolean isOfRule(PublisherSignature signature) {
-    return named.rule().flatMap(rule -> rule.signerOf(signature)).isPresent();
+  private boolean isTrustedByRule(PublisherSignature signature) {
+    return versions.rule().flatMap(rule -> rule.signerOf(signature)).isPresent();
   }
 }

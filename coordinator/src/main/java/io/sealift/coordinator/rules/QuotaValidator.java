@@ -20,20 +20,20 @@ public final class QuotaValidator {
    * Returns an error message with the quota and the usage if storing this many more bytes would
    * exceed the account's quota. Empty otherwise.
    */
-  public static Optional<String> excess(
+  public static Optional<String> describeExcess(
       ClusterState state, AccountId account, RegionId region, long bytes) {
-    long used = state.usage().storedBytes(account, region);
+    long usedBytes = state.usage().storedBytes(account, region);
     return Quota.of(state, account, region)
-        .filter(quota -> Math.max(bytes, 1) > quota.bytes() - used)
+        .filter(quota -> Math.max(bytes, 1) > quota.bytes() - usedBytes)
         .map(
             quota ->
                 "account %s has a quota of %s in region %s, uses %s, and needs %s"
                     .formatted(
                         account,
-                        ByteSize.rounded(quota.bytes()),
+                        ByteSize.formatRounded(quota.bytes()),
                         region,
-                        ByteSize.rounded(used),
-                        bytes == 0 ? "more" : ByteSize.rounded(bytes) + " more"));
+                        ByteSize.formatRounded(usedBytes),
+                        bytes == 0 ? "more" : ByteSize.formatRounded(bytes) + " more"));
   }
 
   /** Returns the bytes that the account may still store; empty without a quota. */
@@ -55,7 +55,8 @@ public final class QuotaValidator {
       String field,
       RegionId region,
       List<Snapshot> sources) {
-    refuse(field, excess(state, account, region, state.segments().totalStoredBytes(sources)));
+    refuseIfExceeded(
+        field, describeExcess(state, account, region, state.segments().totalStoredBytes(sources)));
   }
 
   /**
@@ -63,10 +64,10 @@ public final class QuotaValidator {
    * data it has.
    */
   static void requireNotUsedUp(ClusterState state, AccountId account, RegionId region) {
-    refuse("region", excess(state, account, region, 0));
+    refuseIfExceeded("region", describeExcess(state, account, region, 0));
   }
 
-  private static void refuse(String field, Optional<String> excess) {
+  private static void refuseIfExceeded(String field, Optional<String> excess) {
     if (excess.isPresent()) {
       throw new RefusedException(RefusalReason.QUOTA_EXCEEDED, field, excess.get());
     }
@@ -78,13 +79,13 @@ public final class QuotaValidator {
    * @throws RefusedException with {@code NOT_ADMINISTRATOR}, {@code NO_SUCH_ACCOUNT} or {@code
    *     UNKNOWN_REGION}, or with {@code INVALID} for a negative quota
    */
-  public static void requireValid(ClusterState state, AccountId caller, Command.SetQuota wanted) {
+  public static void requireValid(ClusterState state, AccountId caller, Command.SetQuota request) {
     new AccountScopedLookup(state, caller).requireAdministrator();
-    if (state.account(wanted.account()).isEmpty()) {
-      throw new RefusedException(RefusalReason.NO_SUCH_ACCOUNT, "accountId", wanted.account());
+    if (state.account(request.account()).isEmpty()) {
+      throw new RefusedException(RefusalReason.NO_SUCH_ACCOUNT, "accountId", request.account());
     }
-    RequestFieldValidator.region("region", wanted.region().value(), state.regions());
-    if (wanted.bytes().filter(bytes -> bytes < 0).isPresent()) {
+    RequestFieldValidator.region("region", request.region().value(), state.regions());
+    if (request.bytes().filter(bytes -> bytes < 0).isPresent()) {
       throw RefusedException.invalid("quotaBytes", "must not be negative");
     }
   }

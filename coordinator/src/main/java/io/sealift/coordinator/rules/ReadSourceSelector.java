@@ -37,20 +37,20 @@ public final class ReadSourceSelector {
    * @throws RefusedException with {@code UNAVAILABLE} if readers should wait, and with any other
    *     reason if their reads must fail
    */
-  public static Image of(ClusterState state, Image image, Predicate<Image> mayRead) {
+  public static Image select(ClusterState state, Image image, Predicate<Image> mayRead) {
     requireEnabledKey(state, image);
     Image source =
         image.isFinished()
             ? image
             : image
                 .source()
-                .flatMap(from -> atHub(state, image).or(() -> state.image(from.imageId())))
-                .filter(from -> state.images().relation(image.account(), from).isPresent())
+                .flatMap(origin -> imageAtHub(state, image).or(() -> state.image(origin.imageId())))
+                .filter(origin -> state.images().relation(image.account(), origin).isPresent())
                 .filter(
-                    from ->
+                    origin ->
                         image.isBeingCreated()
                             || !Hold.on(state, image.imageId()).isEmpty()
-                            || mayRead.test(from))
+                            || mayRead.test(origin))
                 .orElse(image);
     requireEnabledKey(state, source);
     Optional<UnusableReason> outage = UnusableReason.ofRegion(state, source.region());
@@ -92,7 +92,7 @@ public final class ReadSourceSelector {
    * {@code source}. The other copy must be readable by the reader, and in a region with a running
    * agent. Falls back to {@code source}, which is safe because the reader verifies every block.
    */
-  public static Image trusted(
+  public static Image selectTrustedCopy(
       ClusterState state,
       Image source,
       DigestMismatch.Reporter reader,
@@ -133,7 +133,7 @@ public final class ReadSourceSelector {
    * is used. Readers need it because the job's original source might be unreachable from their
    * region.
    */
-  private static Optional<Image> atHub(ClusterState state, Image image) {
+  private static Optional<Image> imageAtHub(ClusterState state, Image image) {
     return state
         .target(new TargetId(image.jobId(), image.region()))
         .flatMap(TargetCopy::hubCopy)

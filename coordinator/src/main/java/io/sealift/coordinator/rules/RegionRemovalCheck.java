@@ -29,7 +29,7 @@ public record RegionRemovalCheck(ClusterState state, RegionId region) {
         state.images().in(region).stream()
             .filter(image -> image.isFinished() && image.status() != ImageStatus.LOST)
             .toList();
-    Stream<String> onlyImages =
+    Stream<String> soleImageCopies =
         images.stream()
             .filter(
                 image ->
@@ -44,7 +44,7 @@ public record RegionRemovalCheck(ClusterState state, RegionId region) {
                 image ->
                     "%s (%s) of account %s"
                         .formatted(image.version(), image.imageId(), image.account()));
-    Stream<String> onlySnapshots =
+    Stream<String> soleSnapshotCopies =
         state.snapshots().in(region).stream()
             .filter(
                 disk ->
@@ -64,16 +64,16 @@ public record RegionRemovalCheck(ClusterState state, RegionId region) {
     return new RegionRemovalJson(
         region,
         images.size(),
-        Stream.concat(onlyImages, onlySnapshots).limit(MAX_LINES).toList(),
+        Stream.concat(soleImageCopies, soleSnapshotCopies).limit(MAX_LINES).toList(),
         state.references().keysIn(region).stream()
-            .filter(key -> !key.isOfRegion() && !key.isDestroyed())
+            .filter(key -> !key.isRegionOwned() && !key.isDestroyed())
             .count(),
         state.counts().holds(region),
         openTargets().size(),
-        rulesNaming().stream()
-            .map(named -> named.id().account() + "/" + named.id().name())
+        namesWithAffectedRules().stream()
+            .map(nameRecord -> nameRecord.id().account() + "/" + nameRecord.id().name())
             .toList(),
-        HubRouting.behind(state, region),
+        HubRouting.regionsBehind(state, region),
         RegionSettings.of(state, region).maxOfflineSeconds().isPresent());
   }
 
@@ -84,10 +84,12 @@ public record RegionRemovalCheck(ClusterState state, RegionId region) {
         .toList();
   }
 
-  public List<ImageNameRecord> rulesNaming() {
+  public List<ImageNameRecord> namesWithAffectedRules() {
     return state.names().withRules().stream()
         .map(id -> ImageNameRecord.of(state, id))
-        .filter(named -> !named.rule().map(rule -> rule.without(region)).equals(named.rule()))
+        .filter(
+            nameRecord ->
+                !nameRecord.rule().map(rule -> rule.without(region)).equals(nameRecord.rule()))
         .toList();
   }
 
@@ -97,26 +99,26 @@ public record RegionRemovalCheck(ClusterState state, RegionId region) {
    * @throws RefusedException with {@code CONFLICT}
    */
   public void requireAllowed(boolean force) {
-    RegionRemovalJson cost = impact();
+    RegionRemovalJson impact = impact();
     if (state.regions().equals(Set.of(region))) {
       throw RefusedException.conflict(
           "region", region + " is the last region; add another one first");
     }
-    if (!cost.hubOf().isEmpty()) {
+    if (!impact.hubOf().isEmpty()) {
       throw RefusedException.conflict("region", region + " is a hub")
           .remedy(
               "first run",
               "region set",
-              cost.hubOf().stream().map(RegionId::value).collect(Collectors.joining(",")),
+              impact.hubOf().stream().map(RegionId::value).collect(Collectors.joining(",")),
               "--via",
               "none");
     }
     if (force) {
       return;
     }
-    requireNone(cost.onlyCopies());
+    requireNoSoleCopies(impact.onlyCopies());
 
-    if (cost.offlineLimit()) {
+    if (impact.offlineLimit()) {
       throw RefusedException.conflict(
               "region",
               "%s has an offline limit, so its removal would lock its VMs".formatted(region))
@@ -136,18 +138,18 @@ public record RegionRemovalCheck(ClusterState state, RegionId region) {
    * @throws RefusedException with {@code CONFLICT}
    */
   public void requireOtherCopies() {
-    requireNone(impact().onlyCopies());
+    requireNoSoleCopies(impact().onlyCopies());
   }
 
-  private void requireNone(List<String> onlyHere) {
-    if (!onlyHere.isEmpty()) {
+  private void requireNoSoleCopies(List<String> soleCopies) {
+    if (!soleCopies.isEmpty()) {
       throw RefusedException.conflict(
           "region",
           "%s has the only copy of %s%s; copy it to another region, or add --force to lose it"
               .formatted(
                   region,
-                  onlyHere.get(0),
-                  onlyHere.size() > 1
+                  soleCopies.get(0),
+                  soleCopies.size() > 1
                       ? ", and of others ('sealift region remove %s --dry-run' lists them)"
                           .formatted(region)
                       : ""));

@@ -17,8 +17,8 @@ import java.util.Set;
 public final class RegionSettingsValidator {
   private static final String NONE = "none";
   private static final int MAX_WINDOWS = 50;
-  private static final long LEAST_OFFLINE_SECONDS = 60;
-  private static final long MOST_OFFLINE_SECONDS = Duration.ofDays(366).toSeconds();
+  private static final long MIN_OFFLINE_SECONDS = 60;
+  private static final long MAX_OFFLINE_SECONDS = Duration.ofDays(366).toSeconds();
 
   private RegionSettingsValidator() {}
 
@@ -27,7 +27,7 @@ public final class RegionSettingsValidator {
    *
    * @throws RefusedException with {@code INVALID}
    */
-  public static void requireFreeName(RegionId region) {
+  public static void requireUnreservedName(RegionId region) {
     if (Set.of("all", NONE).contains(region.value())) {
       throw RefusedException.invalid(
           "region", "'%s' has a meaning in commands; choose another name".formatted(region));
@@ -40,76 +40,82 @@ public final class RegionSettingsValidator {
    * @throws RefusedException with {@code UNKNOWN_REGION} for an unknown hub, or {@code INVALID} for
    *     a bad calendar or offline limit
    */
-  public static RegionSettings changed(ClusterState state, RegionId region, RegionChange change) {
-    RegionSettings old = RegionSettings.of(state, region);
+  public static RegionSettings applyChange(
+      ClusterState state, RegionId region, RegionChange change) {
+    RegionSettings current = RegionSettings.of(state, region);
     Optional<RegionId> via =
         change.via().isEmpty()
-            ? old.via()
+            ? current.via()
             : change
                 .via()
                 .filter(name -> !name.equals(NONE))
                 .map(name -> RequestFieldValidator.region("via", name, state.regions()));
-    BandwidthCalendar calendar = calendar(old.calendar(), change);
+    BandwidthCalendar calendar = calendar(current.calendar(), change);
     return new RegionSettings(
         region,
         via,
         calendar,
-        maxOfflineSeconds(old, change),
+        maxOfflineSeconds(current, change),
         sendCalendar(
-            old.sendCalendar().orElse(BandwidthCalendar.UNLIMITED), change, calendar.zone()));
+            current.sendCalendar().orElse(BandwidthCalendar.UNLIMITED), change, calendar.zone()));
   }
 
-  private static Optional<Long> maxOfflineSeconds(RegionSettings old, RegionChange change) {
+  private static Optional<Long> maxOfflineSeconds(RegionSettings current, RegionChange change) {
     Optional<Long> limit =
-        change.maxOfflineSeconds().or(old::maxOfflineSeconds).filter(seconds -> seconds != 0);
+        change.maxOfflineSeconds().or(current::maxOfflineSeconds).filter(seconds -> seconds != 0);
     if (limit.isPresent()
-        && (limit.get() < LEAST_OFFLINE_SECONDS || limit.get() > MOST_OFFLINE_SECONDS)) {
+        && (limit.get() < MIN_OFFLINE_SECONDS || limit.get() > MAX_OFFLINE_SECONDS)) {
       throw RefusedException.invalid(
           "maxOfflineSeconds", "must be 60 seconds to 366 days, or 0 for no limit");
     }
     return limit;
   }
 
-  private static BandwidthCalendar calendar(BandwidthCalendar old, RegionChange change) {
+  private static BandwidthCalendar calendar(BandwidthCalendar current, RegionChange change) {
     if (change.zone().filter(zone -> !ZoneId.getAvailableZoneIds().contains(zone)).isPresent()) {
       throw RefusedException.invalid("zone", "must be a time zone, as Europe/Berlin or UTC");
     }
     return new BandwidthCalendar(
-        rate("maxBytesPerSecond", change.maxBytesPerSecond(), "unlimited", change.unlimited(), old),
-        windows("windows", change.windows().orElse(old.windows())),
-        change.zone().orElse(old.zone()));
+        resolveRate(
+            "maxBytesPerSecond",
+            change.maxBytesPerSecond(),
+            "unlimited",
+            change.unlimited(),
+            current),
+        requireValidWindows("windows", change.windows().orElse(current.windows())),
+        change.zone().orElse(current.zone()));
   }
 
   private static Optional<BandwidthCalendar> sendCalendar(
-      BandwidthCalendar old, RegionChange change, String zone) {
+      BandwidthCalendar current, RegionChange change, String zone) {
     Optional<Long> rate =
-        rate(
+        resolveRate(
             "maxSendBytesPerSecond",
             change.maxSendBytesPerSecond(),
             "sendUnlimited",
             change.sendUnlimited(),
-            old);
+            current);
     List<BandwidthCalendar.RateWindow> windows =
-        windows("sendWindows", change.sendWindows().orElse(old.windows()));
+        requireValidWindows("sendWindows", change.sendWindows().orElse(current.windows()));
     return rate.isEmpty() && windows.isEmpty()
         ? Optional.empty()
         : Optional.of(new BandwidthCalendar(rate, windows, zone));
   }
 
-  private static Optional<Long> rate(
+  private static Optional<Long> resolveRate(
       String field,
       Optional<Long> rate,
       String unlimitedField,
       Optional<Boolean> unlimited,
-      BandwidthCalendar old) {
+      BandwidthCalendar current) {
     if (unlimited.orElse(false) && rate.isPresent()) {
       throw RefusedException.invalid(field, "must not be given with " + unlimitedField);
     }
-    rate.ifPresent(given -> requireRate(field, given));
-    return unlimited.orElse(false) ? Optional.empty() : rate.or(old::maxBytesPerSecond);
+    rate.ifPresent(bytesPerSecond -> requireRate(field, bytesPerSecond));
+    return unlimited.orElse(false) ? Optional.empty() : rate.or(current::maxBytesPerSecond);
   }
 
-  private static List<BandwidthCalendar.RateWindow> windows(
+  private static List<BandwidthCalendar.RateWindow> requireValidWindows(
       String field, List<BandwidthCalendar.RateWindow> windows) {
     if (windows.size() > MAX_WINDOWS) {
       throw RefusedException.invalid(field, "must be at most " + MAX_WINDOWS);

@@ -13,19 +13,20 @@ import java.util.List;
  * Finds the versions that are fully replicated, and so can be released under a replication rule.
  * The engine and dry runs share this code.
  */
-public record ReleasableVersions(ImageVersions named, ReplicationRule rule) {
+public record ReleasableVersions(ImageVersions versions, ReplicationRule rule) {
   /**
    * Returns the unreleased versions that are newer than {@code latest} and present in all required
    * regions, newest first.
    */
-  public List<Version> complete() {
-    List<RegionId> awaited = AwaitedRegions.of(named.state(), rule);
-    return named
+  public List<Version> fullyReplicated() {
+    List<RegionId> awaited = AwaitedRegions.of(versions.state(), rule);
+    return versions
         .newestFirst()
-        .takeWhile(version -> !named.isReleased(version))
+        .takeWhile(version -> !versions.isReleased(version))
         .filter(version -> !version.has(Status.WITHDRAWN) && !version.has(Status.SKIPPED))
         .filter(
-            version -> named.isAcceptedBy(rule, version) && named.isComplete(version.id(), awaited))
+            version ->
+                versions.isAcceptedBy(rule, version) && versions.isComplete(version.id(), awaited))
         .toList();
   }
 
@@ -34,17 +35,17 @@ public record ReleasableVersions(ImageVersions named, ReplicationRule rule) {
    * replication rule requires manual releases, or a restore awaits confirmation.
    */
   public boolean isAutomatic() {
-    return !rule.manual() && !UnconfirmedImageName.isHeld(named.state(), named.id());
+    return !rule.manual() && !UnconfirmedImageName.isHeld(versions.state(), versions.id());
   }
 
   /** Predicts the versions that the rule releases at this time of day without a user. */
-  public List<Version> due(Instant now) {
+  public List<Version> dueForRelease(Instant now) {
     return isAutomatic()
-        ? complete().stream().filter(version -> !version.needsApproval()).toList()
-        : PilotVersion.of(named, rule)
+        ? fullyReplicated().stream().filter(version -> !version.needsApproval()).toList()
+        : PilotVersion.of(versions, rule)
             .filter(pilot -> pilot.isDue(now) && pilot.obstacles().isEmpty())
             .map(PilotVersion::version)
-            .filter(complete()::contains)
+            .filter(fullyReplicated()::contains)
             .stream()
             .toList();
   }

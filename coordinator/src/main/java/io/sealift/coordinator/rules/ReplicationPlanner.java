@@ -51,7 +51,7 @@ import java.util.stream.Stream;
  * @param links predicts the state of the link from a source to a target
  */
 public record ReplicationPlanner(
-    ImageVersions named,
+    ImageVersions versions,
     ReplicationRule rule,
     CatalogPolicy policy,
     Predicate<RegionId> hasAgent,
@@ -62,7 +62,7 @@ public record ReplicationPlanner(
    * The backoff delays after successive failures of a copy. The last delay applies to all further
    * failures.
    */
-  private static final List<Duration> PAUSES =
+  private static final List<Duration> RETRY_DELAYS =
       Stream.of(1, 5, 30, 60).map(Duration::ofMinutes).toList();
 
   /** The state of one version in one region. */
@@ -97,7 +97,7 @@ public record ReplicationPlanner(
   }
 
   private ClusterState state() {
-    return named.state();
+    return versions.state();
   }
 
   /**
@@ -118,14 +118,18 @@ public record ReplicationPlanner(
    * Returns a message if a required region or its hub is offline or has never joined. The message
    * says whether releases wait for the region.
    */
-  public Optional<Blocked> absence(VersionId version, RegionId region) {
+  public Optional<Blocked> absenceBlocker(VersionId version, RegionId region) {
     Optional<RegionId> unjoined = AwaitedRegions.unjoinedOnRouteTo(state(), region);
     if (unjoined.isPresent()) {
       return Optional.of(
           new Blocked(unjoined.get() + " has not joined yet; releases leave it out", false));
     }
     return longestAbsence(region)
-        .map(absence -> new Blocked(words(absence, region) + effect(version, region), false));
+        .map(
+            absence ->
+                new Blocked(
+                    describeAbsence(absence, region) + describeEffectOnReleases(version, region),
+                    false));
   }
 
   private Optional<RegionAbsence> longestAbsence(RegionId region) {
@@ -135,24 +139,24 @@ public record ReplicationPlanner(
     return RegionAbsence.onRouteTo(state(), region).min(Comparator.comparing(RegionAbsence::since));
   }
 
-  private static String words(RegionAbsence absence, RegionId region) {
+  private static String describeAbsence(RegionAbsence absence, RegionId region) {
     return (absence.region().equals(region) ? "the region" : "its hub " + absence.region())
         + " is offline";
   }
 
-  private String effect(VersionId version, RegionId region) {
-    boolean isReleased = named.find(version.number()).filter(named::isReleased).isPresent();
+  private String describeEffectOnReleases(VersionId version, RegionId region) {
+    boolean isReleased = versions.find(version.number()).filter(versions::isReleased).isPresent();
     return AwaitedRegions.leavesOut(state(), rule, region)
         ? "; releases leave it out"
         : (isReleased ? "; only later releases wait for it" : "; releases wait for it")
-            + waitEnd(region).map(end -> " until " + ReadableTime.utc(end)).orElse("");
+            + waitDeadline(region).map(end -> " until " + ReadableTime.utc(end)).orElse("");
   }
 
   /**
    * If the region or its hub is offline, returns the time after which versions are released without
    * waiting for the region.
    */
-  public Optional<Instant> waitEnd(RegionId region) {
+  public Optional<Instant> waitDeadline(RegionId region) {
     return longestAbsence(region)
         .map(absence -> ClockReading.timeOfDay(state(), absence.since()))
         .flatMap(since -> rule.maxWaitSeconds().map(since::plusSeconds));
@@ -162,15 +166,20 @@ public record ReplicationPlanner(
    * Returns a blocking reason if the region's bandwidth calendar, or the send limit of its copy's
    * source, is permanently off.
    */
-  public Optional<Blocked> switchedOff(VersionId version, RegionId region) {
+  public Optional<Blocked> bandwidthBlocker(VersionId version, RegionId region) {
     BandwidthCalendar calendar = RegionSettings.of(state(), region).calendar();
-    Optional<String> source =
-        named
+    Optional<String> sendOffReason =
+        versions
             .in(version, region)
             .flatMap(image -> Uplink.of(state(), new TargetId(image.jobId(), region)))
-            .flatMap(it -> it.whyOff(now).filter(why -> it.calendar().nextChange(now).isEmpty()));
-    var own = calendar.whyOff(region, now).filter(why -> calendar.nextChange(now).isEmpty());
-    return own.or(() -> source).map(why -> new Blocked(why, false));
+            .flatMap(
+                uplink ->
+                    uplink
+                        .whyOff(now)
+                        .filter(reason -> uplink.calendar().nextChange(now).isEmpty()));
+    var receiveOffReason =
+        calendar.receiveOffReason(region, now).filter(reason -> calendar.nextChange(now).isEmpty());
+    return receiveOffReason.or(() -> sendOffReason).map(reason -> new Blocked(reason, false));
   }
 
   /**
@@ -178,29 +187,30 @@ public record ReplicationPlanner(
    * failed copy. Empty if the copy is proceeding normally.
    */
   public Optional<Blocked> releaseBlocker(VersionId version, RegionId region) {
-    Optional<Version.Copy> last = Version.of(state(), version).copyTo(region);
+    Optional<Version.Copy> lastCopy = Version.of(state(), version).copyTo(region);
     return longestAbsence(region)
-        .map(absence -> new Blocked(words(absence, region), false))
-        .or(() -> switchedOff(version, region))
+        .map(absence -> new Blocked(describeAbsence(absence, region), false))
+        .or(() -> bandwidthBlocker(version, region))
         .or(
             () ->
-                last.isPresent() && status(version, region) instanceof Blocked failed
+                lastCopy.isPresent() && status(version, region) instanceof Blocked failed
                     ? Optional.of(failed)
-                    : last.filter(copy -> copy.tries() > 1)
+                    : lastCopy
+                        .filter(copy -> copy.tries() > 1)
                         .map(copy -> new Blocked("its copy has failed, and runs again", false)));
   }
 
   public ReplicaStatus status(VersionId version, RegionId region) {
     if (Restore.awaitsComparison(state(), region)) {
-      return new Blocked(Restore.WAITS, false);
+      return new Blocked(Restore.AWAITING_COMPARISON_MESSAGE, false);
     }
-    Optional<Image> there =
-        named.in(version, region).filter(image -> !ImageVersions.isFailedOrLost(image));
-    if (there.isPresent() && there.get().isBeingCreated()) {
+    Optional<Image> existingImage =
+        versions.in(version, region).filter(image -> !ImageVersions.isFailedOrLost(image));
+    if (existingImage.isPresent() && existingImage.get().isBeingCreated()) {
       return new Running();
     }
     Optional<UnusableReason> unusable =
-        there
+        existingImage
             .flatMap(image -> UnusableReason.of(state(), image))
             .or(() -> UnusableReason.ofRegion(state(), region));
     if (unusable.isPresent()) {
@@ -210,9 +220,11 @@ public record ReplicationPlanner(
       return new Blocked(
           unusable.get().reason(),
           status != ImageStatus.DAMAGED && status != ImageStatus.UNREACHABLE,
-          status == ImageStatus.KEY_DISABLED ? there.map(this::makeKeyUsable) : Optional.empty());
+          status == ImageStatus.KEY_DISABLED
+              ? existingImage.map(this::keyRemedy)
+              : Optional.empty());
     }
-    if (there.isPresent()) {
+    if (existingImage.isPresent()) {
       return new Present();
     }
     if (PreexistingSnapshotsMarker.isIn(state(), region)) {
@@ -220,51 +232,54 @@ public record ReplicationPlanner(
           "the region's store may have it already",
           Remedy.of("to read its store again", "rebuild", "--region", region));
     }
-    return nextTry(Version.of(state(), version), region);
+    return planNextAttempt(Version.of(state(), version), region);
   }
 
-  private Remedy makeKeyUsable(Image image) {
+  private Remedy keyRemedy(Image image) {
     KeyReference key = image.keyReference();
-    List<String> name = KeyDisplayNames.arguments(state(), new KeyId(key.value()), image.region());
-    return state().unusable(key).equals(Optional.of(KeyState.DISABLED))
-        ? new Remedy("to enable it", "key enable", name)
-        : new Remedy("to keep the key and its images", "key cancel-deletion", name);
+    List<String> keyArguments =
+        KeyDisplayNames.arguments(state(), new KeyId(key.value()), image.region());
+    return state().unusableKeyState(key).equals(Optional.of(KeyState.DISABLED))
+        ? new Remedy("to enable it", "key enable", keyArguments)
+        : new Remedy("to keep the key and its images", "key cancel-deletion", keyArguments);
   }
 
-  private ReplicaStatus nextTry(Version version, RegionId region) {
-    Optional<Version.Copy> last = version.copyTo(region);
-    Optional<TargetState> ended =
-        last.flatMap(copy -> state().target(new TargetId(copy.jobId(), region)))
+  private ReplicaStatus planNextAttempt(Version version, RegionId region) {
+    Optional<Version.Copy> lastCopy = version.copyTo(region);
+    Optional<TargetState> lastState =
+        lastCopy
+            .flatMap(copy -> state().target(new TargetId(copy.jobId(), region)))
             .map(TargetCopy::state);
-    if (ReplicationRetryPolicy.isAwaited(state(), version.id(), region)) {
+    if (ReplicationRetryPolicy.awaitsManualRetry(state(), version.id(), region)) {
       return new Blocked(
           "its copy was cancelled",
-          Remedy.of("to start it again", "job retry", last.orElseThrow().jobId()));
+          Remedy.of("to start it again", "job retry", lastCopy.orElseThrow().jobId()));
     }
-    int tries = last.map(Version.Copy::tries).orElse(0);
-    ReplicaStatus start = start(version.id(), region, tries);
-    if (start instanceof ReadyToStart
-        && ended.orElse(null) instanceof TargetState.CreateFailed failed) {
+    int tries = lastCopy.map(Version.Copy::tries).orElse(0);
+    ReplicaStatus planned = planCopy(version.id(), region, tries);
+    if (planned instanceof ReadyToStart
+        && lastState.orElse(null) instanceof TargetState.CreateFailed failed) {
       // Use the absolute time since the failure, so that setting the clock back cannot extend the
       // backoff.
-      Duration left =
-          PAUSES
-              .get(Math.min(tries, PAUSES.size()) - 1)
+      Duration remainingDelay =
+          RETRY_DELAYS
+              .get(Math.min(tries, RETRY_DELAYS.size()) - 1)
               .minus(Duration.between(failed.since(), now).abs());
-      if (left.compareTo(Duration.ZERO) > 0) {
+      if (remainingDelay.compareTo(Duration.ZERO) > 0) {
         return new Blocked(
-            "%s; next try in %d min".formatted(failed.reason(), left.minusNanos(1).toMinutes() + 1),
+            "%s; next try in %d min"
+                .formatted(failed.reason(), remainingDelay.minusNanos(1).toMinutes() + 1),
             false);
       }
     }
-    return start;
+    return planned;
   }
 
   /**
    * Returns the version's images that can currently serve as the source of a copy, oldest first.
    */
   public List<Image> sources(VersionId version) {
-    return usable(version)
+    return usableImages(version)
         .filter(image -> hasAgent.test(image.region()))
         .sorted(Comparator.comparing(Image::createdAt).thenComparing(Image::imageId))
         .toList();
@@ -276,30 +291,32 @@ public record ReplicationPlanner(
   }
 
   private RuleSourceSelector selector(VersionId version, RegionId region) {
-    return new RuleSourceSelector(named, version, region, source -> links.apply(source, region));
+    return new RuleSourceSelector(versions, version, region, source -> links.apply(source, region));
   }
 
-  private ReplicaStatus waitsFor(RegionId hub, VersionId version) {
-    ReplicaStatus ofHub = status(version, hub);
-    if (ofHub instanceof Blocked blocked) {
+  private ReplicaStatus blockedByHub(RegionId hub, VersionId version) {
+    ReplicaStatus hubStatus = status(version, hub);
+    if (hubStatus instanceof Blocked blocked) {
       return new Blocked(
           "waits for hub %s: %s".formatted(hub, blocked.reason()),
           blocked.needsUser(),
           blocked.remedy());
     }
-    return ofHub instanceof ReadyToStart && !rule.covers(hub) && !named.isRefilled(version, hub)
+    return hubStatus instanceof ReadyToStart
+            && !rule.covers(hub)
+            && !versions.needsRefill(version, hub)
         ? new Blocked(
             "its hub %1$s does not have it; add %1$s to the rule".formatted(hub),
-            Remedy.of("to add it", "image replicate", named.id().name(), "--add", hub))
+            Remedy.of("to add it", "image replicate", versions.id().name(), "--add", hub))
         : new Blocked("waits for hub " + hub, false);
   }
 
-  private Stream<Image> usable(VersionId version) {
-    return named
+  private Stream<Image> usableImages(VersionId version) {
+    return versions
         .images(version)
         .filter(
             image ->
-                named.isUsable(image)
+                versions.isUsable(image)
                     && ImageStatusResolver.of(state(), image) == ImageStatus.AVAILABLE);
   }
 
@@ -307,16 +324,18 @@ public record ReplicationPlanner(
    * Plans a copy to the region. Each try uses the next source, so that one bad source cannot block
    * the copy.
    */
-  private ReplicaStatus start(VersionId version, RegionId region, int tries) {
+  private ReplicaStatus planCopy(VersionId version, RegionId region, int tries) {
     List<Image> sources = sources(version, region);
     Optional<RegionId> hub = RegionSettings.of(state(), region).via();
     if (sources.isEmpty() && !sources(version).isEmpty()) {
-      return hub.isPresent() ? waitsFor(hub.get(), version) : waitsForOpenSource(version, region);
+      return hub.isPresent()
+          ? blockedByHub(hub.get(), version)
+          : waitsForOpenSource(version, region);
     }
     if (sources.isEmpty()) {
       boolean mayReturn =
-          usable(version).findAny().isPresent()
-              || named
+          usableImages(version).findAny().isPresent()
+              || versions
                   .images(version)
                   .anyMatch(
                       image ->
@@ -330,22 +349,23 @@ public record ReplicationPlanner(
     // Choose an encryption key only when replacing a lost image in a region outside the replication
     // rule: reuse that image's key. Elsewhere the rule's key applies by default.
     Optional<KeyReference> key =
-        named
+        versions
             .in(version, region)
             .map(Image::keyReference)
-            .filter(lost -> !rule.covers(region) && !lost.equals(KeyReference.DEFAULT));
+            .filter(
+                lostImageKey -> !rule.covers(region) && !lostImageKey.equals(KeyReference.DEFAULT));
     CopyTargetRequest target =
         CopyTargetRequest.to(region)
-            .withEncrypt(key.map(any -> true))
+            .withEncrypt(key.map(unused -> true))
             .withKeyId(key.filter(KeyReference::isCustomerKey).map(KeyReference::value));
     CopyRequest request =
         CopyRequest.of("rule", source.region().value(), List.of(target))
             .imageId(Optional.of(source.imageId().value()))
-            .transfer(rule.transfer().map(TransferMode::word))
+            .transfer(rule.transfer().map(TransferMode::lowerCaseName))
             .build();
     try {
       return new ReadyToStart(
-          new CopyRequestValidator(state(), policy, 1, named.id().account())
+          new CopyRequestValidator(state(), policy, 1, versions.id().account())
               .check(request, Set.of(CopyOption.DEFAULT_KEY)),
           tries + 1);
     } catch (RefusedException e) {
@@ -355,13 +375,13 @@ public record ReplicationPlanner(
             Remedy.of(
                 "create a key, and give it to the rule",
                 "image replicate",
-                named.id().name(),
+                versions.id().name(),
                 "--add",
                 region + "=KEY"));
       }
       boolean isKeyDisabled =
           e.refusal().reason() == RefusalReason.KEY_NOT_ENABLED
-              && e.refusal().details().contains(KeyState.DISABLED.words());
+              && e.refusal().details().contains(KeyState.DISABLED.description());
       return isKeyDisabled
           ? new Blocked(
               e.refusal().text(),

@@ -20,7 +20,7 @@ public final class ReplicationRetryPolicy {
    * Whether the last job that the replication rule started to copy the version to the region was
    * cancelled.
    */
-  public static boolean isAwaited(ClusterState state, VersionId version, RegionId region) {
+  public static boolean awaitsManualRetry(ClusterState state, VersionId version, RegionId region) {
     return Version.of(state, version)
         .copyTo(region)
         .flatMap(copy -> state.job(copy.jobId()))
@@ -32,21 +32,21 @@ public final class ReplicationRetryPolicy {
    * Whether the job is a cancelled single-region copy that the account's replication rule still
    * requires.
    */
-  public static boolean isWanted(ClusterState state, CopyJob job) {
+  public static boolean isRequiredByRule(ClusterState state, CopyJob job) {
     return job.state() == JobState.CANCELLED
         && job.kind() == JobKind.COPY
         && job.targets().size() == 1
         && job.imageVersion()
             .filter(version -> version.nameId().account().equals(job.account()))
-            .filter(version -> isWanted(state, version, job.targets().get(0)))
+            .filter(version -> isRequiredByRule(state, version, job.targets().get(0)))
             .isPresent();
   }
 
-  private static boolean isWanted(ClusterState state, VersionId version, RegionId region) {
-    ImageVersions named = new ImageVersions(state, version.nameId());
-    return named
+  private static boolean isRequiredByRule(ClusterState state, VersionId version, RegionId region) {
+    ImageVersions versions = new ImageVersions(state, version.nameId());
+    return versions
         .rule()
-        .filter(rule -> RetainedVersions.of(named, rule).wants(version, region))
+        .filter(rule -> RetainedVersions.of(versions, rule).wants(version, region))
         .isPresent();
   }
 }

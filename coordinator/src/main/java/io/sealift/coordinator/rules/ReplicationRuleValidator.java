@@ -28,7 +28,7 @@ public record ReplicationRuleValidator(
     ClusterState state, CatalogPolicy policy, AccountId account) {
 
   private static final int MAX_KEEP = 10_000;
-  private static final Duration MAX_TIME = Duration.ofDays(366);
+  private static final Duration MAX_DURATION = Duration.ofDays(366);
 
   /**
    * Validates the request, and returns the image name's record with the updated replication rule.
@@ -44,99 +44,113 @@ public record ReplicationRuleValidator(
       throw RefusedException.invalid(
           "name",
           "a rule holds for all versions: give %s without a number"
-              .formatted(reference.named().id().name()));
+              .formatted(reference.versions().id().name()));
     }
-    ImageNameRecord named = ImageNameRecord.of(state, reference.named().id());
-    ReplicationRule old = named.rule().orElse(ReplicationRule.DEFAULTS);
-    ReplicationRule places = places(request, old);
-    if (places.targets().isEmpty() && !places.allRegions()) {
-      if (request.remove().isPresent() && named.rule().isPresent()) {
+    ImageNameRecord nameRecord = ImageNameRecord.of(state, reference.versions().id());
+    ReplicationRule oldRule = nameRecord.rule().orElse(ReplicationRule.DEFAULTS);
+    ReplicationRule ruleWithNewRegions = applyRegionChanges(request, oldRule);
+    if (ruleWithNewRegions.targets().isEmpty() && !ruleWithNewRegions.allRegions()) {
+      if (request.remove().isPresent() && nameRecord.rule().isPresent()) {
         throw RefusedException.invalid("remove", "the rule would have no region left")
-            .remedy("to end the rule", "image replicate", named.id().name(), "--stop");
+            .remedy("to end the rule", "image replicate", nameRecord.id().name(), "--stop");
       }
       throw RefusedException.invalid(
           "targets",
           "name the regions that must have %s%s"
-              .formatted(named.id().name(), named.rule().isEmpty() ? "; it has no rule yet" : ""));
+              .formatted(
+                  nameRecord.id().name(),
+                  nameRecord.rule().isEmpty() ? "; it has no rule yet" : ""));
     }
-    places
+    ruleWithNewRegions
         .regions(state.regions())
-        .forEach(region -> requireHub(reference.named(), region, places::covers, request));
-    Optional<ReplicationRule.Pilots> pilots = pilots(request, places);
+        .forEach(
+            region ->
+                requireHubCovered(
+                    reference.versions(), region, ruleWithNewRegions::covers, request));
+    Optional<ReplicationRule.Pilots> pilots = resolvePilots(request, ruleWithNewRegions);
     ReplicationRule rule =
         new ReplicationRule(
-            places.allRegions(),
-            places.targets(),
-            places.optional(),
-            keep(request, old),
-            request.keepIn().map(this::keepIn).orElse(old.keepIn()),
-            maxWait(request, old),
-            seconds("graceSeconds", request.graceSeconds().orElse(old.graceSeconds())),
-            pilots.isPresent() || request.manual().orElse(old.manual()),
+            ruleWithNewRegions.allRegions(),
+            ruleWithNewRegions.targets(),
+            ruleWithNewRegions.optional(),
+            resolveKeep(request, oldRule),
+            request.keepIn().map(this::parseKeepIn).orElse(oldRule.keepIn()),
+            resolveMaxWait(request, oldRule),
+            requireValidSeconds(
+                "graceSeconds", request.graceSeconds().orElse(oldRule.graceSeconds())),
+            pilots.isPresent() || request.manual().orElse(oldRule.manual()),
             request
                 .transfer()
                 .map(RequestFieldValidator::transfer)
-                .or(old::transfer)
+                .or(oldRule::transfer)
                 .filter(mode -> mode != TransferMode.AUTO),
-            request.trust().map(PublisherSignatureValidator::keys).orElse(old.trust()),
-            places.excluded(),
+            request.trust().map(PublisherSignatureValidator::parseKeys).orElse(oldRule.trust()),
+            ruleWithNewRegions.excluded(),
             pilots);
-    requireTransfer(reference.named(), rule);
-    return named.with(Optional.of(rule));
+    requireTransferAllowed(reference.versions(), rule);
+    return nameRecord.withRule(Optional.of(rule));
   }
 
   /**
    * Applies the request's region changes to the old replication rule: first a replacement of the
    * whole region list, then additions and removals.
    */
-  private ReplicationRule places(RuleChange request, ReplicationRule old) {
-    boolean replaces = request.targets().isPresent() || request.allRegions().isPresent();
-    boolean all = replaces ? request.allRegions().orElse(false) : old.allRegions();
-    Map<RegionId, Target> named = targets("targets", request.targets(), old);
-    named.putAll(targets("add", request.add(), old));
-    List<RegionId> optional = regions("optional", request.optional());
-    List<RegionId> removed = regions("remove", request.remove());
-    Map<RegionId, Target> targets = new TreeMap<>(named);
+  private ReplicationRule applyRegionChanges(RuleChange request, ReplicationRule oldRule) {
+    boolean replacesRegions = request.targets().isPresent() || request.allRegions().isPresent();
+    boolean allRegions =
+        replacesRegions ? request.allRegions().orElse(false) : oldRule.allRegions();
+    Map<RegionId, Target> requestedTargets = parseTargets("targets", request.targets(), oldRule);
+    requestedTargets.putAll(parseTargets("add", request.add(), oldRule));
+    List<RegionId> optional = parseRegions("optional", request.optional());
+    List<RegionId> removed = parseRegions("remove", request.remove());
+    Map<RegionId, Target> targets = new TreeMap<>(requestedTargets);
     // Keep the old targets unless the request replaces them. If the rule now covers all regions,
     // still keep the targets that have a chosen encryption key.
-    old.targets().stream()
-        .filter(kept -> !replaces || (all && !kept.keyReference().equals(KeyReference.DEFAULT)))
-        .forEach(kept -> targets.putIfAbsent(kept.region(), kept));
-    if (!all) {
+    oldRule.targets().stream()
+        .filter(
+            oldTarget ->
+                !replacesRegions
+                    || (allRegions && !oldTarget.keyReference().equals(KeyReference.DEFAULT)))
+        .forEach(oldTarget -> targets.putIfAbsent(oldTarget.region(), oldTarget));
+    if (!allRegions) {
       optional.forEach(
-          region -> targets.putIfAbsent(region, new Target(region, old.keyIn(region))));
+          region -> targets.putIfAbsent(region, new Target(region, oldRule.keyIn(region))));
     }
-    Set<RegionId> excluded = new TreeSet<>(replaces ? List.of() : old.excluded());
-    Predicate<RegionId> isNamed = region -> named.containsKey(region) || optional.contains(region);
-    excluded.removeIf(isNamed);
+    Set<RegionId> excluded = new TreeSet<>(replacesRegions ? List.of() : oldRule.excluded());
+    Predicate<RegionId> isRequested =
+        region -> requestedTargets.containsKey(region) || optional.contains(region);
+    excluded.removeIf(isRequested);
     for (RegionId region : removed) {
-      if (isNamed.test(region)) {
+      if (isRequested.test(region)) {
         throw RefusedException.invalid("remove", region + " is also named as a region of the rule");
       }
       targets.remove(region);
       excluded.add(region);
     }
     ReplicationRule rule =
-        old.withAllRegions(all)
+        oldRule
+            .withAllRegions(allRegions)
             .withTargets(List.copyOf(targets.values()))
-            .withExcluded(all ? List.copyOf(excluded) : List.of());
+            .withExcluded(allRegions ? List.copyOf(excluded) : List.of());
     return rule.withOptional(
         request.optional().isPresent()
             ? optional
-            : old.optional().stream().filter(rule::covers).toList());
+            : oldRule.optional().stream().filter(rule::covers).toList());
   }
 
   /** Returns the new pilots. {@code rule} has the new regions, but still the old pilots. */
-  private Optional<ReplicationRule.Pilots> pilots(RuleChange request, ReplicationRule rule) {
+  private Optional<ReplicationRule.Pilots> resolvePilots(RuleChange request, ReplicationRule rule) {
     List<RegionId> pilots =
-        request.pilots().isPresent() ? regions("pilots", request.pilots()) : rule.pilotRegions();
-    Optional<Long> after =
-        request.releaseAfterSeconds().map(time -> seconds("releaseAfterSeconds", time));
-    boolean never = request.releaseAfterNever().orElse(false);
-    if (after.isPresent() && (never || pilots.isEmpty())) {
+        request.pilots().isPresent()
+            ? parseRegions("pilots", request.pilots())
+            : rule.pilotRegions();
+    Optional<Long> releaseAfterSeconds =
+        request.releaseAfterSeconds().map(time -> requireValidSeconds("releaseAfterSeconds", time));
+    boolean releaseAfterNever = request.releaseAfterNever().orElse(false);
+    if (releaseAfterSeconds.isPresent() && (releaseAfterNever || pilots.isEmpty())) {
       throw RefusedException.invalid(
           "releaseAfterSeconds",
-          never
+          releaseAfterNever
               ? "must not be given with releaseAfterNever"
               : "needs pilot regions, whose hosts test each version");
     }
@@ -161,13 +175,16 @@ public record ReplicationRuleValidator(
       }
     }
     // A user who asks for manual releases does not expect an earlier time to stay in force.
-    boolean dropsOldTime = never || request.manual().isPresent();
+    boolean dropsOldTime = releaseAfterNever || request.manual().isPresent();
     return Optional.of(
         new ReplicationRule.Pilots(
-            pilots, dropsOldTime ? after : after.or(rule::releaseAfterSeconds)));
+            pilots,
+            dropsOldTime
+                ? releaseAfterSeconds
+                : releaseAfterSeconds.or(rule::releaseAfterSeconds)));
   }
 
-  private List<RegionId> regions(String field, Optional<List<String>> names) {
+  private List<RegionId> parseRegions(String field, Optional<List<String>> names) {
     return names.orElse(List.of()).stream()
         .map(region -> RequestFieldValidator.region(field, region, state.regions()))
         .distinct()
@@ -179,12 +196,12 @@ public record ReplicationRuleValidator(
    * Rejects the replication rule if its transfer mode is forbidden on any link that its copies may
    * use.
    */
-  private void requireTransfer(ImageVersions named, ReplicationRule rule) {
+  private void requireTransferAllowed(ImageVersions versions, ReplicationRule rule) {
     List<RegionId> sources =
-        named
+        versions
             .newestFirst()
             .limit(1)
-            .flatMap(version -> named.images(version.id()))
+            .flatMap(version -> versions.images(version.id()))
             .map(Image::region)
             .toList();
     for (RegionId to : rule.regions(state.regions())) {
@@ -198,56 +215,59 @@ public record ReplicationRuleValidator(
    * Rejects the replication rule if the region's hub would not receive the versions. The hub must
    * be covered by the rule, or be the region into which the versions are imported.
    */
-  private void requireHub(
-      ImageVersions named, RegionId region, Predicate<RegionId> isCovered, RuleChange request) {
-    Optional<RegionId> lacking =
+  private void requireHubCovered(
+      ImageVersions versions, RegionId region, Predicate<RegionId> isCovered, RuleChange request) {
+    Optional<RegionId> uncoveredHub =
         RegionSettings.of(state, region)
             .via()
             .filter(isCovered.negate())
             .filter(
                 hub ->
-                    named
+                    versions
                         .newestFirst()
                         .limit(1)
-                        .flatMap(version -> named.images(version.id()))
+                        .flatMap(version -> versions.images(version.id()))
                         .noneMatch(
                             image ->
                                 image.source().isEmpty()
                                     && List.of(hub, region).contains(image.region())));
-    if (lacking.isPresent()) {
-      if (request.remove().orElse(List.of()).contains(lacking.get().value())) {
+    if (uncoveredHub.isPresent()) {
+      if (request.remove().orElse(List.of()).contains(uncoveredHub.get().value())) {
         throw RefusedException.invalid(
             "remove",
             "%s fetches from its hub %s; take out both, or neither"
-                .formatted(region, lacking.get()));
+                .formatted(region, uncoveredHub.get()));
       }
       throw RefusedException.invalid(
           request.add().isPresent() ? "add" : "targets",
-          "%1$s fetches from its hub %2$s; add %2$s to the rule".formatted(region, lacking.get()));
+          "%1$s fetches from its hub %2$s; add %2$s to the rule"
+              .formatted(region, uncoveredHub.get()));
     }
   }
 
-  private Map<RegionId, Target> targets(
-      String list, Optional<List<RuleTarget>> given, ReplicationRule old) {
-    List<RuleTarget> wanted = given.orElse(List.of());
+  private Map<RegionId, Target> parseTargets(
+      String listField, Optional<List<RuleTarget>> ruleTargets, ReplicationRule oldRule) {
+    List<RuleTarget> requestedTargets = ruleTargets.orElse(List.of());
     Map<RegionId, Target> targets = new TreeMap<>();
-    for (int i = 0; i < wanted.size(); i++) {
-      String field = list + "[" + i + "]";
+    for (int i = 0; i < requestedTargets.size(); i++) {
+      String field = listField + "[" + i + "]";
       RegionId region =
-          RequestFieldValidator.region(field + ".region", wanted.get(i).region(), state.regions());
-      KeyReference before = old.keyIn(region);
+          RequestFieldValidator.region(
+              field + ".region", requestedTargets.get(i).region(), state.regions());
+      KeyReference oldKey = oldRule.keyIn(region);
       // Validate only a changed encryption key, so that a rule with a disabled key stays editable.
       KeyReference key =
-          wanted
+          requestedTargets
               .get(i)
               .keyId()
               .map(
-                  named ->
-                      List.of(before.value(), KeyDisplayNames.nameOf(state, before)).contains(named)
-                          ? before
+                  requestedKey ->
+                      List.of(oldKey.value(), KeyDisplayNames.nameOf(state, oldKey))
+                              .contains(requestedKey)
+                          ? oldKey
                           : new AccountScopedLookup(state, account)
-                              .requireKey(field + ".keyId", region, named))
-              .orElse(before);
+                              .requireKey(field + ".keyId", region, requestedKey))
+              .orElse(oldKey);
       if (targets.put(region, new Target(region, key)) != null) {
         throw RefusedException.invalid(field + ".region", region + " is named twice");
       }
@@ -255,23 +275,23 @@ public record ReplicationRuleValidator(
     return targets;
   }
 
-  private static Optional<Integer> keep(RuleChange request, ReplicationRule old) {
+  private static Optional<Integer> resolveKeep(RuleChange request, ReplicationRule oldRule) {
     request.keep().ifPresent(keep -> requireCount("keep", keep));
     boolean keepsAll = request.keepAll().orElse(false);
     if (keepsAll && request.keep().isPresent()) {
       throw RefusedException.invalid("keep", "must not be given with keepAll");
     }
-    return keepsAll ? Optional.empty() : request.keep().or(old::keep);
+    return keepsAll ? Optional.empty() : request.keep().or(oldRule::keep);
   }
 
-  private Map<RegionId, Integer> keepIn(Map<String, Integer> named) {
-    Map<RegionId, Integer> numbers = new TreeMap<>();
-    named.forEach(
+  private Map<RegionId, Integer> parseKeepIn(Map<String, Integer> requestedCounts) {
+    Map<RegionId, Integer> keepByRegion = new TreeMap<>();
+    requestedCounts.forEach(
         (region, keep) -> {
           requireCount("keepIn", keep);
-          numbers.put(RequestFieldValidator.region("keepIn", region, state.regions()), keep);
+          keepByRegion.put(RequestFieldValidator.region("keepIn", region, state.regions()), keep);
         });
-    return numbers;
+    return keepByRegion;
   }
 
   private static void requireCount(String field, int keep) {
@@ -280,7 +300,7 @@ public record ReplicationRuleValidator(
     }
   }
 
-  private static Optional<Long> maxWait(RuleChange request, ReplicationRule old) {
+  private static Optional<Long> resolveMaxWait(RuleChange request, ReplicationRule oldRule) {
     boolean forever = request.waitForever().orElse(false);
     if (forever && request.maxWaitSeconds().isPresent()) {
       throw RefusedException.invalid("maxWaitSeconds", "must not be given with waitForever");
@@ -289,13 +309,14 @@ public record ReplicationRuleValidator(
         ? Optional.empty()
         : request
             .maxWaitSeconds()
-            .map(wait -> seconds("maxWaitSeconds", wait))
-            .or(old::maxWaitSeconds);
+            .map(wait -> requireValidSeconds("maxWaitSeconds", wait))
+            .or(oldRule::maxWaitSeconds);
   }
 
-  private static long seconds(String field, long seconds) {
-    if (seconds < 0 || seconds > MAX_TIME.toSeconds()) {
-      throw RefusedException.invalid(field, "must be 0 to %d days".formatted(MAX_TIME.toDays()));
+  private static long requireValidSeconds(String field, long seconds) {
+    if (seconds < 0 || seconds > MAX_DURATION.toSeconds()) {
+      throw RefusedException.invalid(
+          field, "must be 0 to %d days".formatted(MAX_DURATION.toDays()));
     }
     return seconds;
   }

@@ -21,14 +21,14 @@ import java.util.regex.Pattern;
  * Checks the fields that users fill in, by the rules of the ECS API. Every refusal names the field.
  */
 public final class RequestFieldValidator {
-  private static final Pattern NAME_CHARACTERS = Pattern.compile("\\p{L}[\\p{L}\\p{N}.:_-]*");
-  private static final Pattern LABEL =
+  private static final Pattern NAME_PATTERN = Pattern.compile("\\p{L}[\\p{L}\\p{N}.:_-]*");
+  private static final Pattern LABEL_PATTERN =
       Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N} .:_+()-]{0,127}");
-  private static final String RESERVED = "must not start with 'acs:' or 'aliyun'";
-  private static final int MAX_NAME = 128;
-  private static final int MAX_DESCRIPTION = 256;
+  private static final String RESERVED_PREFIX_MESSAGE = "must not start with 'acs:' or 'aliyun'";
+  private static final int MAX_NAME_LENGTH = 128;
+  private static final int MAX_DESCRIPTION_LENGTH = 256;
   private static final int MAX_TAGS = 20;
-  private static final int MAX_TAG = 128;
+  private static final int MAX_TAG_LENGTH = 128;
   private static final int MAX_PRIORITY = 9;
   private static final int MAX_RETENTION_DAYS = 65_536;
 
@@ -36,7 +36,7 @@ public final class RequestFieldValidator {
    * The lowest rate limit, in bytes per second. At a lower rate, a block would not arrive within
    * agents' time limits.
    */
-  private static final long LEAST_RATE = RateLimit.LOWEST.bytesPerSecond();
+  private static final long MIN_RATE = RateLimit.LOWEST.bytesPerSecond();
 
   private RequestFieldValidator() {}
 
@@ -60,10 +60,11 @@ public final class RequestFieldValidator {
    * @throws RefusedException with the reason {@code unknown} if the cluster has no such region
    */
   public static RegionId region(
-      RefusalReason unknown, String field, String value, Set<RegionId> known) {
-    return parsed(value)
-        .filter(known::contains)
-        .orElseThrow(() -> new RefusedException(unknown, field, value, words(known)));
+      RefusalReason unknown, String field, String value, Set<RegionId> knownRegions) {
+    return parseRegion(value)
+        .filter(knownRegions::contains)
+        .orElseThrow(
+            () -> new RefusedException(unknown, field, value, formatRegions(knownRegions)));
   }
 
   /**
@@ -71,11 +72,11 @@ public final class RequestFieldValidator {
    *
    * @throws RefusedException with {@code UNKNOWN_REGION} if the cluster has no such region
    */
-  public static RegionId region(String field, String value, Set<RegionId> known) {
-    return region(RefusalReason.UNKNOWN_REGION, field, value, known);
+  public static RegionId region(String field, String value, Set<RegionId> knownRegions) {
+    return region(RefusalReason.UNKNOWN_REGION, field, value, knownRegions);
   }
 
-  private static Optional<RegionId> parsed(String region) {
+  private static Optional<RegionId> parseRegion(String region) {
     try {
       return Optional.of(new RegionId(region));
     } catch (IllegalArgumentException e) {
@@ -83,7 +84,7 @@ public final class RequestFieldValidator {
     }
   }
 
-  private static String words(Set<RegionId> regions) {
+  private static String formatRegions(Set<RegionId> regions) {
     return ShortList.of(new TreeSet<>(regions));
   }
 
@@ -97,20 +98,20 @@ public final class RequestFieldValidator {
     name(RefusalReason.MALFORMED_NAME, field, value);
   }
 
-  static void name(RefusalReason malformed, String field, String value) {
-    if (value.length() < 2 || value.length() > MAX_NAME) {
+  static void name(RefusalReason refusalReason, String field, String value) {
+    if (value.length() < 2 || value.length() > MAX_NAME_LENGTH) {
       throw new RefusedException(
-          malformed, field, "must have 2 to 128 characters, has " + value.length());
+          refusalReason, field, "must have 2 to 128 characters, has " + value.length());
     }
     if (isReserved(value)) {
-      throw new RefusedException(malformed, field, RESERVED);
+      throw new RefusedException(refusalReason, field, RESERVED_PREFIX_MESSAGE);
     }
     if (isUrl(value)) {
-      throw new RefusedException(malformed, field, "must not contain 'http://' or 'https://'");
+      throw new RefusedException(refusalReason, field, "must not contain 'http://' or 'https://'");
     }
-    if (!NAME_CHARACTERS.matcher(value).matches() || !TextSanitizer.isPrintable(value)) {
+    if (!NAME_PATTERN.matcher(value).matches() || !TextSanitizer.isPrintable(value)) {
       throw new RefusedException(
-          malformed,
+          refusalReason,
           field,
           "must start with a letter and hold only letters, digits, '.', ':', '_' and '-'");
     }
@@ -119,12 +120,12 @@ public final class RequestFieldValidator {
   static void description(String field, Optional<String> value) {
     String text = value.orElse("none");
     Optional<String> problem = Optional.empty();
-    if (text.length() < 2 || text.length() > MAX_DESCRIPTION) {
+    if (text.length() < 2 || text.length() > MAX_DESCRIPTION_LENGTH) {
       problem = Optional.of("must have 2 to 256 characters, has " + text.length());
     } else if (text.startsWith("http://") || text.startsWith("https://")) {
       problem = Optional.of("must not start with 'http://' or 'https://'");
     } else if (!TextSanitizer.isPrintable(text)) {
-      problem = Optional.of(TextSanitizer.REFUSAL);
+      problem = Optional.of(TextSanitizer.UNSAFE_TEXT_MESSAGE);
     }
     problem.ifPresent(
         reason -> {
@@ -133,7 +134,7 @@ public final class RequestFieldValidator {
   }
 
   static void versionLabel(String text) {
-    if (text.isBlank() || text.length() > MAX_NAME) {
+    if (text.isBlank() || text.length() > MAX_NAME_LENGTH) {
       throw RefusedException.invalid(
           "label", "must have 1 to 128 characters, has " + text.strip().length());
     }
@@ -142,7 +143,7 @@ public final class RequestFieldValidator {
 
   static TransferMode transfer(String text) {
     try {
-      return TransferModeSetting.mode(text);
+      return TransferModeSetting.parseMode(text);
     } catch (IllegalArgumentException e) {
       throw RefusedException.invalid("transfer", String.valueOf(e.getMessage()));
     }
@@ -164,7 +165,7 @@ public final class RequestFieldValidator {
    */
   public static void requirePrintable(String field, String text) {
     if (!TextSanitizer.isPrintable(text)) {
-      throw RefusedException.invalid(field, TextSanitizer.REFUSAL);
+      throw RefusedException.invalid(field, TextSanitizer.UNSAFE_TEXT_MESSAGE);
     }
   }
 
@@ -177,7 +178,8 @@ public final class RequestFieldValidator {
   public static void newTags(String field, Map<String, String> tags) {
     addedTags(field, tags);
     if (tags.values().stream().anyMatch(RequestFieldValidator::isReserved)) {
-      throw new RefusedException(RefusalReason.MALFORMED_TAG_VALUE, field + " value", RESERVED);
+      throw new RefusedException(
+          RefusalReason.MALFORMED_TAG_VALUE, field + " value", RESERVED_PREFIX_MESSAGE);
     }
   }
 
@@ -190,36 +192,38 @@ public final class RequestFieldValidator {
       throw new RefusedException(RefusalReason.TOO_MANY_TAGS, field, tags.size());
     }
     for (Map.Entry<String, String> tag : tags.entrySet()) {
-      tagPart(RefusalReason.MALFORMED_TAG_KEY, field + " key", tag.getKey(), 1);
+      requireValidTagPart(RefusalReason.MALFORMED_TAG_KEY, field + " key", tag.getKey(), 1);
       if (isReserved(tag.getKey())) {
-        throw new RefusedException(RefusalReason.MALFORMED_TAG_KEY, field + " key", RESERVED);
+        throw new RefusedException(
+            RefusalReason.MALFORMED_TAG_KEY, field + " key", RESERVED_PREFIX_MESSAGE);
       }
-      tagPart(RefusalReason.MALFORMED_TAG_VALUE, field + " value", tag.getValue(), 0);
+      requireValidTagPart(RefusalReason.MALFORMED_TAG_VALUE, field + " value", tag.getValue(), 0);
     }
   }
 
-  private static void tagPart(RefusalReason malformed, String field, String text, int least) {
-    if (text.length() < least || text.length() > MAX_TAG) {
+  private static void requireValidTagPart(
+      RefusalReason refusalReason, String field, String text, int minLength) {
+    if (text.length() < minLength || text.length() > MAX_TAG_LENGTH) {
       throw new RefusedException(
-          malformed, field, "must have %d to 128 characters".formatted(least));
+          refusalReason, field, "must have %d to 128 characters".formatted(minLength));
     }
     if (!TextSanitizer.isPrintable(text)) {
-      throw new RefusedException(malformed, field, TextSanitizer.REFUSAL);
+      throw new RefusedException(refusalReason, field, TextSanitizer.UNSAFE_TEXT_MESSAGE);
     }
     if (isUrl(text)) {
-      throw new RefusedException(malformed, field, "must not contain 'http://' or 'https://'");
+      throw new RefusedException(refusalReason, field, "must not contain 'http://' or 'https://'");
     }
   }
 
   /** Adds the second tags to the first ones and overwrites equal keys. */
-  static Map<String, String> merged(
+  static Map<String, String> mergeTags(
       String field, Map<String, String> first, Map<String, String> second) {
-    Map<String, String> all = new LinkedHashMap<>(first);
-    all.putAll(second);
-    if (all.size() > MAX_TAGS) {
-      throw new RefusedException(RefusalReason.TOO_MANY_TAGS, field, all.size());
+    Map<String, String> merged = new LinkedHashMap<>(first);
+    merged.putAll(second);
+    if (merged.size() > MAX_TAGS) {
+      throw new RefusedException(RefusalReason.TOO_MANY_TAGS, field, merged.size());
     }
-    return all;
+    return merged;
   }
 
   /**
@@ -236,20 +240,24 @@ public final class RequestFieldValidator {
 
   static void traits(Traits traits) {
     traits.family().ifPresent(family -> name(RefusalReason.MALFORMED_FAMILY, "family", family));
-    label(RefusalReason.MALFORMED_PLATFORM, "platform", traits.platform());
-    label(RefusalReason.MALFORMED_VERSION, "version", traits.version());
+    requireValidLabel(RefusalReason.MALFORMED_PLATFORM, "platform", traits.platform());
+    requireValidLabel(RefusalReason.MALFORMED_VERSION, "version", traits.version());
   }
 
-  private static void label(RefusalReason malformed, String field, Optional<String> text) {
-    if (text.isPresent() && !LABEL.matcher(text.get()).matches()) {
-      throw new RefusedException(malformed, field);
+  private static void requireValidLabel(
+      RefusalReason refusalReason, String field, Optional<String> text) {
+    if (text.isPresent() && !LABEL_PATTERN.matcher(text.get()).matches()) {
+      throw new RefusedException(refusalReason, field);
     }
   }
 
-  static void oneOf(
-      RefusalReason malformed, String field, Optional<String> value, List<String> words) {
-    if (value.isPresent() && !words.contains(value.get())) {
-      throw new RefusedException(malformed, field, String.join(", ", words));
+  static void requireOneOf(
+      RefusalReason refusalReason,
+      String field,
+      Optional<String> value,
+      List<String> allowedValues) {
+    if (value.isPresent() && !allowedValues.contains(value.get())) {
+      throw new RefusedException(refusalReason, field, String.join(", ", allowedValues));
     }
   }
 
@@ -258,8 +266,8 @@ public final class RequestFieldValidator {
    *
    * @throws RefusedException with {@code INVALID} unless it is 0 to 9
    */
-  public static int priority(Optional<Integer> value, int otherwise) {
-    int priority = value.orElse(otherwise);
+  public static int priority(Optional<Integer> value, int defaultPriority) {
+    int priority = value.orElse(defaultPriority);
     if (priority < 0 || priority > MAX_PRIORITY) {
       throw RefusedException.invalid("priority", "must be 0 to 9, not " + priority);
     }
@@ -272,7 +280,7 @@ public final class RequestFieldValidator {
    * @throws RefusedException with {@code INVALID} if it is below 64 KiB per second
    */
   public static Optional<Long> rate(Optional<Long> value) {
-    if (value.isPresent() && value.get() < LEAST_RATE) {
+    if (value.isPresent() && value.get() < MIN_RATE) {
       throw RefusedException.invalid(
           "maxBytesPerSecond", "must be 65536 or more, not " + value.get());
     }

@@ -27,14 +27,14 @@ import java.util.stream.Stream;
 /**
  * The versions that a rule keeps and copies in each region, at one moment.
  *
- * @param choices the retention result for each distinct {@code keep} count of the rule; an empty
- *     key means that all versions are kept
+ * @param setsByKeepCount the retention result for each distinct {@code keep} count of the rule; an
+ *     empty key means that all versions are kept
  * @param isExamined false where {@link #withoutSettled} has left a version out
  */
 public record RetainedVersions(
-    ImageVersions named,
+    ImageVersions versions,
     ReplicationRule rule,
-    Map<Optional<Integer>, RetentionSets> choices,
+    Map<Optional<Integer>, RetentionSets> setsByKeepCount,
     BiPredicate<VersionId, RegionId> isExamined) {
   /**
    * The retention result for all regions that keep the same number of versions.
@@ -51,8 +51,8 @@ public record RetainedVersions(
    * Computes which versions the rule retains: the newest released versions, all versions newer than
    * {@code latest}, and pinned versions.
    */
-  public static RetainedVersions of(ImageVersions named, ReplicationRule rule) {
-    return of(named, rule, named::isReleased);
+  public static RetainedVersions of(ImageVersions versions, ReplicationRule rule) {
+    return of(versions, rule, versions::isReleased);
   }
 
   /**
@@ -60,11 +60,11 @@ public record RetainedVersions(
    * released. This previews the effect of a release.
    */
   public static RetainedVersions of(
-      ImageVersions named, ReplicationRule rule, Predicate<Version> isReleased) {
+      ImageVersions versions, ReplicationRule rule, Predicate<Version> isReleased) {
     return new RetainedVersions(
-        named,
+        versions,
         rule,
-        choices(named, rule, named.newestFirst().toList(), isReleased),
+        computeSetsByKeepCount(versions, rule, versions.newestFirst().toList(), isReleased),
         (version, region) -> true);
   }
 
@@ -73,100 +73,113 @@ public record RetainedVersions(
    * regions where they need no copy and no deletion. So the cost does not grow with the name's
    * history.
    */
-  public static RetainedVersions withoutSettled(ImageVersions named) {
-    ReplicationRule rule = named.rule().orElseThrow();
-    UnsettledVersions unsettled = UnsettledVersions.of(named);
+  public static RetainedVersions withoutSettled(ImageVersions imageVersions) {
+    ReplicationRule rule = imageVersions.rule().orElseThrow();
+    UnsettledVersions unsettled = UnsettledVersions.of(imageVersions);
     // Retention counts the newest versions, so they are needed even if they are settled.
-    int counted = rule.keepIn().values().stream().reduce(rule.keep().orElse(1), Math::max);
-    int oldest =
-        named
+    int maxKeep = rule.keepIn().values().stream().reduce(rule.keep().orElse(1), Math::max);
+    int oldestCountedNumber =
+        imageVersions
             .newestFirst()
             .filter(
                 version ->
-                    named.isReleased(version) && isUsable(named, version) && version.isTrusted())
-            .skip(counted - 1L)
+                    imageVersions.isReleased(version)
+                        && isUsable(imageVersions, version)
+                        && version.isTrusted())
+            .skip(maxKeep - 1L)
             .findFirst()
             .map(Version::number)
             .orElse(0);
     List<Version> versions =
         Stream.concat(
-                named.newestFirst().takeWhile(version -> version.number() >= oldest),
-                unsettled.newestFirst().filter(version -> version.number() < oldest))
+                imageVersions
+                    .newestFirst()
+                    .takeWhile(version -> version.number() >= oldestCountedNumber),
+                unsettled.newestFirst().filter(version -> version.number() < oldestCountedNumber))
             .toList();
     return new RetainedVersions(
-        named,
+        imageVersions,
         rule,
-        choices(named, rule, versions, named::isReleased),
-        (version, region) -> version.number() >= oldest || unsettled.contains(version, region));
+        computeSetsByKeepCount(imageVersions, rule, versions, imageVersions::isReleased),
+        (version, region) ->
+            version.number() >= oldestCountedNumber || unsettled.contains(version, region));
   }
 
-  private static boolean isUsable(ImageVersions named, Version version) {
-    return named.images(version.id()).anyMatch(named::isUsable);
+  private static boolean isUsable(ImageVersions versions, Version version) {
+    return versions.images(version.id()).anyMatch(versions::isUsable);
   }
 
-  private static Map<Optional<Integer>, RetentionSets> choices(
-      ImageVersions named,
+  private static Map<Optional<Integer>, RetentionSets> computeSetsByKeepCount(
+      ImageVersions versions,
       ReplicationRule rule,
       List<Version> newestFirst,
       Predicate<Version> isReleased) {
-    Map<Optional<Integer>, RetentionSets> choices = new HashMap<>();
+    Map<Optional<Integer>, RetentionSets> setsByKeepCount = new HashMap<>();
     Stream.concat(Stream.of(rule.keep()), rule.keepIn().values().stream().map(Optional::of))
         .distinct()
-        .forEach(keep -> choices.put(keep, choose(named, rule, keep, newestFirst, isReleased)));
-    return choices;
+        .forEach(
+            keep ->
+                setsByKeepCount.put(
+                    keep, computeSets(versions, rule, keep, newestFirst, isReleased)));
+    return setsByKeepCount;
   }
 
-  private static RetentionSets choose(
-      ImageVersions named,
+  private static RetentionSets computeSets(
+      ImageVersions versions,
       ReplicationRule rule,
       Optional<Integer> keep,
       List<Version> newestFirst,
       Predicate<Version> isReleased) {
-    int latest = newestFirst.stream().filter(isReleased).findFirst().map(Version::number).orElse(0);
-    int room = keep.orElse(Integer.MAX_VALUE);
-    int roomForTrusted = room;
+    int latestNumber =
+        newestFirst.stream().filter(isReleased).findFirst().map(Version::number).orElse(0);
+    int remainingToKeep = keep.orElse(Integer.MAX_VALUE);
+    int remainingTrustedToKeep = remainingToKeep;
     Set<VersionId> spared = new LinkedHashSet<>();
-    List<Version> copied = new ArrayList<>();
+    List<Version> toCopy = new ArrayList<>();
     Set<VersionId> expired = new LinkedHashSet<>();
     for (Version version : newestFirst) {
-      boolean counts = room > 0 && isReleased.test(version);
-      boolean isSpared = roomForTrusted > room && !version.has(Status.WITHDRAWN);
+      boolean countsTowardKeep = remainingToKeep > 0 && isReleased.test(version);
+      boolean isSpared = remainingTrustedToKeep > remainingToKeep && !version.has(Status.WITHDRAWN);
       // Only versions with a usable image count towards the number to keep, so that an unreadable
       // version cannot expire a usable one.
-      if (roomForTrusted > 0 && isReleased.test(version) && isUsable(named, version)) {
-        room = Math.max(0, room - 1);
-        roomForTrusted -= version.isTrusted() ? 1 : 0;
+      if (remainingTrustedToKeep > 0 && isReleased.test(version) && isUsable(versions, version)) {
+        remainingToKeep = Math.max(0, remainingToKeep - 1);
+        remainingTrustedToKeep -= version.isTrusted() ? 1 : 0;
       }
-      if (!counts && keep.isPresent() && version.number() < latest && !version.pinned()) {
+      if (!countsTowardKeep
+          && keep.isPresent()
+          && version.number() < latestNumber
+          && !version.pinned()) {
         (isSpared ? spared : expired).add(version.id());
-      } else if ((version.has(Status.RELEASED) || awaitsRelease(named, rule, version))
-          && named.isFinished(version)) {
-        copied.add(version);
+      } else if ((version.has(Status.RELEASED) || awaitsRelease(versions, rule, version))
+          && versions.isFinished(version)) {
+        toCopy.add(version);
       }
     }
-    copied.sort(
-        Comparator.<Version, Boolean>comparing(version -> version.number() != latest)
+    toCopy.sort(
+        Comparator.<Version, Boolean>comparing(version -> version.number() != latestNumber)
             .thenComparing(version -> !version.has(Status.CANDIDATE)));
     return new RetentionSets(
-        new LinkedHashSet<>(copied.stream().map(Version::id).toList()), expired, spared);
+        new LinkedHashSet<>(toCopy.stream().map(Version::id).toList()), expired, spared);
   }
 
   /**
    * Whether the version can still be released. Checks its signatures against the given rule instead
    * of relying on the stored status, because a dry run passes a changed rule.
    */
-  private static boolean awaitsRelease(ImageVersions named, ReplicationRule rule, Version version) {
+  private static boolean awaitsRelease(
+      ImageVersions versions, ReplicationRule rule, Version version) {
     return (version.status().isOpen() || version.has(Status.UNSIGNED))
-        && named.isAcceptedBy(rule, version);
+        && versions.isAcceptedBy(rule, version);
   }
 
   public RetentionSets in(RegionId region) {
-    return Objects.requireNonNull(choices.get(rule.keep(region)));
+    return Objects.requireNonNull(setsByKeepCount.get(rule.keep(region)));
   }
 
   /** Returns the versions that at least one region keeps, in the order in which they are copied. */
   public Set<VersionId> wanted() {
-    return choices.values().stream()
+    return setsByKeepCount.values().stream()
         .map(RetentionSets::wanted)
         .max(Comparator.comparing(Set::size))
         .orElseThrow();
@@ -175,23 +188,24 @@ public record RetainedVersions(
   /**
    * Returns the versions that the region should have, in the order in which they are copied. A
    * region outside the rule gets the newest first, because only an older image that is still lost
-   * shows that it had them; see {@link ImageVersions#isRefilled}.
+   * shows that it had them; see {@link ImageVersions#needsRefill}.
    */
   public List<VersionId> wantedIn(RegionId region) {
-    Stream<VersionId> own = wanted().stream().filter(version -> wants(version, region));
-    return (rule.covers(region) ? own : own.sorted(Comparator.reverseOrder())).toList();
+    Stream<VersionId> regionVersions = wanted().stream().filter(version -> wants(version, region));
+    return (rule.covers(region) ? regionVersions : regionVersions.sorted(Comparator.reverseOrder()))
+        .toList();
   }
 
   /** Whether the replication rule requires a copy of this version in the region. */
   public boolean wants(VersionId version, RegionId region) {
     return isExamined.test(version, region)
-        && (rule.covers(region) || named.isRefilled(version, region))
+        && (rule.covers(region) || versions.needsRefill(version, region))
         && isKeptOnRoute(version, region);
   }
 
   private boolean isKeptOnRoute(VersionId version, RegionId region) {
     return in(region).wanted().contains(version)
-        && RegionSettings.of(named.state(), region)
+        && RegionSettings.of(versions.state(), region)
             .via()
             .map(hub -> isKeptOnRoute(version, hub))
             .orElse(true);
@@ -199,12 +213,12 @@ public record RetainedVersions(
 
   /** Returns the regions that should have this version under the replication rule, sorted by id. */
   public List<RegionId> regions(VersionId version) {
-    return named.state().regions().stream().filter(region -> wants(version, region)).toList();
+    return versions.state().regions().stream().filter(region -> wants(version, region)).toList();
   }
 
   /** Returns the regions that must receive this version before it can be released. */
-  public List<RegionId> awaited(VersionId version) {
-    return AwaitedRegions.of(named.state(), rule).stream()
+  public List<RegionId> awaitedRegions(VersionId version) {
+    return AwaitedRegions.of(versions.state(), rule).stream()
         .filter(region -> wants(version, region))
         .toList();
   }
@@ -215,27 +229,27 @@ public record RetainedVersions(
 
   /** Whether the version has expired in all regions that have it. */
   public boolean isExpired(VersionId version) {
-    return named.images(version).allMatch(this::isExpired);
+    return versions.images(version).allMatch(this::isExpired);
   }
 
   /**
    * Returns the reason why retention must keep this image although its version has expired, or
    * empty if the image may be deleted.
    */
-  public static Optional<String> protection(ImageVersions named, Image image) {
-    if (Restore.awaitsComparison(named.state(), image.region())) {
-      return Optional.of(Restore.WAITS);
+  public static Optional<String> protectionReason(ImageVersions versions, Image image) {
+    if (Restore.awaitsComparison(versions.state(), image.region())) {
+      return Optional.of(Restore.AWAITING_COMPARISON_MESSAGE);
     }
-    if (isNewestOfRegion(named, image)) {
+    if (isNewestOfRegion(versions, image)) {
       return Optional.of("this region has no newer released version");
     }
     // All copies of a held version stay, because a repair of the held image needs them.
-    if (HoldValidator.keeps(named, image.version())) {
+    if (HoldValidator.isHeld(versions, image.version())) {
       return Optional.of("linked disks hold it");
     }
     try {
-      DeletionValidator.requireUnused(named.state(), image);
-      return named
+      DeletionValidator.requireUnused(versions.state(), image);
+      return versions
           .state()
           .references()
           .copiesOf(image.imageId())
@@ -253,10 +267,10 @@ public record RetainedVersions(
    * Whether this is the region's newest finished image of the name. Retention keeps that image for
    * the region's hosts, and as the base of the next copy.
    */
-  public static boolean isNewestOfRegion(ImageVersions named, Image image) {
+  public static boolean isNewestOfRegion(ImageVersions versions, Image image) {
     return image.isFinished()
         && !ImageVersions.isFailedOrLost(image)
-        && advancesRegion(named, image);
+        && advancesRegion(versions, image);
   }
 
   /**
@@ -266,22 +280,22 @@ public record RetainedVersions(
    * <p>Always false if the image is withdrawn or unsigned, or if it is unreleased and its region is
    * outside the replication rule.
    */
-  public static boolean advancesRegion(ImageVersions named, Image image) {
-    Version own = Version.of(named.state(), image.version());
-    boolean isCovered = named.rule().filter(rule -> rule.covers(image.region())).isPresent();
-    Predicate<Version> counts =
+  public static boolean advancesRegion(ImageVersions versions, Image image) {
+    Version imageVersion = Version.of(versions.state(), image.version());
+    boolean isCovered = versions.rule().filter(rule -> rule.covers(image.region())).isPresent();
+    Predicate<Version> isEligible =
         version ->
             version.has(Status.RELEASED)
                 || (isCovered
-                    && !own.has(Status.RELEASED)
+                    && !imageVersion.has(Status.RELEASED)
                     && !version.has(Status.WITHDRAWN)
                     && !version.has(Status.UNSIGNED));
-    return counts.test(own)
-        && named
+    return isEligible.test(imageVersion)
+        && versions
             .newestFirst()
-            .takeWhile(version -> version.number() > own.number())
-            .filter(counts)
-            .flatMap(version -> named.in(version.id(), image.region()).stream())
-            .noneMatch(named::isUsable);
+            .takeWhile(version -> version.number() > imageVersion.number())
+            .filter(isEligible)
+            .flatMap(version -> versions.in(version.id(), image.region()).stream())
+            .noneMatch(versions::isUsable);
   }
 }

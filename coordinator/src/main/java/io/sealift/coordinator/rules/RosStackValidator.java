@@ -21,10 +21,10 @@ import java.util.regex.Pattern;
  * CopyRequestValidator} validates the copies themselves.
  */
 public record RosStackValidator(ClusterState state, AccountId account) {
-  private static final Pattern NAME = Pattern.compile("[\\p{L}0-9][\\p{L}0-9_-]{0,254}");
+  private static final Pattern NAME_PATTERN = Pattern.compile("[\\p{L}0-9][\\p{L}0-9_-]{0,254}");
 
-  private static final int LEAST_TIMEOUT = 10;
-  private static final int MOST_TIMEOUT = 1440;
+  private static final int MIN_TIMEOUT_MINUTES = 10;
+  private static final int MAX_TIMEOUT_MINUTES = 1440;
 
   /**
    * The maximum number of {@link RosStack} records of one account. Each can take 100 KB in the
@@ -45,7 +45,7 @@ public record RosStackValidator(ClusterState state, AccountId account) {
     if (state.references().hasStack(account, request.copy().region(), request.name())) {
       throw new RefusedException(RefusalReason.STACK_EXISTS, "StackName", request.name());
     }
-    if (state.references().stacksOf(account) >= MAX_STACKS) {
+    if (state.references().stackCount(account) >= MAX_STACKS) {
       throw invalid(
           "StackName",
           "the account has %d stacks, which is the limit; delete one and wait 15 minutes"
@@ -56,7 +56,7 @@ public record RosStackValidator(ClusterState state, AccountId account) {
   }
 
   private static void requireWellFormed(StackRequest request) {
-    if (!NAME.matcher(request.name()).matches()) {
+    if (!NAME_PATTERN.matcher(request.name()).matches()) {
       throw invalid("StackName", "must be 1 to 255 letters, digits, - and _");
     }
     try {
@@ -68,9 +68,9 @@ public record RosStackValidator(ClusterState state, AccountId account) {
     requireTimeout(request.timeoutMinutes());
   }
 
-  private static void requireTimeout(Optional<Integer> given) {
-    int minutes = given.orElse(LEAST_TIMEOUT);
-    if (minutes < LEAST_TIMEOUT || minutes > MOST_TIMEOUT) {
+  private static void requireTimeout(Optional<Integer> timeoutMinutes) {
+    int minutes = timeoutMinutes.orElse(MIN_TIMEOUT_MINUTES);
+    if (minutes < MIN_TIMEOUT_MINUTES || minutes > MAX_TIMEOUT_MINUTES) {
       throw invalid("TimeoutInMinutes", "must be 10 to 1440");
     }
   }
@@ -109,7 +109,7 @@ public record RosStackValidator(ClusterState state, AccountId account) {
    *
    * @throws RefusedException with {@code NO_SUCH_STACK}
    */
-  public RosStack stack(Optional<String> region, String stackId) {
+  public RosStack requireStack(Optional<String> region, String stackId) {
     return state
         .find(RosStack.class, RosStack.KIND + stackId)
         .filter(stack -> stack.account().equals(account))

@@ -25,7 +25,7 @@ import java.util.function.Predicate;
  * @param links predicts how the target reaches a source
  */
 record RuleSourceSelector(
-    ImageVersions named,
+    ImageVersions versions,
     VersionId version,
     RegionId target,
     Function<RegionId, Reachability> links) {
@@ -39,39 +39,48 @@ record RuleSourceSelector(
    * connect to, that have sent it data with a wrong digest, or that need a relay, are returned only
    * if there are no others. Returns none while the target waits for an open region.
    */
-  List<Image> bestOf(List<Image> running) {
-    Map<RegionId, Reachability> known = new HashMap<>();
-    Function<Image, Reachability> link = image -> known.computeIfAbsent(image.region(), links);
+  List<Image> bestOf(List<Image> candidates) {
+    Map<RegionId, Reachability> reachabilityByRegion = new HashMap<>();
+    Function<Image, Reachability> reachabilityOf =
+        image -> reachabilityByRegion.computeIfAbsent(image.region(), links);
     List<Image> allowed =
-        running.stream().filter(this::isAllowed).sorted(Comparator.comparing(link)).toList();
+        candidates.stream()
+            .filter(this::isAllowed)
+            .sorted(Comparator.comparing(reachabilityOf))
+            .toList();
     List<Image> trusted =
         preferred(
-            preferred(allowed, image -> link.apply(image) != Reachability.CLOSED), this::isTrusted);
-    Reachability best = trusted.isEmpty() ? Reachability.CLOSED : link.apply(trusted.get(0));
+            preferred(allowed, image -> reachabilityOf.apply(image) != Reachability.CLOSED),
+            this::isTrusted);
+    Reachability best =
+        trusted.isEmpty() ? Reachability.CLOSED : reachabilityOf.apply(trusted.get(0));
     return best == Reachability.RELAYED && awaitedRegion().isPresent()
         ? List.of()
-        : trusted.stream().takeWhile(image -> link.apply(image).rank() == best.rank()).toList();
+        : trusted.stream()
+            .takeWhile(image -> reachabilityOf.apply(image).rank() == best.rank())
+            .toList();
   }
 
   /**
    * Returns a region that has the version, needs no relay, and will probably serve it again soon.
    */
   Optional<RegionId> awaitedRegion() {
-    return named
+    return versions
         .images(version)
-        .filter(image -> link(image).isBetterThan(Reachability.RELAYED))
+        .filter(image -> reachability(image).isBetterThan(Reachability.RELAYED))
         .filter(image -> isAllowed(image) && isTrusted(image) && mayServeSoon(image))
         .map(Image::region)
         .findFirst();
   }
 
   private boolean mayServeSoon(Image image) {
-    ClusterState state = named.state();
+    ClusterState state = versions.state();
     ImageStatus status = ImageStatusResolver.of(state, image);
     // After a restore, a site that is still silent is probably behind NAT, and must not delay the
     // refill.
     boolean isExpected =
-        link(image) != Reachability.UNKNOWN || !Restore.awaitsComparison(state, image.region());
+        reachability(image) != Reachability.UNKNOWN
+            || !Restore.awaitsComparison(state, image.region());
     return isExpected
         && image.status() == ImageStatus.AVAILABLE
         && (status == ImageStatus.AVAILABLE || status == ImageStatus.UNREACHABLE)
@@ -80,21 +89,21 @@ record RuleSourceSelector(
             .isEmpty();
   }
 
-  private Reachability link(Image image) {
+  private Reachability reachability(Image image) {
     return links.apply(image.region());
   }
 
   private boolean isAllowed(Image image) {
-    return HubRouting.isDirect(named.state(), image.region(), target);
+    return HubRouting.isDirect(versions.state(), image.region(), target);
   }
 
   private boolean isTrusted(Image image) {
-    return !DigestMismatch.Reporter.ofRegion(named.id().account(), target)
-        .distrusts(named.state(), image);
+    return !DigestMismatch.Reporter.ofRegion(versions.id().account(), target)
+        .distrusts(versions.state(), image);
   }
 
-  private static List<Image> preferred(List<Image> all, Predicate<Image> isGood) {
-    List<Image> good = all.stream().filter(isGood).toList();
-    return good.isEmpty() ? all : good;
+  private static List<Image> preferred(List<Image> images, Predicate<Image> isPreferred) {
+    List<Image> preferred = images.stream().filter(isPreferred).toList();
+    return preferred.isEmpty() ? images : preferred;
   }
 }

@@ -29,36 +29,39 @@ public record SeedImport(Image original, Optional<Image> replaced) {
    * @param isInScope whether the scope of the importing access key covers an image
    */
   static Optional<SeedImport> of(
-      ImageVersions named, VersionId version, RegionId region, Predicate<Image> isInScope) {
-    Optional<Image> here = named.in(version, region);
-    if (Restore.awaitsComparison(named.state(), region)
-        || here.filter(image -> !image.isBeingCreated() && !ImageVersions.isFailedOrLost(image))
+      ImageVersions versions, VersionId version, RegionId region, Predicate<Image> isInScope) {
+    Optional<Image> existingImage = versions.in(version, region);
+    if (Restore.awaitsComparison(versions.state(), region)
+        || existingImage
+            .filter(image -> !image.isBeingCreated() && !ImageVersions.isFailedOrLost(image))
             .isPresent()) {
       return Optional.empty();
     }
     // Allow the seed only if the region will get the version anyway, or the access key may read it.
     // Otherwise someone could fake the upload, and a repair would then send them the real data.
     boolean isWanted =
-        here.filter(Image::isBeingCreated).isPresent()
-            || named
+        existingImage.filter(Image::isBeingCreated).isPresent()
+            || versions
                 .rule()
-                .map(rule -> RetainedVersions.of(named, rule))
-                .filter(kept -> kept.wanted().contains(version) && kept.wants(version, region))
+                .map(rule -> RetainedVersions.of(versions, rule))
+                .filter(
+                    retained ->
+                        retained.wanted().contains(version) && retained.wants(version, region))
                 .isPresent();
-    return originals(named, version)
+    return originals(versions, version)
         .filter(image -> isWanted || isInScope.test(image))
         .findFirst()
-        .map(original -> new SeedImport(original, here));
+        .map(original -> new SeedImport(original, existingImage));
   }
 
   /**
    * Returns the version's usable images. If there are none, returns its lost and damaged images,
    * because their records still hold the digest.
    */
-  static Stream<Image> originals(ImageVersions named, VersionId version) {
-    return named.images(version).anyMatch(named::isUsable)
-        ? named.images(version).filter(named::isUsable)
-        : named
+  static Stream<Image> originals(ImageVersions versions, VersionId version) {
+    return versions.images(version).anyMatch(versions::isUsable)
+        ? versions.images(version).filter(versions::isUsable)
+        : versions
             .images(version)
             .filter(image -> image.isFinished() && image.status() != ImageStatus.AVAILABLE);
   }
@@ -71,8 +74,9 @@ public record SeedImport(Image original, Optional<Image> replaced) {
    * were already deleted, cancelling the import could leave the version without any image. That
    * would delete the version, its signatures and its replication rule.
    */
-  public Optional<Image> replacedAtOnce() {
-    return replaced.filter(old -> !old.isFinished() || original.status() == ImageStatus.AVAILABLE);
+  public Optional<Image> replacedAtStart() {
+    return replaced.filter(
+        image -> !image.isFinished() || original.status() == ImageStatus.AVAILABLE);
   }
 
   /**
@@ -82,7 +86,7 @@ public record SeedImport(Image original, Optional<Image> replaced) {
   void requireReplaceable(ClusterState state, KeyReference key) {
     replaced
         .filter(ImageVersions::isFailedOrLost)
-        .ifPresent(old -> DeletionValidator.requireUnused(state, old));
+        .ifPresent(image -> DeletionValidator.requireUnused(state, image));
     Optional<Image> running = replaced.filter(Image::isBeingCreated);
     if (running.filter(Image::onlyClaimsDigest).isPresent()) {
       throw new RefusedException(

@@ -30,7 +30,7 @@ public record SeedKeyRestrictions(ClusterState state, AccountId account, AccessS
       ClusterState state, AccountId account, Optional<AccessScope> scope) {
     return scope
         .filter(AccessScope::onlySeeds)
-        .map(found -> new SeedKeyRestrictions(state, account, found));
+        .map(seedScope -> new SeedKeyRestrictions(state, account, seedScope));
   }
 
   /**
@@ -39,11 +39,11 @@ public record SeedKeyRestrictions(ClusterState state, AccountId account, AccessS
    * @throws RefusedException with {@code NOT_PERMITTED} if the key was deleted while its request
    *     was in flight, because its scope is then unknown
    */
-  public static Optional<SeedKeyRestrictions> withId(
+  public static Optional<SeedKeyRestrictions> ofAccessKey(
       ClusterState state, AccountId account, String accessKeyId) {
     Account.StoredAccessKey key =
         state.account(account).stream()
-            .flatMap(own -> own.accessKeys().stream())
+            .flatMap(owner -> owner.accessKeys().stream())
             .filter(stored -> stored.id().equals(accessKeyId))
             .findFirst()
             .orElseThrow(() -> RefusedException.notPermitted(FIELD, "this access key was deleted"));
@@ -58,48 +58,48 @@ public record SeedKeyRestrictions(ClusterState state, AccountId account, AccessS
    *     sets an option that only the owner may set, or with {@code CONFLICT} if the version has
    *     expired or the region's image is unusable
    */
-  public ImportVersionMatch verdict(ImportRequest request) {
+  public ImportVersionMatch match(ImportRequest request) {
     // Look up the version without the requested number and the detected boot facts. Validating
     // those first could throw, and hide the more helpful errors below.
-    ImportVersionMatch plain =
-        compare(request.withVersion(Optional.empty()).withFindings(Optional.empty()));
+    ImportVersionMatch contentMatch =
+        matchVersions(request.withVersion(Optional.empty()).withFindings(Optional.empty()));
     RegionId region = new RegionId(request.region());
-    requireNoChoices(request);
+    requireNoOwnerOptions(request);
     if (request.disks().isEmpty()) {
       // A client with a seed key must always describe its disks. File checksums are often public,
       // so a lookup by checksum alone would leak the version's digest.
       return ImportVersionMatch.of(Outcome.DISKS_NEEDED);
     }
     VersionId version =
-        plain
+        contentMatch
             .version()
-            .filter(found -> mayFill(found, region))
+            .filter(versionId -> maySeed(versionId, region))
             .orElseThrow(() -> noVersion(request));
-    if (plain.outcome() == Outcome.COPIES) {
+    if (contentMatch.outcome() == Outcome.COPIES) {
       throw RefusedException.conflict(
           "region",
           "region %s has an image of %s that cannot be used now; ask the owner"
               .formatted(region, version));
     }
-    if (plain.outcome() == Outcome.FILLS && isExpired(version, region)) {
+    if (contentMatch.outcome() == Outcome.FILLS && isExpired(version, region)) {
       throw RefusedException.conflict(
           "name",
           "the file is %s, which the rule no longer keeps in region %s; bring a newer version"
               .formatted(version, region));
     }
-    return compare(request);
+    return matchVersions(request);
   }
 
-  private ImportVersionMatch compare(ImportRequest request) {
+  private ImportVersionMatch matchVersions(ImportRequest request) {
     return new ImportVersionMatcher(state, account, request, image -> isFinished(image.version()))
-        .verdict();
+        .match();
   }
 
   /**
    * Rejects an import that specifies a signature, encryption key, base or transfer mode. Only the
    * image's owner may choose these, for example in the replication rule or the cluster's settings.
    */
-  private static void requireNoChoices(ImportRequest request) {
+  private static void requireNoOwnerOptions(ImportRequest request) {
     if (request.signature().isPresent()) {
       throw RefusedException.notPermitted(FIELD, "a seed key cannot add a signature");
     }
@@ -118,10 +118,10 @@ public record SeedKeyRestrictions(ClusterState state, AccountId account, AccessS
   }
 
   private boolean isExpired(VersionId version, RegionId region) {
-    ImageVersions named = new ImageVersions(state, version.nameId());
-    return named
+    ImageVersions versions = new ImageVersions(state, version.nameId());
+    return versions
         .rule()
-        .filter(rule -> RetainedVersions.of(named, rule).in(region).expired().contains(version))
+        .filter(rule -> RetainedVersions.of(versions, rule).in(region).expired().contains(version))
         .isPresent();
   }
 
@@ -132,7 +132,7 @@ public record SeedKeyRestrictions(ClusterState state, AccountId account, AccessS
    * @throws RefusedException with {@code NOT_PERMITTED}
    */
   public void requireSeed(CopyJobId job) {
-    if (state.job(job).filter(this::sees).isEmpty()) {
+    if (state.job(job).filter(this::canSee).isEmpty()) {
       throw RefusedException.notPermitted("requestToken", "belongs to a job that is no seed");
     }
   }
@@ -141,10 +141,10 @@ public record SeedKeyRestrictions(ClusterState state, AccountId account, AccessS
    * Whether the seed key may view, resume and cancel the job. This is true for any import of a
    * finished version within the key's scope, even if another access key started it.
    */
-  public boolean sees(CopyJob job) {
+  public boolean canSee(CopyJob job) {
     return job.kind() == JobKind.IMPORT
         && job.imageVersion()
-            .filter(version -> job.targets().stream().allMatch(region -> mayFill(version, region)))
+            .filter(version -> job.targets().stream().allMatch(region -> maySeed(version, region)))
             .isPresent();
   }
 
@@ -152,11 +152,11 @@ public record SeedKeyRestrictions(ClusterState state, AccountId account, AccessS
    * Whether the seed key may look up this image's metadata by id. A seed key can never read an
    * image's disks.
    */
-  public boolean sees(Image image) {
-    return mayFill(image.version(), image.region());
+  public boolean canSee(Image image) {
+    return maySeed(image.version(), image.region());
   }
 
-  private boolean mayFill(VersionId version, RegionId region) {
+  private boolean maySeed(VersionId version, RegionId region) {
     return version.nameId().account().equals(account)
         && scope.covers(account, version.nameId())
         && scope.covers(region)

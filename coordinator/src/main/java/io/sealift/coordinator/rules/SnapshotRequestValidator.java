@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /** Validates requests to take a snapshot of an imported disk, or to modify a snapshot. */
 public record SnapshotRequestValidator(ClusterState state, AccountId account) {
-  private static final int MAX_OF_DISK = 256;
+  private static final int MAX_SNAPSHOTS_PER_DISK = 256;
 
   /**
    * Plans a new snapshot of a disk as a copy within the region, with the key of the disk.
@@ -26,16 +26,16 @@ public record SnapshotRequestValidator(ClusterState state, AccountId account) {
    */
   public CopyPlan create(CreateSnapshotRequest request) {
     requireWellFormed(request);
-    AccountScopedLookup own = new AccountScopedLookup(state, account);
+    AccountScopedLookup lookup = new AccountScopedLookup(state, account);
     Snapshot disk =
-        DiskIds.find(own, request.diskId())
+        DiskIds.find(lookup, request.diskId())
             .orElseThrow(
                 () -> new RefusedException(RefusalReason.NO_SUCH_DISK, "diskId", request.diskId()));
     if (disk.status() != Snapshot.Status.AVAILABLE) {
       throw new RefusedException(RefusalReason.DISK_NOT_AVAILABLE, "diskId", request.diskId());
     }
-    own.requireGroup("resourceGroup", request.resourceGroup());
-    requireRoom(disk, request.diskId());
+    lookup.requireGroup("resourceGroup", request.resourceGroup());
+    requireCanAddSnapshot(disk, request.diskId());
     ImageUsabilityValidator.require(state, "diskId", disk);
     QuotaValidator.requireCopyFits(state, account, "diskId", disk.region(), List.of(disk));
     return new CopyPlan(
@@ -72,14 +72,16 @@ public record SnapshotRequestValidator(ClusterState state, AccountId account) {
         new AccountScopedLookup(state, account).requireSnapshot(change.snapshotId());
     change.name().ifPresent(name -> RequestFieldValidator.name("name", name));
     RequestFieldValidator.description("description", change.description());
-    Optional<Integer> days = change.retentionDays().filter(wanted -> wanted != 0);
+    Optional<Integer> days = change.retentionDays().filter(requestedDays -> requestedDays != 0);
     RequestFieldValidator.retention("retentionDays", days);
-    SnapshotAttributes old = SnapshotAttributes.of(state, snapshot.snapshotId());
+    SnapshotAttributes attributes = SnapshotAttributes.of(state, snapshot.snapshotId());
     return CatalogChange.of(
         change.snapshotId(),
         snapshot.withName(change.name().orElse(snapshot.name())),
-        old.withDescription(change.description().or(old::description))
-            .withRetentionDays(change.retentionDays().isPresent() ? days : old.retentionDays()));
+        attributes
+            .withDescription(change.description().or(attributes::description))
+            .withRetentionDays(
+                change.retentionDays().isPresent() ? days : attributes.retentionDays()));
   }
 
   private static void requireWellFormed(CreateSnapshotRequest request) {
@@ -95,13 +97,15 @@ public record SnapshotRequestValidator(ClusterState state, AccountId account) {
     RequestFieldValidator.newTags("tags", request.tags());
   }
 
-  private void requireRoom(Snapshot disk, String diskId) {
-    List<Snapshot> others = state.snapshots().ofDisk(disk.snapshotId()).limit(MAX_OF_DISK).toList();
-    if (others.stream().anyMatch(snapshot -> snapshot.status() == Snapshot.Status.CREATING)) {
+  private void requireCanAddSnapshot(Snapshot disk, String diskId) {
+    List<Snapshot> diskSnapshots =
+        state.snapshots().ofDisk(disk.snapshotId()).limit(MAX_SNAPSHOTS_PER_DISK).toList();
+    if (diskSnapshots.stream()
+        .anyMatch(snapshot -> snapshot.status() == Snapshot.Status.CREATING)) {
       throw new RefusedException(RefusalReason.SNAPSHOT_BEING_CREATED, "diskId", diskId);
     }
-    if (others.size() >= MAX_OF_DISK) {
-      throw new RefusedException(RefusalReason.TOO_MANY_SNAPSHOTS, "diskId", others.size());
+    if (diskSnapshots.size() >= MAX_SNAPSHOTS_PER_DISK) {
+      throw new RefusedException(RefusalReason.TOO_MANY_SNAPSHOTS, "diskId", diskSnapshots.size());
     }
   }
 }

@@ -35,67 +35,73 @@ public record TagChangeValidator(ClusterState state, AccountId account) {
     RequestFieldValidator.addedTags("tags", request.tags());
     List<Entity> changed = new ArrayList<>();
     for (String id : request.ids()) {
-      changed.add(tagged(new AccountScopedLookup(state, account), request, id));
+      changed.add(retag(new AccountScopedLookup(state, account), request, id));
     }
     return new CatalogChange(request.resource().name(), changed, List.of());
   }
 
-  private static Entity tagged(AccountScopedLookup own, ChangeTags request, String id) {
+  private static Entity retag(AccountScopedLookup lookup, ChangeTags request, String id) {
     return switch (request.resource()) {
       case IMAGE -> {
-        Image image = image(own, request.region(), id);
-        Image.Attributes old = image.attributes();
-        yield image.withAttributes(old.withTags(tags(old.tags(), request)));
+        Image image = requireImage(lookup, request.region(), id);
+        Image.Attributes oldAttributes = image.attributes();
+        yield image.withAttributes(
+            oldAttributes.withTags(applyTagChanges(oldAttributes.tags(), request)));
       }
       case SNAPSHOT -> {
-        SnapshotAttributes profile = snapshot(own, request.region(), id);
-        yield profile.withTags(tags(profile.tags(), request));
+        SnapshotAttributes attributes = requireSnapshotAttributes(lookup, request.region(), id);
+        yield attributes.withTags(applyTagChanges(attributes.tags(), request));
       }
       case KEY -> {
-        if (own.key(id).isEmpty()) {
+        if (lookup.key(id).isEmpty()) {
           throw AccountScopedLookup.noKey("keyId", id);
         }
-        KeyAttributes old = KeyAttributes.of(own.state(), new KeyId(id));
-        yield old.withTags(tags(old.tags(), request));
+        KeyAttributes oldAttributes = KeyAttributes.of(lookup.state(), new KeyId(id));
+        yield oldAttributes.withTags(applyTagChanges(oldAttributes.tags(), request));
       }
       case STACK -> {
         RosStack stack =
-            new RosStackValidator(own.state(), own.account()).stack(Optional.empty(), id);
-        yield stack.withTags(tags(stack.tags(), request));
+            new RosStackValidator(lookup.state(), lookup.account())
+                .requireStack(Optional.empty(), id);
+        yield stack.withTags(applyTagChanges(stack.tags(), request));
       }
     };
   }
 
-  private static Image image(AccountScopedLookup own, Optional<String> region, String id) {
-    return own.image(id)
-        .filter(found -> isIn(region, found.region()))
+  private static Image requireImage(
+      AccountScopedLookup lookup, Optional<String> region, String id) {
+    return lookup
+        .image(id)
+        .filter(image -> isIn(region, image.region()))
         .orElseThrow(
             () -> new RefusedException(RefusalReason.NO_SUCH_RESOURCE, "imageId", "image " + id));
   }
 
-  private static SnapshotAttributes snapshot(
-      AccountScopedLookup own, Optional<String> region, String id) {
-    return own.snapshot(id)
-        .filter(found -> isIn(region, found.region()))
+  private static SnapshotAttributes requireSnapshotAttributes(
+      AccountScopedLookup lookup, Optional<String> region, String id) {
+    return lookup
+        .snapshot(id)
+        .filter(snapshot -> isIn(region, snapshot.region()))
         .map(Snapshot::snapshotId)
-        .map(found -> SnapshotAttributes.of(own.state(), found))
+        .map(snapshotId -> SnapshotAttributes.of(lookup.state(), snapshotId))
         .orElseThrow(
             () ->
                 new RefusedException(
                     RefusalReason.NO_SUCH_RESOURCE, "snapshotId", "snapshot " + id));
   }
 
-  private static boolean isIn(Optional<String> wanted, RegionId region) {
-    return wanted.isEmpty() || wanted.get().equals(region.value());
+  private static boolean isIn(Optional<String> requestedRegion, RegionId region) {
+    return requestedRegion.isEmpty() || requestedRegion.get().equals(region.value());
   }
 
-  private static Map<String, String> tags(Map<String, String> old, ChangeTags request) {
-    Map<String, String> left = new LinkedHashMap<>();
+  private static Map<String, String> applyTagChanges(
+      Map<String, String> oldTags, ChangeTags request) {
+    Map<String, String> remainingTags = new LinkedHashMap<>();
     if (request.removed() == TagRemoval.NAMED) {
-      left.putAll(old);
-      left.keySet().removeAll(request.removedKeys());
+      remainingTags.putAll(oldTags);
+      remainingTags.keySet().removeAll(request.removedKeys());
     }
-    return RequestFieldValidator.merged("tags", left, request.tags());
+    return RequestFieldValidator.mergeTags("tags", remainingTags, request.tags());
   }
 
   /**
@@ -104,24 +110,25 @@ public record TagChangeValidator(ClusterState state, AccountId account) {
    * @throws RefusedException with {@code NO_SUCH_GROUP}, {@code NO_SUCH_RESOURCE} or {@code
    *     SAME_GROUP}
    */
-  public CatalogChange join(JoinGroup request) {
-    AccountScopedLookup own = new AccountScopedLookup(state, account);
+  public CatalogChange moveToGroup(JoinGroup request) {
+    AccountScopedLookup lookup = new AccountScopedLookup(state, account);
     Optional<String> group = Optional.of(request.groupId());
-    own.requireGroup("resourceGroup", group);
+    lookup.requireGroup("resourceGroup", group);
     Optional<String> region = Optional.of(request.region());
     if (request.resource() == ResourceType.IMAGE) {
-      Image image = image(own, region, request.id());
-      Image.Attributes old = image.attributes();
-      requireAnother(old.resourceGroup(), group);
-      return CatalogChange.of(request.id(), image.withAttributes(old.withResourceGroup(group)));
+      Image image = requireImage(lookup, region, request.id());
+      Image.Attributes oldAttributes = image.attributes();
+      requireDifferentGroup(oldAttributes.resourceGroup(), group);
+      return CatalogChange.of(
+          request.id(), image.withAttributes(oldAttributes.withResourceGroup(group)));
     }
-    SnapshotAttributes profile = snapshot(own, region, request.id());
-    requireAnother(profile.resourceGroup(), group);
-    return CatalogChange.of(request.id(), profile.withResourceGroup(group));
+    SnapshotAttributes attributes = requireSnapshotAttributes(lookup, region, request.id());
+    requireDifferentGroup(attributes.resourceGroup(), group);
+    return CatalogChange.of(request.id(), attributes.withResourceGroup(group));
   }
 
-  private static void requireAnother(Optional<String> old, Optional<String> group) {
-    if (old.equals(group)) {
+  private static void requireDifferentGroup(Optional<String> oldGroup, Optional<String> group) {
+    if (oldGroup.equals(group)) {
       throw new RefusedException(RefusalReason.SAME_GROUP, "resourceGroup", group.orElseThrow());
     }
   }

@@ -22,21 +22,21 @@ public record TransferModeSetting(
   private static final ConfigType<TransferMode> MODE = ConfigType.oneOf(TransferMode.class);
 
   private static TransferModeSetting parse(String text) {
-    int equals = text.indexOf('=');
-    TransferMode transfer = mode(text.substring(equals + 1));
-    if (equals < 0) {
+    int equalsIndex = text.indexOf('=');
+    TransferMode transfer = parseMode(text.substring(equalsIndex + 1));
+    if (equalsIndex < 0) {
       return new TransferModeSetting(Optional.empty(), Optional.empty(), transfer);
     }
-    String scope = text.substring(0, equals);
-    int arrow = scope.indexOf('>');
-    return arrow < 0
+    String scope = text.substring(0, equalsIndex);
+    int arrowIndex = scope.indexOf('>');
+    return arrowIndex < 0
         ? new TransferModeSetting(Optional.of(new AccountId(scope)), Optional.empty(), transfer)
         : new TransferModeSetting(
             Optional.empty(),
             Optional.of(
                 new Link(
-                    new RegionId(scope.substring(0, arrow)),
-                    new RegionId(scope.substring(arrow + 1)))),
+                    new RegionId(scope.substring(0, arrowIndex)),
+                    new RegionId(scope.substring(arrowIndex + 1)))),
             transfer);
   }
 
@@ -45,16 +45,17 @@ public record TransferModeSetting(
    *
    * @throws IllegalArgumentException for another text; the message names the valid ones
    */
-  static TransferMode mode(String text) {
+  static TransferMode parseMode(String text) {
     return MODE.parser().apply(text);
   }
 
-  boolean fits(AccountId owner, RegionId from, RegionId to) {
+  boolean appliesTo(AccountId owner, RegionId from, RegionId to) {
     return account.filter(id -> !id.equals(owner)).isEmpty()
-        && link.filter(named -> !named.equals(new Link(from, to))).isEmpty();
+        && link.filter(configuredLink -> !configuredLink.equals(new Link(from, to))).isEmpty();
   }
 
   public Stream<RegionId> regions() {
-    return link.stream().flatMap(named -> Stream.of(named.from(), named.to()));
+    return link.stream()
+        .flatMap(configuredLink -> Stream.of(configuredLink.from(), configuredLink.to()));
   }
 }

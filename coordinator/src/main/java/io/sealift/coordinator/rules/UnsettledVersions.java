@@ -16,52 +16,58 @@ import java.util.stream.Stream;
  *
  * @param regions the regions concerned, by version number, the highest first
  */
-public record UnsettledVersions(ImageVersions named, NavigableMap<Integer, Set<RegionId>> regions) {
+public record UnsettledVersions(
+    ImageVersions versions, NavigableMap<Integer, Set<RegionId>> regions) {
 
-  /** Finds them for a name that has a rule. {@code named} must be the owner's view of the name. */
-  public static UnsettledVersions of(ImageVersions named) {
+  /**
+   * Finds them for a name that has a rule. {@code versions} must be the owner's view of the name.
+   */
+  public static UnsettledVersions of(ImageVersions versions) {
     return new UnsettledVersions(
-        named,
-        named
+        versions,
+        versions
             .state()
             .unsettled()
             .of(
-                named.id(),
+                versions.id(),
                 number ->
-                    named.find(number).map(version -> examine(named, version)).orElse(Set.of())));
+                    versions
+                        .find(number)
+                        .map(version -> unsettledRegions(versions, version))
+                        .orElse(Set.of())));
   }
 
   // The result is cached, so UnsettledVersionIndex must notice a change of anything that is read
   // here.
-  private static Set<RegionId> examine(ImageVersions named, Version version) {
-    ReplicationRule rule = named.rule().orElseThrow();
+  private static Set<RegionId> unsettledRegions(ImageVersions versions, Version version) {
+    ReplicationRule rule = versions.rule().orElseThrow();
     VersionId id = version.id();
     if (version.status().isOpen()
         || version.has(Version.Status.UNSIGNED)
         || !version.expiredAt().isEmpty()) {
-      return named.state().regions();
+      return versions.state().regions();
     }
     Stream<RegionId> runningOrExpiring =
-        named
+        versions
             .images(id)
             .filter(image -> image.isBeingCreated() || rule.keep(image.region()).isPresent())
             .map(Image::region);
-    Stream<RegionId> lacking =
-        named.state().regions().stream()
+    Stream<RegionId> lackingRegions =
+        versions.state().regions().stream()
             .filter(
                 region ->
                     version.has(Version.Status.RELEASED)
                         && (version.pinned() || rule.keep(region).isEmpty()))
-            .filter(region -> rule.covers(region) || named.isRefilled(id, region))
+            .filter(region -> rule.covers(region) || versions.needsRefill(id, region))
             .filter(
                 region ->
                     version.copyTo(region).isPresent()
-                        || named.in(id, region).filter(named::isUsable).isEmpty());
-    return Stream.concat(runningOrExpiring, lacking).collect(Collectors.toUnmodifiableSet());
+                        || versions.in(id, region).filter(versions::isUsable).isEmpty());
+    return Stream.concat(runningOrExpiring, lackingRegions).collect(Collectors.toUnmodifiableSet());
   }
 
   public Stream<Version> newestFirst() {
-    return regions.keySet().stream().flatMap(number -> named.find(number).stream());
+    return regions.keySet().stream().flatMap(number -> versions.find(number).stream());
   }
 
   boolean contains(VersionId version, RegionId region) {

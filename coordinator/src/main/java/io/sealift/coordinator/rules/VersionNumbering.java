@@ -38,9 +38,9 @@ public final class VersionNumbering {
    * @throws RefusedException with {@code CONFLICT} if the name has no numbers left
    */
   public static VersionId next(ClusterState state, ImageNameId id) {
-    int known =
+    int highestKnown =
         Math.max(new ImageVersions(state, id).highestNumber(), HighestUsedVersion.of(state, id));
-    int highest = Math.max(known, highestUnknown(state));
+    int highest = Math.max(highestKnown, highestUnknown(state));
     if (highest >= VersionId.MAX_NUMBER) {
       throw RefusedException.conflict(
           "name", "\"%s\" has no version numbers left; use another name".formatted(id.name()));
@@ -96,24 +96,24 @@ public final class VersionNumbering {
    * same build is reused if the target regions are still behind it, so that users can copy a series
    * of images to one region after another. Otherwise a new version is assigned.
    */
-  static VersionId under(
-      ClusterState state, ImageNameId id, Image content, List<RegionId> targets) {
-    ImageVersions named = new ImageVersions(state, id);
+  static VersionId forCopy(
+      ClusterState state, ImageNameId id, Image source, List<RegionId> targets) {
+    ImageVersions versions = new ImageVersions(state, id);
 
-    Stream<Version> unreached =
-        named
+    Stream<Version> notYetInTargets =
+        versions
             .newestFirst()
             .takeWhile(
                 version ->
-                    named.rule().isEmpty()
-                        && named
+                    versions.rule().isEmpty()
+                        && versions
                             .images(version.id())
                             .map(Image::region)
                             .noneMatch(targets::contains))
             .filter(version -> version.has(Version.Status.RELEASED));
-    return Stream.concat(named.newestFirst().limit(1), unreached)
+    return Stream.concat(versions.newestFirst().limit(1), notYetInTargets)
         .map(Version::id)
-        .filter(version -> named.hasBuildOf(version, content))
+        .filter(version -> versions.hasBuildOf(version, source))
         .findFirst()
         .orElseGet(() -> next(state, id));
   }
@@ -122,25 +122,25 @@ public final class VersionNumbering {
    * Returns the version for a renamed image: a version of the new name that has the same build and
    * no image in this region, or else a new version.
    */
-  static VersionId moved(ClusterState state, ImageNameId id, Image image) {
-    ImageVersions named = new ImageVersions(state, id);
-    return named
+  static VersionId forRename(ClusterState state, ImageNameId id, Image image) {
+    ImageVersions versions = new ImageVersions(state, id);
+    return versions
         .newestFirst()
         .map(Version::id)
-        .filter(version -> named.hasBuildOf(version, image))
-        .filter(version -> named.in(version, image.region()).isEmpty())
+        .filter(version -> versions.hasBuildOf(version, image))
+        .filter(version -> versions.in(version, image.region()).isEmpty())
         .findFirst()
         .orElseGet(() -> next(state, id));
   }
 
   /**
-   * Returns {@code wanted}, or a new version number if the region already has an image of that
+   * Returns {@code preferred}, or a new version number if the region already has an image of that
    * version.
    */
-  static VersionId freeIn(ClusterState state, VersionId wanted, RegionId region) {
-    return new ImageVersions(state, wanted.nameId()).in(wanted, region).isEmpty()
-        ? wanted
-        : next(state, wanted.nameId());
+  static VersionId unusedIn(ClusterState state, VersionId preferred, RegionId region) {
+    return new ImageVersions(state, preferred.nameId()).in(preferred, region).isEmpty()
+        ? preferred
+        : next(state, preferred.nameId());
   }
 
   /**
@@ -155,6 +155,6 @@ public final class VersionNumbering {
     return traits
         .family()
         .or(() -> name)
-        .map(given -> next(state, new ImageNameId(account, given)));
+        .map(imageName -> next(state, new ImageNameId(account, imageName)));
   }
 }

@@ -37,55 +37,55 @@ final class IncrementalView {
    * A batch ends with the page that reaches this number of images, because the engine waits
    * meanwhile.
    */
-  private static final int IMAGES_AT_ONCE = 500;
+  private static final int INITIAL_BATCH_SIZE = 500;
 
-  private static final int PLACED_AT_ONCE = 10 * IMAGES_AT_ONCE;
+  private static final int ASSIGNMENT_BATCH_SIZE = 10 * INITIAL_BATCH_SIZE;
 
   private final SiteViewProjector projector;
   private final RegionId region;
-  private final Map<Integer, Set<ImageId>> images = new HashMap<>();
-  private final Map<KeyReference, BitSet> pagesOfKeys = new HashMap<>();
-  private final BitSet stale = new BitSet();
+  private final Map<Integer, Set<ImageId>> imagesByPage = new HashMap<>();
+  private final Map<KeyReference, BitSet> pagesByKey = new HashMap<>();
+  private final BitSet stalePages = new BitSet();
 
   /** What each name means to each reader. Names with one version are left out, to save memory. */
-  private final Map<ImageNameId, Map<AccountId, Optional<Latest>>> latest = new HashMap<>();
+  private final Map<ImageNameId, Map<AccountId, Optional<Latest>>> latestByName = new HashMap<>();
 
   /** The images from before this object's creation that are not assigned to a page yet. */
-  private final Queue<Image> unplaced = new ArrayDeque<>();
+  private final Queue<Image> unassignedImages = new ArrayDeque<>();
 
-  private Map<Integer, UnsignedViewPage> rights = Map.of();
+  private Map<Integer, UnsignedViewPage> rightsPages = Map.of();
   private List<Object> commonInputs = List.of();
   private boolean areRightsStale = true;
   private int nextPage;
-  private long batchSize = IMAGES_AT_ONCE;
+  private long batchSize = INITIAL_BATCH_SIZE;
 
   IncrementalView(SiteViewProjector projector, ClusterState state, RegionId region) {
     this.projector = projector;
     this.region = region;
-    state.images().unorderedIn(region).forEach(unplaced::add);
+    state.images().unorderedIn(region).forEach(unassignedImages::add);
   }
 
   /** Whether the pages that {@link #nextBatch} has returned so far form the current view. */
   boolean isCurrent() {
-    return !areRightsStale && stale.isEmpty();
+    return !areRightsStale && stalePages.isEmpty();
   }
 
   void invalidateRights() {
     areRightsStale = true;
   }
 
-  void invalidatePage(int number) {
-    stale.set(number);
+  void invalidatePage(int pageNumber) {
+    stalePages.set(pageNumber);
   }
 
   void invalidateKey(KeyId key) {
-    stale.or(pagesOfKeys.getOrDefault(KeyReference.of(key), new BitSet()));
+    stalePages.or(pagesByKey.getOrDefault(KeyReference.of(key), new BitSet()));
   }
 
   void invalidateImage(ImageId image) {
-    int number = projector.pageOf(image.value());
-    images.computeIfAbsent(number, any -> new TreeSet<>()).add(image);
-    stale.set(number);
+    int pageNumber = projector.pageOf(image.value());
+    imagesByPage.computeIfAbsent(pageNumber, unused -> new TreeSet<>()).add(image);
+    stalePages.set(pageNumber);
     // A name's revocations come with its first image, and go with its last one.
     areRightsStale = true;
   }
@@ -93,29 +93,29 @@ final class IncrementalView {
   /** Invalidates the name's previous and new latest image, if a reader would see a difference. */
   void checkLatest(ClusterState state, ImageNameId name) {
     if (state.names().versionCount(name) <= 1) {
-      latest.remove(name);
+      latestByName.remove(name);
     }
-    if (!latest.containsKey(name)) {
-      SiteViewProjector.listed(state, name, region)
+    if (!latestByName.containsKey(name)) {
+      SiteViewProjector.imagesInView(state, name, region)
           .map(Image::imageId)
           .forEach(this::invalidateImage);
     }
     latestByReader(state, name)
         .replaceAll(
             (reader, before) -> {
-              Optional<Latest> now = findLatest(state, name, reader);
-              if (!now.equals(before)) {
-                Stream.concat(before.stream(), now.stream())
+              Optional<Latest> after = findLatest(state, name, reader);
+              if (!after.equals(before)) {
+                Stream.concat(before.stream(), after.stream())
                     .map(Latest::image)
                     .forEach(this::invalidateImage);
               }
-              return now;
+              return after;
             });
   }
 
   private Map<AccountId, Optional<Latest>> latestByReader(ClusterState state, ImageNameId name) {
     return state.names().versionCount(name) > 1
-        ? latest.computeIfAbsent(name, any -> new HashMap<>())
+        ? latestByName.computeIfAbsent(name, unused -> new HashMap<>())
         : new HashMap<>();
   }
 
@@ -127,34 +127,34 @@ final class IncrementalView {
    * Computes some of the stale pages, and returns them by number. Pages may be empty or unchanged.
    */
   Map<Integer, UnsignedViewPage> nextBatch(ClusterState state) {
-    for (int i = 0; i < PLACED_AT_ONCE && !unplaced.isEmpty(); i++) {
-      invalidateImage(unplaced.remove().imageId());
+    for (int i = 0; i < ASSIGNMENT_BATCH_SIZE && !unassignedImages.isEmpty(); i++) {
+      invalidateImage(unassignedImages.remove().imageId());
     }
     Map<Integer, UnsignedViewPage> pages = new TreeMap<>();
-    if (!unplaced.isEmpty()) {
+    if (!unassignedImages.isEmpty()) {
       return pages;
     }
     if (areRightsStale) {
       refreshRights(state);
     }
-    int done = 0;
-    while (done < batchSize && !stale.isEmpty()) {
-      if (stale.nextSetBit(nextPage) < 0) {
+    int imageCount = 0;
+    while (imageCount < batchSize && !stalePages.isEmpty()) {
+      if (stalePages.nextSetBit(nextPage) < 0) {
         // Pages have changed again since their batch. Larger batches catch up with any rate of
         // changes.
         nextPage = 0;
         batchSize *= 2;
       }
-      int number = stale.nextSetBit(nextPage);
-      UnsignedViewPage page = page(state, number);
-      pages.put(number, page);
-      stale.clear(number);
-      nextPage = number + 1;
-      done += page.images().size();
+      int pageNumber = stalePages.nextSetBit(nextPage);
+      UnsignedViewPage page = computePage(state, pageNumber);
+      pages.put(pageNumber, page);
+      stalePages.clear(pageNumber);
+      nextPage = pageNumber + 1;
+      imageCount += page.images().size();
     }
-    if (stale.isEmpty()) {
+    if (stalePages.isEmpty()) {
       nextPage = 0;
-      batchSize = IMAGES_AT_ONCE;
+      batchSize = INITIAL_BATCH_SIZE;
     }
     return pages;
   }
@@ -163,38 +163,44 @@ final class IncrementalView {
     List<Object> inputs = SiteViewProjector.commonInputs(state, region);
     if (!inputs.equals(commonInputs)) {
       commonInputs = inputs;
-      latest.clear();
-      stale.set(0, ViewMessage.PAGES);
+      latestByName.clear();
+      stalePages.set(0, ViewMessage.PAGE_COUNT);
     }
-    Map<Integer, UnsignedViewPage> now = projector.rights(state, region);
-    Stream.concat(rights.keySet().stream(), now.keySet().stream())
-        .filter(number -> !Objects.equals(rights.get(number), now.get(number)))
-        .forEach(stale::set);
-    rights = now;
+    Map<Integer, UnsignedViewPage> newRightsPages = projector.rightsPages(state, region);
+    Stream.concat(rightsPages.keySet().stream(), newRightsPages.keySet().stream())
+        .filter(
+            pageNumber ->
+                !Objects.equals(rightsPages.get(pageNumber), newRightsPages.get(pageNumber)))
+        .forEach(stalePages::set);
+    rightsPages = newRightsPages;
     areRightsStale = false;
   }
 
-  private UnsignedViewPage page(ClusterState state, int number) {
+  private UnsignedViewPage computePage(ClusterState state, int pageNumber) {
     List<VisibleImage> entries = new ArrayList<>();
-    for (Iterator<ImageId> ids = images.getOrDefault(number, Set.of()).iterator();
+    for (Iterator<ImageId> ids = imagesByPage.getOrDefault(pageNumber, Set.of()).iterator();
         ids.hasNext(); ) {
       Optional<Image> image =
           state
               .image(ids.next())
-              .filter(found -> found.isFinished() && found.region().equals(region));
+              .filter(candidate -> candidate.isFinished() && candidate.region().equals(region));
       if (image.isEmpty()) {
         ids.remove();
         continue;
       }
-      pagesOfKeys.computeIfAbsent(image.get().keyReference(), any -> new BitSet()).set(number);
+      pagesByKey
+          .computeIfAbsent(image.get().keyReference(), unused -> new BitSet())
+          .set(pageNumber);
       ImageNameId name = image.get().version().nameId();
-      Map<AccountId, Optional<Latest>> known = latestByReader(state, name);
+      Map<AccountId, Optional<Latest>> latestByReader = latestByReader(state, name);
       entries.addAll(
           projector.entries(
               state,
               image.get(),
-              reader -> known.computeIfAbsent(reader, any -> findLatest(state, name, reader))));
+              reader ->
+                  latestByReader.computeIfAbsent(
+                      reader, unused -> findLatest(state, name, reader))));
     }
-    return rights.getOrDefault(number, UnsignedViewPage.EMPTY).with(entries);
+    return rightsPages.getOrDefault(pageNumber, UnsignedViewPage.EMPTY).withImages(entries);
   }
 }

@@ -35,9 +35,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class KafkaSiteMessenger implements ViewPublisher.StateSource, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaSiteMessenger.class);
-  private static final Duration STEP = Duration.ofMillis(50);
+  private static final Duration PUBLISH_INTERVAL = Duration.ofMillis(50);
 
-  private static final Duration CALL_STEP = Duration.ofMillis(200);
+  private static final Duration ROLL_CALL_INTERVAL = Duration.ofMillis(200);
 
   /**
    * The pause after computing the sites' views, as a multiple of the time that this took. The pause
@@ -49,48 +49,52 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
    * Caps the pause between two computations of the sites' views, so that a revocation still reaches
    * the sites within seconds.
    */
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
 
   private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.of(ViewMessage.class);
-  private final Worker thread;
-  private final Worker calling;
+  private final Worker viewWorker;
+  private final Worker rollCallWorker;
   private final TopicWriter producer;
-  private final JournalFollower followed;
+  private final JournalFollower journalFollower;
   private final DecisionEngine engine;
   private final RoleRuntime runtime;
 
   public KafkaSiteMessenger(
-      TopicClients topics, JournalFollower followed, DecisionEngine engine, RoleRuntime runtime) {
+      TopicClients topics,
+      JournalFollower journalFollower,
+      DecisionEngine engine,
+      RoleRuntime runtime) {
     Map<String, Object> properties = new HashMap<>();
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 2_000);
     properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "gzip");
     this.producer = topics.writer(properties);
     producer.connect();
-    this.followed = followed;
+    this.journalFollower = journalFollower;
     this.engine = engine;
     this.runtime = runtime;
-    this.thread = runtime.worker("site-views");
-    this.calling = runtime.worker("roll-calls");
+    this.viewWorker = runtime.worker("site-views");
+    this.rollCallWorker = runtime.worker("roll-calls");
   }
 
   public void start(CatalogPolicy policy, SecretSealer sealer, LiveAgents agents) {
 
-    calling.repeat(
-        CALL_STEP,
-        CALL_STEP,
+    rollCallWorker.repeat(
+        ROLL_CALL_INTERVAL,
+        ROLL_CALL_INTERVAL,
         () ->
             read(state -> agents.dueRollCalls(state, runtime.instant()))
                 .forEach(region -> send(region, new ViewMessage.RollCall(runtime.instant()))));
-    calling.repeat(CALL_STEP, CALL_STEP, () -> agents.diagnoses().sendRequests(this::send));
+    rollCallWorker.repeat(
+        ROLL_CALL_INTERVAL, ROLL_CALL_INTERVAL, () -> agents.diagnoses().sendRequests(this::send));
     ViewPublisher publisher = new ViewPublisher(this, policy, sealer, this::send, agents.views());
-    thread.repeat(
+    viewWorker.repeat(
         Duration.ZERO,
-        STEP,
+        PUBLISH_INTERVAL,
         () -> {
-          long began = runtime.nanoTime();
+          long startNanos = runtime.nanoTime();
           publisher.step(runtime.instant());
-          long pause = PAUSE_FACTOR * (runtime.nanoTime() - began);
-          runtime.sleep(Duration.ofNanos(Math.min(LONGEST_PAUSE.toNanos(), pause)));
+          long pauseNanos = PAUSE_FACTOR * (runtime.nanoTime() - startNanos);
+          runtime.sleep(Duration.ofNanos(Math.min(MAX_PAUSE.toNanos(), pauseNanos)));
         });
   }
 
@@ -98,18 +102,18 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
    * Answers a machine's request to use an agent id, if this coordinator owns the engine and the
    * request is less than a second old. Ignores all other messages.
    */
-  public void answer(AgentMessage message, Instant at, LiveAgents agents, Instant now) {
+  public void respondToIdClaim(AgentMessage message, Instant at, LiveAgents agents, Instant now) {
     if (message instanceof AgentMessage.IdClaimed claim) {
-      var answer = agents.answer(claim, at);
-      if (answer.isPresent() && isOwner() && at.plusSeconds(1).isAfter(now)) {
-        send(claim.region(), answer.get());
+      var response = agents.answerClaim(claim, at);
+      if (response.isPresent() && isOwner() && at.plusSeconds(1).isAfter(now)) {
+        send(claim.region(), response.get());
       }
     }
   }
 
   @Override
-  public long changes() {
-    return followed.catalogChanges();
+  public long changeCount() {
+    return journalFollower.catalogChanges();
   }
 
   @Override
@@ -118,8 +122,8 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
   }
 
   @Override
-  public <T> T read(Function<ClusterState, T> question) {
-    return followed.read(question);
+  public <T> T read(Function<ClusterState, T> query) {
+    return journalFollower.read(query);
   }
 
   /**
@@ -135,25 +139,25 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
    * Writes to the topic of the region's view without waiting. Returns false if that fails at once.
    */
   public boolean send(RegionId region, ViewMessage message) {
-    BiConsumer<RecordMetadata, @Nullable Throwable> noted =
-        (written, problem) -> {
-          if (problem != null) {
+    BiConsumer<RecordMetadata, @Nullable Throwable> logFailure =
+        (metadata, error) -> {
+          if (error != null) {
 
             LOGGER
                 .atWarn()
                 .addKeyValue("region", region)
-                .addKeyValue("reason", problem.toString())
+                .addKeyValue("reason", error.toString())
                 .log("site view not sent");
           }
         };
     var record = new ProducerRecord<>(Topics.views(region), message.key(), codec.encode(message));
-    return !producer.send(record).whenComplete(noted).isCompletedExceptionally();
+    return !producer.send(record).whenComplete(logFailure).isCompletedExceptionally();
   }
 
   @Override
   public void close() {
-    thread.close();
-    calling.close();
+    viewWorker.close();
+    rollCallWorker.close();
     producer.close(Duration.ofSeconds(1));
   }
 }

@@ -21,33 +21,33 @@ import org.jspecify.annotations.Nullable;
  */
 final class PositionAnnouncer {
   /** The shortest time between two messages to a site, so that a burst of changes costs one. */
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
 
   /**
    * A message may get lost, so it is repeated after this time until the agents have confirmed it.
    */
-  private static final Duration REPEAT = Duration.ofSeconds(10);
+  private static final Duration RESEND_INTERVAL = Duration.ofSeconds(10);
 
   private record Sent(JournalPosition position, Instant at) {}
 
   private final ViewPublisher.Sender sender;
   private final TextSigner signer;
-  private final ViewSyncTracker sites;
-  private final Map<RegionId, Sent> sent = new HashMap<>();
+  private final ViewSyncTracker viewSync;
+  private final Map<RegionId, Sent> lastSent = new HashMap<>();
 
-  PositionAnnouncer(ViewPublisher.Sender sender, TextSigner signer, ViewSyncTracker sites) {
+  PositionAnnouncer(ViewPublisher.Sender sender, TextSigner signer, ViewSyncTracker viewSync) {
     this.sender = sender;
     this.signer = signer;
-    this.sites = sites;
+    this.viewSync = viewSync;
   }
 
   /** Sends the end of the history to those of the regions whose agents need it now. */
   void announce(JournalHistory history, Set<RegionId> regions, Instant now) {
-    sent.keySet().retainAll(regions);
+    lastSent.keySet().retainAll(regions);
     JournalPosition end = history.end();
     for (RegionId region : regions) {
       if (isDue(region, end, now)) {
-        sent.put(region, new Sent(end, now));
+        lastSent.put(region, new Sent(end, now));
         var signed =
             new SignedJournalPosition(end, signer.sign(SignedJournalPosition.PURPOSE, end.text()));
         boolean unused =
@@ -57,9 +57,10 @@ final class PositionAnnouncer {
   }
 
   private boolean isDue(RegionId region, JournalPosition end, Instant now) {
-    @Nullable Sent last = sent.get(region);
-    Duration pause = last != null && last.position().equals(end) ? REPEAT : PAUSE;
-    return (last == null || Duration.between(last.at(), now).abs().compareTo(pause) >= 0)
-        && sites.lacksPosition(region, end, now);
+    @Nullable Sent last = lastSent.get(region);
+    Duration interval =
+        last != null && last.position().equals(end) ? RESEND_INTERVAL : MIN_INTERVAL;
+    return (last == null || Duration.between(last.at(), now).abs().compareTo(interval) >= 0)
+        && viewSync.lacksPosition(region, end, now);
   }
 }

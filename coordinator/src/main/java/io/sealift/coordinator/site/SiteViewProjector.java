@@ -88,12 +88,12 @@ final class SiteViewProjector {
    * withheld while the journal may be incomplete, so that restoring the head office does not remove
    * images and access keys from working sites.
    */
-  static Optional<String> whyKept(ClusterState state, RegionId region) {
+  static Optional<String> whyWithheld(ClusterState state, RegionId region) {
     if (Restore.isUnconfirmed(state)) {
       return Optional.of("the restore is not confirmed");
     }
     if (Restore.awaitsComparison(state, region)) {
-      return Optional.of(Restore.WAITS);
+      return Optional.of(Restore.AWAITING_COMPARISON_MESSAGE);
     }
     return PreexistingSnapshotsMarker.isIn(state, region)
         ? Optional.of("its store waits for a rebuild")
@@ -107,7 +107,7 @@ final class SiteViewProjector {
    */
   static boolean hasView(ClusterState state, RegionId region) {
     return state.regions().contains(region)
-        && whyKept(state, region).isEmpty()
+        && whyWithheld(state, region).isEmpty()
         && KeyRingRecord.of(state, region).ringId().isPresent();
   }
 
@@ -119,13 +119,13 @@ final class SiteViewProjector {
   int pageOf(String id) {
     return Math.floorMod(
         Hashes.sha256Hex((salt + id).getBytes(StandardCharsets.UTF_8)).hashCode(),
-        ViewMessage.PAGES);
+        ViewMessage.PAGE_COUNT);
   }
 
   /** Returns the region's access keys, keys and revocations, as pages without images, by number. */
-  Map<Integer, UnsignedViewPage> rights(ClusterState state, RegionId region) {
+  Map<Integer, UnsignedViewPage> rightsPages(ClusterState state, RegionId region) {
     Map<Integer, UnsignedViewPage> pages = new HashMap<>();
-    Function<String, UnsignedViewPage> page =
+    Function<String, UnsignedViewPage> pageFor =
         id ->
             pages.computeIfAbsent(
                 pageOf(id),
@@ -136,38 +136,44 @@ final class SiteViewProjector {
       account.accessKeys().stream()
           .filter(key -> key.readsIn(region))
           .flatMap(key -> hostKey(account.accountId(), key, region).stream())
-          .forEach(key -> page.apply(key.accessKeyId()).accessKeys().add(key));
+          .forEach(key -> pageFor.apply(key.accessKeyId()).accessKeys().add(key));
     }
     state.references().keysIn(region).stream()
         .filter(key -> !key.isDestroyed())
         .map(key -> CatalogJsonMapper.key(state, key))
         .sorted(Comparator.comparing(KeyJson::keyId))
-        .forEach(key -> page.apply(key.keyId().value()).keys().add(key));
-    Stream<Revocations> ofNames =
+        .forEach(key -> pageFor.apply(key.keyId().value()).keys().add(key));
+    Stream<Revocations> nameRevocations =
         Revocations.all(state).stream()
-            .filter(list -> list.name().isPresent() && !list.entries().isEmpty())
-            .filter(list -> listed(state, list.name().orElseThrow(), region).findAny().isPresent());
+            .filter(
+                revocations -> revocations.name().isPresent() && !revocations.entries().isEmpty())
+            .filter(
+                revocations ->
+                    imagesInView(state, revocations.name().orElseThrow(), region)
+                        .findAny()
+                        .isPresent());
     // Include the list of revoked access keys even if it is empty, so that after a restore the site
     // can prove that none was revoked.
-    Stream.concat(Stream.of(Revocations.of(state, Optional.empty())), ofNames)
-        .forEach(list -> page.apply(list.key()).revocations().add(list.text()));
+    Stream.concat(Stream.of(Revocations.of(state, Optional.empty())), nameRevocations)
+        .forEach(
+            revocations -> pageFor.apply(revocations.key()).revocations().add(revocations.text()));
     return pages;
   }
 
   /** Returns the name's images that the region's view contains, the newest first. */
-  static Stream<Image> listed(ClusterState state, ImageNameId name, RegionId region) {
-    ImageVersions named = new ImageVersions(state, name);
+  static Stream<Image> imagesInView(ClusterState state, ImageNameId name, RegionId region) {
+    ImageVersions versions = new ImageVersions(state, name);
     return state
         .names()
         .numbers(name)
         .flatMap(
-            number -> named.in(name.version(number), region).filter(Image::isFinished).stream());
+            number -> versions.in(name.version(number), region).filter(Image::isFinished).stream());
   }
 
   /** Returns the values that the entry of any image in the region may depend on. */
   static List<Object> commonInputs(ClusterState state, RegionId region) {
     return List.of(
-        JournalRevision.journal(state),
+        JournalRevision.journalEpoch(state),
         UnusableReason.ofRegion(state, region),
         UnreadableSnapshotsMarker.of(state, region).keys(),
         state.references().keysIn(region).stream()
@@ -188,7 +194,7 @@ final class SiteViewProjector {
                     publicKey,
                     key.scope().map(AccessScope::images).orElse(List.of()),
                     key.expiresAt(),
-                    policy.transfer(account, region, region).word()));
+                    policy.transfer(account, region, region).lowerCaseName()));
   }
 
   /**
@@ -207,8 +213,8 @@ final class SiteViewProjector {
    */
   List<VisibleImage> entries(
       ClusterState state, Image image, Function<AccountId, Optional<Latest>> latestFor) {
-    ImageVersions named = new ImageVersions(state, image.version().nameId());
-    if (!named.in(image.version(), image.region()).equals(Optional.of(image))) {
+    ImageVersions versions = new ImageVersions(state, image.version().nameId());
+    if (!versions.in(image.version(), image.region()).equals(Optional.of(image))) {
       return List.of();
     }
     Function<AccountId, Optional<Latest>> asLatest =
@@ -216,7 +222,8 @@ final class SiteViewProjector {
     AccountId owner = image.account();
     List<VisibleImage> entries = new ArrayList<>();
     entries.add(
-        new VisibleImage(seenBy(owner, named, image, asLatest.apply(owner)), List.of(owner)));
+        new VisibleImage(
+            siteImageFor(owner, versions, image, asLatest.apply(owner)), List.of(owner)));
     state.shares().of(image).stream()
         .map(Share::account)
         .filter(reader -> !reader.equals(owner))
@@ -224,21 +231,22 @@ final class SiteViewProjector {
         .forEach(
             (latest, readers) ->
                 entries.add(
-                    new VisibleImage(seenBy(readers.get(0), named, image, latest), readers)));
+                    new VisibleImage(
+                        siteImageFor(readers.get(0), versions, image, latest), readers)));
     return entries;
   }
 
-  static Optional<Latest> latest(ImageVersions named, RegionId region) {
-    ImageReference name = new ImageReference(named, Optional.empty(), Optional.empty());
-    return named
+  static Optional<Latest> latest(ImageVersions versions, RegionId region) {
+    ImageReference reference = new ImageReference(versions, Optional.empty(), Optional.empty());
+    return versions
         .latestIn(region)
         .map(
             image ->
                 new Latest(
                     image.imageId(),
-                    name.notice(image),
-                    named.offeredAfter(image.version(), region),
-                    history(named.state(), image.version(), region)));
+                    reference.notice(image),
+                    versions.offeredAfter(image.version(), region),
+                    history(versions.state(), image.version(), region)));
   }
 
   /**
@@ -248,29 +256,31 @@ final class SiteViewProjector {
    */
   private static VersionWithdrawalHistory history(
       ClusterState state, VersionId latest, RegionId region) {
-    ImageVersions all = new ImageVersions(state, latest.nameId());
+    ImageVersions versions = new ImageVersions(state, latest.nameId());
     ImageNameRecord record = ImageNameRecord.of(state, latest.nameId());
-    ImageNameRecord.DecisionCounter decided =
+    ImageNameRecord.DecisionCounter decisions =
         record.decided().orElse(ImageNameRecord.DecisionCounter.NOTHING);
     return new VersionWithdrawalHistory(
-        new DecisionSequenceNumber(JournalRevision.journal(state), decided.sequence()),
+        new DecisionSequenceNumber(JournalRevision.journalEpoch(state), decisions.sequence()),
         record.withdrawn().stream().map(ImageNameRecord.WithdrawnBuild::number).distinct().toList(),
-        decided.takenBackUpTo(),
-        all.newestFirst()
+        decisions.takenBackUpTo(),
+        versions
+            .newestFirst()
             .takeWhile(version -> version.number() > latest.number())
-            .filter(version -> version.number() <= decided.takenBackUpTo())
+            .filter(version -> version.number() <= decisions.takenBackUpTo())
             .filter(version -> version.has(Version.Status.RELEASED) || version.status().isOpen())
-            .filter(all::isFinished)
+            .filter(versions::isFinished)
             // The hosts of a former pilot must go back, although the version is still ready.
             .filter(
-                version -> !version.has(Version.Status.READY) || all.isOfferedIn(version, region))
+                version ->
+                    !version.has(Version.Status.READY) || versions.isOfferedIn(version, region))
             .map(Version::number)
             .toList());
   }
 
-  private SiteImage seenBy(
-      AccountId reader, ImageVersions named, Image image, Optional<Latest> asLatest) {
-    ClusterState state = named.state();
+  private SiteImage siteImageFor(
+      AccountId reader, ImageVersions versions, Image image, Optional<Latest> asLatest) {
+    ClusterState state = versions.state();
     ImageJson json = catalog.image(state, reader, image.imageId(), Instant.EPOCH).orElseThrow();
     return new SiteImage(
         // Omit the holds, because hosts could add enough of them to make the view too large to
@@ -282,9 +292,9 @@ final class SiteViewProjector {
         asLatest.flatMap(Latest::notice),
         asLatest.map(Latest::releasedLater).orElse(List.of()),
         asLatest.map(Latest::history),
-        named
+        versions
             .images(image.version())
-            .filter(other -> named.replacement(other).equals(Optional.of(image)))
+            .filter(other -> versions.replacement(other).equals(Optional.of(image)))
             .map(Image::imageId)
             .sorted()
             .toList(),

@@ -37,15 +37,15 @@ record UnsignedViewPage(
     return Hashes.sha256Hex(StrictJson.bytes(content)).substring(0, ID_DIGITS);
   }
 
-  UnsignedViewPage with(List<VisibleImage> others) {
-    return new UnsignedViewPage(accessKeys, keys, others, revocations);
+  UnsignedViewPage withImages(List<VisibleImage> newImages) {
+    return new UnsignedViewPage(accessKeys, keys, newImages, revocations);
   }
 
   /**
    * Signs the images and revocations. {@code id} is the content hash that the view's head lists.
    */
-  ViewPage signed(int number, String id, TextSigner signer) {
-    List<SignedRevocations> lists =
+  ViewPage sign(int number, String id, TextSigner signer) {
+    List<SignedRevocations> signedRevocations =
         revocations.stream()
             .map(text -> new SignedRevocations(text, signer.sign(SignedRevocations.PURPOSE, text)))
             .toList();
@@ -55,8 +55,11 @@ record UnsignedViewPage(
         accessKeys,
         keys,
         images.stream()
-            .map(seen -> new ImageWithReaders(seen.readers(), SignedImage.of(seen.image(), signer)))
+            .map(
+                visibleImage ->
+                    new ImageWithReaders(
+                        visibleImage.readers(), SignedImage.of(visibleImage.image(), signer)))
             .toList(),
-        lists.isEmpty() ? Optional.empty() : Optional.of(lists));
+        signedRevocations.isEmpty() ? Optional.empty() : Optional.of(signedRevocations));
   }
 }

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ViewInvalidator {
   /** Frequent records that are in no view. This list only saves work. */
-  private static final List<String> IGNORED =
+  private static final List<String> IGNORED_KEY_PREFIXES =
       List.of(
           SealedSegment.KIND,
           AgentTask.KIND,
@@ -63,12 +63,12 @@ final class ViewInvalidator {
   private final Map<RegionId, IncrementalView> views;
 
   /** The changed records as they were at the last {@link #invalidate}, by key. */
-  private final Map<String, Optional<Entity>> earlier = new LinkedHashMap<>();
+  private final Map<String, Optional<Entity>> previousEntities = new LinkedHashMap<>();
 
-  private final Set<ImageNameId> names = new HashSet<>();
+  private final Set<ImageNameId> changedNames = new HashSet<>();
 
   /** The regions whose images a changed pin or rule may protect. */
-  private final Set<RegionId> witnesses = new HashSet<>();
+  private final Set<RegionId> witnessRegions = new HashSet<>();
 
   /** Creates an invalidator for the views that the caller keeps in this map. */
   ViewInvalidator(Map<RegionId, IncrementalView> views) {
@@ -76,30 +76,31 @@ final class ViewInvalidator {
   }
 
   /** Notes a change, as the observer of the {@link ClusterState}. */
-  void changed(String key, Optional<Entity> before) {
-    if (IGNORED.stream().noneMatch(key::startsWith)) {
-      earlier.putIfAbsent(key, before);
+  void onChange(String key, Optional<Entity> before) {
+    if (IGNORED_KEY_PREFIXES.stream().noneMatch(key::startsWith)) {
+      previousEntities.putIfAbsent(key, before);
     }
   }
 
   /** Applies the changes since the last call to the views. */
   void invalidate(ClusterState state) {
-    earlier.forEach(
+    previousEntities.forEach(
         (key, entity) -> {
           Optional<Entity> before = entity.map(ViewInvalidator::withoutProgress);
           Optional<Entity> after = state.find(key).map(ViewInvalidator::withoutProgress);
           if (!before.equals(after)) {
-            if (!protection(before).equals(protection(after))) {
+            if (!retentionProtection(before).equals(retentionProtection(after))) {
               after.or(() -> before).ifPresent(changed -> addWitnesses(state, changed));
             }
-            boolean hasOtherTrust = !trust(before).equals(trust(after));
+            boolean trustChanged = !trustedKeys(before).equals(trustedKeys(after));
             Stream.concat(before.stream(), after.stream())
-                .forEach(each -> invalidateFor(state, each, hasOtherTrust));
+                .forEach(changedEntity -> invalidateFor(state, changedEntity, trustChanged));
           }
         });
-    earlier.clear();
-    names.forEach(name -> views.values().forEach(view -> view.checkLatest(state, name)));
-    names.clear();
+    previousEntities.clear();
+    changedNames.forEach(
+        nameRecord -> views.values().forEach(view -> view.checkLatest(state, nameRecord)));
+    changedNames.clear();
   }
 
   /**
@@ -108,17 +109,17 @@ final class ViewInvalidator {
    * loss before a journal without them deletes its images.
    */
   Set<RegionId> takeWitnesses() {
-    Set<RegionId> taken = Set.copyOf(witnesses);
-    witnesses.clear();
-    return taken;
+    Set<RegionId> regions = Set.copyOf(witnessRegions);
+    witnessRegions.clear();
+    return regions;
   }
 
   /** Returns the part of a record that decides whether retention may delete an image. */
-  private static Optional<?> protection(Optional<Entity> entity) {
-    return entity.orElse(null) instanceof ImageNameRecord name
-        ? name.rule()
+  private static Optional<?> retentionProtection(Optional<Entity> entity) {
+    return entity.orElse(null) instanceof ImageNameRecord nameRecord
+        ? nameRecord.rule()
         : entity
-            .filter(found -> found instanceof Version version && version.pinned())
+            .filter(candidate -> candidate instanceof Version version && version.pinned())
             .map(Entity::key);
   }
 
@@ -130,7 +131,7 @@ final class ViewInvalidator {
     state
         .names()
         .coveredBy(subject)
-        .forEach(id -> state.image(id).map(Image::region).ifPresent(witnesses::add));
+        .forEach(id -> state.image(id).map(Image::region).ifPresent(witnessRegions::add));
   }
 
   private static Entity withoutProgress(Entity entity) {
@@ -139,13 +140,13 @@ final class ViewInvalidator {
         : entity;
   }
 
-  private static List<PublisherKey> trust(Optional<Entity> entity) {
-    return entity.orElse(null) instanceof ImageNameRecord name
-        ? name.rule().map(ReplicationRule::trust).orElse(List.of())
+  private static List<PublisherKey> trustedKeys(Optional<Entity> entity) {
+    return entity.orElse(null) instanceof ImageNameRecord nameRecord
+        ? nameRecord.rule().map(ReplicationRule::trust).orElse(List.of())
         : List.of();
   }
 
-  private void invalidateFor(ClusterState state, Entity entity, boolean hasOtherTrust) {
+  private void invalidateFor(ClusterState state, Entity entity, boolean trustChanged) {
     if (entity instanceof Image image) {
       invalidateImage(image);
       // A region lists only its best image of a version, with the ids of those that it replaces.
@@ -154,10 +155,10 @@ final class ViewInvalidator {
           .forEach(this::invalidateImage);
     } else if (entity instanceof Version version) {
       state.names().images(version.id()).forEach(this::invalidateImage);
-    } else if (entity instanceof ImageNameRecord name) {
-      names.add(name.id());
-      if (hasOtherTrust) {
-        invalidateAll(state, Share.Subject.of(name.id()));
+    } else if (entity instanceof ImageNameRecord nameRecord) {
+      changedNames.add(nameRecord.id());
+      if (trustChanged) {
+        invalidateAll(state, Share.Subject.of(nameRecord.id()));
       }
     } else if (entity instanceof Share share) {
       invalidateAll(state, share.subject());
@@ -192,7 +193,7 @@ final class ViewInvalidator {
   }
 
   private void invalidateImage(Image image) {
-    names.add(image.version().nameId());
+    changedNames.add(image.version().nameId());
     @Nullable IncrementalView view = views.get(image.region());
     if (view != null && image.isFinished()) {
       view.invalidateImage(image.imageId());

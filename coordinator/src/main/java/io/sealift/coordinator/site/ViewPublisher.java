@@ -42,14 +42,14 @@ public final class ViewPublisher {
    * From this resend on, a site gets all pages, because an agent with a hanging disk cannot report
    * the missing ones.
    */
-  private static final int FIRST_WHOLE_RESEND = 5;
+  private static final int FIRST_FULL_RESEND = 5;
 
   /**
    * Gives read access to the engine's cluster state. Readers never see a half-applied transaction.
    */
   public interface StateSource extends StateReader {
     /** Returns a counter that grows with each journal change that may affect a site's view. */
-    long changes();
+    long changeCount();
 
     boolean isOwner();
   }
@@ -75,7 +75,7 @@ public final class ViewPublisher {
     /**
      * Whether a report of missing pages gets an answer. One for each resend limits a hostile site.
      */
-    boolean mayAsk;
+    boolean mayRequestPages;
 
     /** The start of the current wait for a running agent's confirmation. */
     Optional<Instant> awaitedSince = Optional.empty();
@@ -84,7 +84,7 @@ public final class ViewPublisher {
 
     void resendHead() {
       isHeadDue = true;
-      mayAsk = true;
+      mayRequestPages = true;
     }
   }
 
@@ -98,20 +98,20 @@ public final class ViewPublisher {
       Optional<Long> maxOfflineSeconds) {}
 
   private final StateSource journal;
-  private final SiteViewProjector projection;
+  private final SiteViewProjector projector;
   private final TextSigner signer;
   private final Sender sender;
-  private final ViewSyncTracker known;
+  private final ViewSyncTracker viewSync;
   private final String signingKey;
   private final Map<RegionId, Site> sites = new HashMap<>();
   private final Map<RegionId, IncrementalView> views = new HashMap<>();
   private final ViewInvalidator invalidator = new ViewInvalidator(views);
-  private final PositionAnnouncer positions;
+  private final PositionAnnouncer positionAnnouncer;
 
   /** The regions that get no view because the journal may not match their stores. */
-  private Set<RegionId> withoutView = Set.of();
+  private Set<RegionId> regionsWithoutView = Set.of();
 
-  private long changes = -1;
+  private long lastChangeCount = -1;
   private boolean wasOwner;
   private boolean isUpdating;
 
@@ -120,15 +120,15 @@ public final class ViewPublisher {
       CatalogPolicy policy,
       SecretSealer sealer,
       Sender sender,
-      ViewSyncTracker known) {
+      ViewSyncTracker viewSync) {
     this.journal = journal;
-    this.projection = new SiteViewProjector(policy, sealer);
+    this.projector = new SiteViewProjector(policy, sealer);
     this.signer = sealer.signer();
     this.signingKey = signer.verifier().encoded().get(0);
     this.sender = sender;
-    this.known = known;
-    this.positions = new PositionAnnouncer(sender, signer, known);
-    known.enableWaiting();
+    this.viewSync = viewSync;
+    this.positionAnnouncer = new PositionAnnouncer(sender, signer, viewSync);
+    viewSync.enableWaiting();
   }
 
   /**
@@ -136,35 +136,35 @@ public final class ViewPublisher {
    * It costs almost nothing while nothing changes.
    */
   public void step(Instant now) {
-    long asked = known.waiterSequence();
-    long newest = journal.changes();
+    long waiterSequence = viewSync.waiterSequence();
+    long changeCount = journal.changeCount();
     boolean isOwner = journal.isOwner();
     if (isFirstStep()) {
-      known.startComputing(now);
+      viewSync.startComputing(now);
     }
     if (isOwner) {
       sites.forEach((region, site) -> planResend(region, site, now));
     }
-    if (newest != changes
+    if (changeCount != lastChangeCount
         || isOwner != wasOwner
         || isUpdating
         || sites.values().stream().anyMatch(site -> site.isHeadDue)) {
       updateAll(isOwner, now);
     }
-    if (isOwner && !withoutView.isEmpty()) {
-      positions.announce(journal.read(JournalRevision::history), withoutView, now);
+    if (isOwner && !regionsWithoutView.isEmpty()) {
+      positionAnnouncer.announce(journal.read(JournalRevision::history), regionsWithoutView, now);
     }
-    changes = newest;
+    lastChangeCount = changeCount;
     wasOwner = isOwner;
-    known.completeWaiters(asked, now);
+    viewSync.completeWaiters(waiterSequence, now);
   }
 
   private boolean isFirstStep() {
-    return changes < 0;
+    return lastChangeCount < 0;
   }
 
   private void planResend(RegionId region, Site site, Instant now) {
-    if (!views.containsKey(region) || !known.isAwaited(region, now)) {
+    if (!views.containsKey(region) || !viewSync.isAwaited(region, now)) {
       site.awaitedSince = Optional.empty();
       site.resends = 0;
       return;
@@ -172,20 +172,21 @@ public final class ViewPublisher {
     Instant since = site.awaitedSince.orElse(now);
     site.awaitedSince = Optional.of(since);
 
-    Duration pause = Backoff.VIEW.withStableJitter(site.resends + 1, region.value());
-    if (Duration.between(since, now).abs().compareTo(pause) > 0) {
+    Duration resendDelay = Backoff.VIEW.withStableJitter(site.resends + 1, region.value());
+    if (Duration.between(since, now).abs().compareTo(resendDelay) > 0) {
       site.awaitedSince = Optional.of(now);
       site.resends++;
       site.resendHead();
-      if (site.resends >= FIRST_WHOLE_RESEND || !known.reportsMissingPages(region, now)) {
-        site.duePages.set(0, ViewMessage.PAGES);
+      if (site.resends >= FIRST_FULL_RESEND || !viewSync.reportsMissingPages(region, now)) {
+        site.duePages.set(0, ViewMessage.PAGE_COUNT);
       }
     }
-    List<Integer> missing = site.mayAsk ? known.takeMissingPages(region) : List.of();
-    if (!missing.isEmpty()) {
-      missing.forEach(site.duePages::set);
+    List<Integer> missingPages =
+        site.mayRequestPages ? viewSync.takeMissingPages(region) : List.of();
+    if (!missingPages.isEmpty()) {
+      missingPages.forEach(site.duePages::set);
       site.isHeadDue = true;
-      site.mayAsk = false;
+      site.mayRequestPages = false;
     }
   }
 
@@ -195,11 +196,11 @@ public final class ViewPublisher {
       views.clear();
     }
     isUpdating = true;
-    Map<RegionId, Optional<String>> kept = journal.read(this::followRegions);
-    Set<RegionId> witnesses = journal.read(any -> invalidator.takeWitnesses());
-    withoutView =
-        kept.keySet().stream()
-            .filter(region -> kept.getOrDefault(region, Optional.empty()).isPresent())
+    Map<RegionId, Optional<String>> withheldViews = journal.read(this::refreshRegions);
+    Set<RegionId> witnesses = journal.read(unused -> invalidator.takeWitnesses());
+    regionsWithoutView =
+        withheldViews.keySet().stream()
+            .filter(region -> withheldViews.getOrDefault(region, Optional.empty()).isPresent())
             .collect(Collectors.toCollection(TreeSet::new));
     sites.forEach(
         (region, site) -> {
@@ -208,14 +209,14 @@ public final class ViewPublisher {
           }
           site.isHeadDue |= witnesses.contains(region);
           @Nullable IncrementalView view = views.get(region);
-          if (kept.containsKey(region)) {
-            known.keepLastView(region, kept.get(region), now);
+          if (withheldViews.containsKey(region)) {
+            viewSync.keepLastView(region, withheldViews.get(region), now);
             // The next head is sent in any case, because the journal may then have another history.
             site.viewId = "";
           } else if (view == null || !view.isCurrent() || site.isHeadDue) {
             update(region, site, isOwner, now);
           } else {
-            known.setDesiredView(region, site.viewId, now);
+            viewSync.setDesiredView(region, site.viewId, now);
           }
           site.isHeadDue = false;
           site.duePages.clear();
@@ -224,21 +225,23 @@ public final class ViewPublisher {
   }
 
   /** Finds the stale parts of all views. Returns the regions that get no view, with the reasons. */
-  private Map<RegionId, Optional<String>> followRegions(ClusterState state) {
+  private Map<RegionId, Optional<String>> refreshRegions(ClusterState state) {
     if (isFirstStep()) {
-      state.observe(invalidator::changed);
+      state.setObserver(invalidator::onChange);
     }
-    Map<RegionId, Optional<String>> kept = new HashMap<>();
+    Map<RegionId, Optional<String>> withheldViews = new HashMap<>();
     for (RegionId region : state.regions()) {
-      sites.computeIfAbsent(region, any -> new Site());
+      sites.computeIfAbsent(region, unused -> new Site());
       if (!SiteViewProjector.hasView(state, region)) {
-        kept.put(region, SiteViewProjector.whyKept(state, region));
+        withheldViews.put(region, SiteViewProjector.whyWithheld(state, region));
       }
     }
     sites.keySet().retainAll(state.regions());
-    views.keySet().removeIf(region -> kept.containsKey(region) || !sites.containsKey(region));
+    views
+        .keySet()
+        .removeIf(region -> withheldViews.containsKey(region) || !sites.containsKey(region));
     invalidator.invalidate(state);
-    return kept;
+    return withheldViews;
   }
 
   private Optional<Batch> nextBatch(ClusterState state, RegionId region) {
@@ -247,7 +250,7 @@ public final class ViewPublisher {
     }
     invalidator.invalidate(state);
     IncrementalView view =
-        views.computeIfAbsent(region, any -> new IncrementalView(projection, state, region));
+        views.computeIfAbsent(region, unused -> new IncrementalView(projector, state, region));
     Map<Integer, UnsignedViewPage> pages = view.nextBatch(state);
     return Optional.of(
         new Batch(
@@ -264,28 +267,28 @@ public final class ViewPublisher {
   private void update(RegionId region, Site site, boolean isOwner, Instant now) {
     Optional.ofNullable(views.get(region))
         .ifPresent(view -> site.duePages.stream().forEach(view::invalidatePage));
-    boolean sends = isOwner;
+    boolean canSend = isOwner;
     while (!Thread.currentThread().isInterrupted()) {
       Optional<Batch> batch = journal.read(state -> nextBatch(state, region));
       if (batch.isEmpty()) {
         views.remove(region);
-        known.keepLastView(
-            region, journal.read(state -> SiteViewProjector.whyKept(state, region)), now);
+        viewSync.keepLastView(
+            region, journal.read(state -> SiteViewProjector.whyWithheld(state, region)), now);
         return;
       }
-      sends &= journal.isOwner();
+      canSend &= journal.isOwner();
       for (Map.Entry<Integer, UnsignedViewPage> page : batch.get().pages().entrySet()) {
         Optional<String> id = recordPage(site, page.getKey(), page.getValue());
         // The pages of the first step are not new: an earlier owner has probably sent them.
-        if (sends && id.isPresent() && !isFirstStep()) {
-          sends = sender.send(region, page.getValue().signed(page.getKey(), id.get(), signer));
+        if (canSend && id.isPresent() && !isFirstStep()) {
+          canSend = sender.send(region, page.getValue().sign(page.getKey(), id.get(), signer));
         }
       }
       if (batch.get().isLast()) {
-        String before = site.viewId;
+        String previousViewId = site.viewId;
         site.viewId = UnsignedViewPage.idOf(site.pageIds, batch.get().maxOfflineSeconds());
-        known.setDesiredView(region, site.viewId, now);
-        if (sends && (site.isHeadDue || !site.viewId.equals(before))) {
+        viewSync.setDesiredView(region, site.viewId, now);
+        if (canSend && (site.isHeadDue || !site.viewId.equals(previousViewId))) {
           boolean unused = sender.send(region, head(site, batch.get()));
         }
         return;
@@ -307,13 +310,13 @@ public final class ViewPublisher {
     return isChanged || site.duePages.get(number) ? Optional.of(id) : Optional.empty();
   }
 
-  private ViewHead head(Site site, Batch last) {
-    JournalPosition end = last.history().end();
+  private ViewHead head(Site site, Batch lastBatch) {
+    JournalPosition end = lastBatch.history().end();
     return new ViewHead(
         new SignedJournalPosition(end, signer.sign(SignedJournalPosition.PURPOSE, end.text())),
-        last.history().earlier(),
+        lastBatch.history().earlier(),
         site.viewId,
         new TreeMap<>(site.pageIds),
-        last.maxOfflineSeconds());
+        lastBatch.maxOfflineSeconds());
   }
 }

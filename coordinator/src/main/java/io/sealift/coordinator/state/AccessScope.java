@@ -76,8 +76,8 @@ public record AccessScope(KeyPermission allow, List<RegionId> regions, List<Stri
     return allow == KeyPermission.SEED;
   }
 
-  public List<Image> select(AccountId holder, List<Image> all) {
-    return all.stream().filter(image -> covers(holder, image)).toList();
+  public List<Image> select(AccountId holder, List<Image> candidates) {
+    return candidates.stream().filter(image -> covers(holder, image)).toList();
   }
 
   /** Describes the scope for users, such as {@code pull web, db in south}. */

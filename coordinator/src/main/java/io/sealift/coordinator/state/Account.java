@@ -115,7 +115,7 @@ public record Account(
     }
 
     /** Whether this key has a producer's certificate for Kafka. */
-    public boolean produces() {
+    public boolean isKafkaProducer() {
       return kafka.orElse(false);
     }
 
@@ -124,12 +124,12 @@ public record Account(
      * names regions or images.
      */
     public boolean hasOwnTopic() {
-      return produces() && scope.filter(AccessScope::isLimited).isPresent();
+      return isKafkaProducer() && scope.filter(AccessScope::isLimited).isPresent();
     }
 
     /** Whether this key is enabled, and may read images in the region. Ignores its expiry. */
     public boolean readsIn(RegionId region) {
-      return enabled && scope.map(limit -> limit.readsIn(region)).orElse(true);
+      return enabled && scope.map(keyScope -> keyScope.readsIn(region)).orElse(true);
     }
   }
 }

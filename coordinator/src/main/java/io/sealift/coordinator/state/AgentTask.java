@@ -61,7 +61,7 @@ public record AgentTask(
   /** Returns the header with which the journal publishes the task now. */
   public TaskHeader head(EntityLookup state) {
     return new TaskHeader(
-        taskId, dispatch, jobId, region, Optional.of(JournalRevision.journal(state)));
+        taskId, dispatch, jobId, region, Optional.of(JournalRevision.journalEpoch(state)));
   }
 
   /**
@@ -70,12 +70,12 @@ public record AgentTask(
    * it does not affect the target's other tasks.
    */
   public boolean isBlocked() {
-    return outage.filter(by -> by.code().isOutage()).isPresent();
+    return outage.filter(cause -> cause.code().isOutage()).isPresent();
   }
 
   /** Whether the last attempt hung. */
   public boolean hasStalled() {
-    return outage.filter(by -> by.code() == FailureCode.STALLED).isPresent();
+    return outage.filter(cause -> cause.code() == FailureCode.STALLED).isPresent();
   }
 
   /** Returns a copy with the outage cleared, for use when an attempt makes progress again. */
@@ -95,8 +95,8 @@ public record AgentTask(
    * Returns a copy that records the outage, and that is not published again before {@code
    * notBefore}.
    */
-  public AgentTask blockedBy(Outage by, Instant notBefore) {
-    return parked(notBefore).withOutage(Optional.of(by));
+  public AgentTask blockedBy(Outage cause, Instant notBefore) {
+    return parked(notBefore).withOutage(Optional.of(cause));
   }
 
   /**

@@ -29,9 +29,9 @@ public record BackupSigners(RegionId region, Map<String, String> signers) implem
 
   /** Adds the signing key of a ring. If the ring has one already, that one stays. */
   public BackupSigners with(KeyRingId ring, String signer) {
-    Map<String, String> more = new HashMap<>(signers);
-    more.putIfAbsent(ring.value(), signer);
-    return new BackupSigners(region, more);
+    Map<String, String> updatedSigners = new HashMap<>(signers);
+    updatedSigners.putIfAbsent(ring.value(), signer);
+    return new BackupSigners(region, updatedSigners);
   }
 
   @Override

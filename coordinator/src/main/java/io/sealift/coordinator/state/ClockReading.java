@@ -12,7 +12,8 @@ import java.util.Optional;
  * <p>Irreversible steps, such as deletions, never rely on the wall clock alone. They use {@code
  * EngineClock}, which counts the engine's running time, or the <em>confirmed time</em>, which is
  * the wall clock without its recent jumps. A jump is accepted once the engine has run for the
- * length of the jump, or for {@link #LONGEST_DOUBT}. Downtime of the cluster is treated as a jump.
+ * length of the jump, or for {@link #MAX_DOUBT_PERIOD}. Downtime of the cluster is treated as a
+ * jump.
  *
  * @param doubtedSeconds how long the confirmed time has differed from the wall clock
  */
@@ -25,15 +26,15 @@ public record ClockReading(
    * The longest time that the engine distrusts the wall clock after the clock has jumped. Equals
    * the shortest waiting period before a key is destroyed.
    */
-  private static final Duration LONGEST_DOUBT = Duration.ofDays(7);
+  private static final Duration MAX_DOUBT_PERIOD = Duration.ofDays(7);
 
   /**
    * How often the clock reading is written to the journal. After a failover, the engine's count of
    * elapsed time falls behind by at most this much.
    */
-  private static final Duration INTERVAL = Duration.ofMinutes(5);
+  private static final Duration WRITE_INTERVAL = Duration.ofMinutes(5);
 
-  private static final Duration LEAST_JUMP = Duration.ofSeconds(5);
+  private static final Duration MIN_JUMP = Duration.ofSeconds(5);
 
   @Override
   public String key() {
@@ -46,36 +47,38 @@ public record ClockReading(
 
   /**
    * Returns the clock reading to store in the journal. This is the previous reading, unless {@link
-   * #INTERVAL} has passed or the wall clock has jumped.
+   * #WRITE_INTERVAL} has passed or the wall clock has jumped.
    */
   public static ClockReading next(EntityLookup state, Instant engineTime, Instant now) {
-    ClockReading fresh = new ClockReading(engineTime, now, now, 0);
-    ClockReading last = of(state).orElse(fresh);
-    Duration passed = Duration.between(last.engineTime, engineTime);
-    Duration step = Duration.between(last.wallClock.plus(passed), now).abs();
-    boolean jumps = step.compareTo(LEAST_JUMP) > 0;
-    if (!jumps && passed.compareTo(INTERVAL) < 0) {
+    ClockReading confirmedReading = new ClockReading(engineTime, now, now, 0);
+    ClockReading last = of(state).orElse(confirmedReading);
+    Duration elapsed = Duration.between(last.engineTime, engineTime);
+    Duration clockStep = Duration.between(last.wallClock.plus(elapsed), now).abs();
+    boolean hasJumped = clockStep.compareTo(MIN_JUMP) > 0;
+    if (!hasJumped && elapsed.compareTo(WRITE_INTERVAL) < 0) {
       return last;
     }
-    Instant expected = last.confirmed.plus(passed);
+    Instant expected = last.confirmed.plus(elapsed);
     // Only a large clock jump restarts the wait before the wall clock is trusted again. Otherwise a
     // cluster that is shut down every night would never trust its clock.
     Duration doubted =
-        step.compareTo(LONGEST_DOUBT) > 0 ? Duration.ZERO : passed.plusSeconds(last.doubtedSeconds);
+        clockStep.compareTo(MAX_DOUBT_PERIOD) > 0
+            ? Duration.ZERO
+            : elapsed.plusSeconds(last.doubtedSeconds);
     Duration gap = Duration.between(expected, now).abs();
-    return !jumps && doubted.compareTo(Collections.min(List.of(gap, LONGEST_DOUBT))) >= 0
-        ? fresh
+    return !hasJumped && doubted.compareTo(Collections.min(List.of(gap, MAX_DOUBT_PERIOD))) >= 0
+        ? confirmedReading
         : new ClockReading(engineTime, now, expected, doubted.toSeconds());
   }
 
   /**
    * Returns the current time in a form that is safe for deletions even if the wall clock has just
    * jumped. This is {@code now}, clamped between the journal's last trusted clock reading and two
-   * {@link #INTERVAL}s after it.
+   * {@link #WRITE_INTERVAL}s after it.
    */
   public static Instant confirmed(EntityLookup state, Instant now) {
     Instant from = of(state).map(ClockReading::confirmed).orElse(now);
-    Instant until = from.plus(INTERVAL.multipliedBy(2));
+    Instant until = from.plus(WRITE_INTERVAL.multipliedBy(2));
     return Collections.max(List.of(from, Collections.min(List.of(now, until))));
   }
 
@@ -93,7 +96,7 @@ public record ClockReading(
    */
   public static Instant timeOfDay(EntityLookup state, Instant time) {
     return of(state)
-        .map(at -> time.plus(Duration.between(at.engineTime, at.wallClock)))
+        .map(reading -> time.plus(Duration.between(reading.engineTime, reading.wallClock)))
         .orElse(time);
   }
 }

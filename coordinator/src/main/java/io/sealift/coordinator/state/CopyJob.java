@@ -80,8 +80,8 @@ public record CopyJob(
    * Returns the idempotency record of the request that created this job. Empty once that record has
    * expired.
    */
-  public Optional<AcceptedRequest> request(EntityLookup cluster) {
-    return cluster.find(AcceptedRequest.class, AcceptedRequest.key(account, requestToken));
+  public Optional<AcceptedRequest> request(EntityLookup lookup) {
+    return lookup.find(AcceptedRequest.class, AcceptedRequest.key(account, requestToken));
   }
 
   /**

@@ -28,14 +28,14 @@ public abstract class EntityLookup {
   protected final @Nullable Entity put(String key, @Nullable Entity entity) {
     @Nullable Entity before = entities.put(key, entity);
     if (key.startsWith(Region.KIND)) {
-      NavigableSet<RegionId> changed = new TreeSet<>(regions);
+      NavigableSet<RegionId> updatedRegions = new TreeSet<>(regions);
       if (before instanceof Region region) {
-        changed.remove(region.region());
+        updatedRegions.remove(region.region());
       }
       if (entity instanceof Region region && !region.isRemoved()) {
-        changed.add(region.region());
+        updatedRegions.add(region.region());
       }
-      regions = Collections.unmodifiableNavigableSet(changed);
+      regions = Collections.unmodifiableNavigableSet(updatedRegions);
     }
     return before;
   }
@@ -92,10 +92,10 @@ public abstract class EntityLookup {
    * Returns the state of an encryption key if that state forbids its use. Empty if the key is
    * enabled, or if the journal does not know it; the region's key service checks unknown keys.
    */
-  public Optional<KeyState> unusable(KeyReference key) {
+  public Optional<KeyState> unusableKeyState(KeyReference key) {
     return key(key)
-        .map(known -> known.description().state())
-        .filter(known -> known.failure().isPresent());
+        .map(regionKey -> regionKey.description().state())
+        .filter(keyState -> keyState.failure().isPresent());
   }
 
   /** Returns the targets of the job in the order of the request. */

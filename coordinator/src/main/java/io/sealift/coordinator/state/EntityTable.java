@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * reading.
  */
 final class EntityTable {
-  private final Map<String, Map<String, Entity>> kinds = new HashMap<>();
+  private final Map<String, Map<String, Entity>> tablesByKind = new HashMap<>();
 
   /** Returns a key's first part, with the slash. */
   private static String kind(String key) {
@@ -23,7 +23,7 @@ final class EntityTable {
   }
 
   private Map<String, Entity> tableOf(String key) {
-    return kinds.computeIfAbsent(kind(key), unused -> new HashMap<>());
+    return tablesByKind.computeIfAbsent(kind(key), unused -> new HashMap<>());
   }
 
   /**
@@ -46,24 +46,24 @@ final class EntityTable {
     Map<String, Entity> table = tableOf(prefix);
     NavigableMap<String, Entity> sorted =
         table instanceof NavigableMap<String, Entity> tree ? tree : new TreeMap<>(table);
-    kinds.put(kind(prefix), sorted);
+    tablesByKind.put(kind(prefix), sorted);
     return Collections.unmodifiableNavigableMap(
         sorted.subMap(prefix, true, prefix + Character.MAX_VALUE, false));
   }
 
   NavigableMap<String, Entity> copy() {
-    NavigableMap<String, Entity> all = new TreeMap<>();
-    kinds.values().forEach(all::putAll);
-    return all;
+    NavigableMap<String, Entity> entities = new TreeMap<>();
+    tablesByKind.values().forEach(entities::putAll);
+    return entities;
   }
 
   List<Entity> values() {
-    List<Entity> all = new ArrayList<>(size());
-    kinds.values().forEach(table -> all.addAll(table.values()));
-    return all;
+    List<Entity> entities = new ArrayList<>(size());
+    tablesByKind.values().forEach(table -> entities.addAll(table.values()));
+    return entities;
   }
 
   int size() {
-    return kinds.values().stream().mapToInt(Map::size).sum();
+    return tablesByKind.values().stream().mapToInt(Map::size).sum();
   }
 }

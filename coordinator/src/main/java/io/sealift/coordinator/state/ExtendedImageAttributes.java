@@ -94,10 +94,10 @@ public record ExtendedImageAttributes(ImageId imageId, Status status, Traits tra
 
     /** Fills in a missing boot mode, architecture and platform from the other traits. */
     public Traits inheriting(Traits other) {
-      Optional<String> system = platform.or(other::platform);
+      Optional<String> mergedPlatform = platform.or(other::platform);
       return with()
-          .platform(system)
-          .osType(osTypeOf(system))
+          .platform(mergedPlatform)
+          .osType(osTypeOf(mergedPlatform))
           .architecture(architecture.or(other::architecture))
           .bootMode(bootMode.or(other::bootMode))
           .build();

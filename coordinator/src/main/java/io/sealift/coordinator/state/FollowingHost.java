@@ -39,18 +39,18 @@ public record FollowingHost(
    * A host counts as silent after this time without a report. It reports once an hour, and a large
    * import may delay that.
    */
-  public static final Duration SILENCE = Duration.ofHours(3);
+  public static final Duration SILENCE_TIMEOUT = Duration.ofHours(3);
 
   public FollowingHost(ImageNameId nameId, AccountId account, HostReport report, Instant heardAt) {
     this(nameId, account, report, heardAt, Optional.empty(), Optional.empty());
   }
 
-  public FollowingHost heard(Instant at, boolean keepsReporting) {
+  public FollowingHost reportedAt(Instant at, boolean keepsReporting) {
     return withHeardAt(at).withWatched(keepsReporting ? Optional.of(true) : Optional.empty());
   }
 
   /** Whether this access key has sent the report, or has inherited it. */
-  public boolean isOf(String key) {
+  public boolean usesAccessKey(String key) {
     return accessKeyId.equals(Optional.of(key));
   }
 
@@ -84,10 +84,10 @@ public record FollowingHost(
    */
   public Remedy followCommand() {
     String kind = report.entry().substring(report.entry().lastIndexOf('-') + 1);
-    List<String> words =
+    List<String> arguments =
         new ArrayList<>(
             List.of(nameId.account().equals(account) ? nameId.name() : nameId.toString()));
-    words.addAll(
+    arguments.addAll(
         switch (kind) {
           case "run" -> List.of("--run", "PROGRAM");
           case "incus", "glance" -> List.of("--into", kind);
@@ -95,7 +95,9 @@ public record FollowingHost(
           default -> List.of("--into", "PLATFORM");
         });
     return new Remedy(
-        "after the join, repeat there with your --trust and other options", "image follow", words);
+        "after the join, repeat there with your --trust and other options",
+        "image follow",
+        arguments);
   }
 
   /** Returns the approximate size of this record in a backup, before compression. */
@@ -115,10 +117,10 @@ public record FollowingHost(
         .orElse(heardAt);
   }
 
-  /** Whether the host has a timer, but has not reported for {@link #SILENCE}. */
+  /** Whether the host has a timer, but has not reported for {@link #SILENCE_TIMEOUT}. */
   public boolean isSilent(EntityLookup state) {
     return report.hasTimer()
         && !keepsReporting()
-        && heardAt.plus(SILENCE).isBefore(knownUntil(state));
+        && heardAt.plus(SILENCE_TIMEOUT).isBefore(knownUntil(state));
   }
 }

@@ -53,7 +53,7 @@ public record Hold(
   }
 
   /** Returns this hold as it also belongs to the successor of one of its access keys. */
-  public Hold alsoOf(String successor) {
+  public Hold withSuccessor(String successor) {
     return withAccessKeys(
         Stream.concat(accessKeys.stream(), Stream.of(successor)).distinct().toList());
   }

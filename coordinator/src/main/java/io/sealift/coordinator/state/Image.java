@@ -45,7 +45,7 @@ public record Image(
   public static final String KIND = "image/";
 
   public Image {
-    if (!ImageStatusResolver.RECORDED.contains(status)) {
+    if (!ImageStatusResolver.RECORDED_STATUSES.contains(status)) {
       throw new IllegalArgumentException("the journal does not record the status " + status);
     }
     snapshots = List.copyOf(snapshots);
@@ -124,8 +124,10 @@ public record Image(
    * import is not verified yet.
    */
   public Optional<ImageDigest> digest(EntityLookup state) {
-    List<DiskDigest> found = disks(state).map(Snapshot::digest).toList();
-    return found.size() == snapshots.size() ? Optional.of(ImageDigest.of(found)) : Optional.empty();
+    List<DiskDigest> diskDigests = disks(state).map(Snapshot::digest).toList();
+    return diskDigests.size() == snapshots.size()
+        ? Optional.of(ImageDigest.of(diskDigests))
+        : Optional.empty();
   }
 
   /**

@@ -67,8 +67,8 @@ public record ImageNameRecord(
     return KIND + id;
   }
 
-  public ImageNameRecord with(Optional<ReplicationRule> other) {
-    return new ImageNameRecord(id, deletedUpTo, other, withdrawn, decided);
+  public ImageNameRecord withRule(Optional<ReplicationRule> newRule) {
+    return new ImageNameRecord(id, deletedUpTo, newRule, withdrawn, decided);
   }
 
   /**

@@ -16,7 +16,7 @@ public final class ImageStatusResolver {
    * The statuses that the journal stores in {@link Image#status}. All others are derived on
    * reading.
    */
-  public static final Set<ImageStatus> RECORDED =
+  public static final Set<ImageStatus> RECORDED_STATUSES =
       Collections.unmodifiableSet(
           EnumSet.of(
               ImageStatus.WAITING,
@@ -31,14 +31,15 @@ public final class ImageStatusResolver {
   public static ImageStatus of(EntityLookup state, Image image) {
     return UnusableReason.of(state, image)
         .map(UnusableReason::status)
-        .orElseGet(() -> own(image, ExtendedImageAttributes.of(state, image.imageId())));
+        .orElseGet(
+            () -> intrinsicStatus(image, ExtendedImageAttributes.of(state, image.imageId())));
   }
 
   /**
    * Returns the status for the ECS API, which shows all images of a withdrawn version as
    * deprecated.
    */
-  public static ImageStatus listed(EntityLookup state, Image image) {
+  public static ImageStatus ecsStatus(EntityLookup state, Image image) {
     ImageStatus status = of(state, image);
     return status == ImageStatus.AVAILABLE
             && Version.of(state, image.version()).has(Version.Status.WITHDRAWN)
@@ -47,9 +48,9 @@ public final class ImageStatusResolver {
   }
 
   /** Returns the image's status without the effects of a missing store or an unusable key. */
-  public static ImageStatus own(Image image, ExtendedImageAttributes profile) {
+  public static ImageStatus intrinsicStatus(Image image, ExtendedImageAttributes attributes) {
     return image.status() == ImageStatus.AVAILABLE
-            && profile.status() == ExtendedImageAttributes.Status.DEPRECATED
+            && attributes.status() == ExtendedImageAttributes.Status.DEPRECATED
         ? ImageStatus.DEPRECATED
         : image.status();
   }

@@ -46,7 +46,7 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
   public static JoinTokens of(EntityLookup state, Region region) {
     return state
         .find(JoinTokens.class, KIND + region.region())
-        .filter(found -> found.principal.equals(region.principal()))
+        .filter(stored -> stored.principal.equals(region.principal()))
         .orElseGet(() -> new JoinTokens(region.region(), region.principal(), List.of()));
   }
 
@@ -59,9 +59,9 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
     return tokens.stream().filter(token -> token.id().equals(id)).findFirst();
   }
 
-  public JoinTokens replace(Token changed) {
-    return with(
-        tokens.stream().map(each -> each.id().equals(changed.id()) ? changed : each).toList());
+  public JoinTokens replace(Token updated) {
+    return withTokens(
+        tokens.stream().map(token -> token.id().equals(updated.id()) ? updated : token).toList());
   }
 
   /**
@@ -70,7 +70,7 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
    * account's images.
    */
   public JoinTokens voided() {
-    return with(
+    return withTokens(
         tokens.stream()
             .skip(Math.max(0, tokens.size() - 1))
             .map(
@@ -86,7 +86,7 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
             .toList());
   }
 
-  public JoinTokens with(List<Token> others) {
-    return new JoinTokens(region, principal, others);
+  public JoinTokens withTokens(List<Token> newTokens) {
+    return new JoinTokens(region, principal, newTokens);
   }
 }

@@ -17,7 +17,7 @@ public record JournalRevision(String term, long revision) implements Entity {
    * The key prefixes of the records that do not advance the revision, because they change with each
    * step of a copy and are in no site's view.
    */
-  private static final List<String> UNCOUNTED =
+  private static final List<String> UNCOUNTED_KEY_PREFIXES =
       List.of(SealedSegment.KIND, AgentTask.KIND, TargetCopy.KIND, CopyJob.KIND);
 
   @Override
@@ -27,7 +27,7 @@ public record JournalRevision(String term, long revision) implements Entity {
 
   /** Whether a change of this record may concern a site's view. */
   public static boolean affectsViews(String key) {
-    return UNCOUNTED.stream().noneMatch(key::startsWith);
+    return UNCOUNTED_KEY_PREFIXES.stream().noneMatch(key::startsWith);
   }
 
   public static JournalRevision of(EntityLookup state) {
@@ -41,7 +41,7 @@ public record JournalRevision(String term, long revision) implements Entity {
   public static JournalHistory history(EntityLookup state) {
     JournalRevision last = of(state);
     return new JournalHistory(
-        new JournalPosition(journal(state), last.term, last.revision),
+        new JournalPosition(journalEpoch(state), last.term, last.revision),
         state
             .find(PastEngineTerms.class, PastEngineTerms.KEY)
             .map(PastEngineTerms::terms)
@@ -49,7 +49,7 @@ public record JournalRevision(String term, long revision) implements Entity {
   }
 
   /** Returns when the journal was created, restored or rebuilt, in milliseconds since 1970. */
-  public static long journal(EntityLookup state) {
+  public static long journalEpoch(EntityLookup state) {
     return Restore.of(state)
         .map(Restore::at)
         .or(() -> state.find(FinishedRestore.class, FinishedRestore.KEY).map(FinishedRestore::at))

@@ -19,7 +19,7 @@ public record KeyAlias(RegionId region, AccountId account, String name, KeyId ke
   public static final String PREFIX = "alias/";
 
   /** Maps the reserved key names to the two built-in keys that every region has. */
-  public static final Map<String, KeyReference> OF_REGIONS =
+  public static final Map<String, KeyReference> BUILT_IN_KEYS =
       Map.of("default", KeyReference.DEFAULT, "service", KeyReference.SERVICE);
 
   @Override

@@ -43,11 +43,15 @@ public record MissingStoreKeys(List<NeededKey> needed, List<KeyId> gone) {
    * Returns a copy that lists this key version as missing, unless the same or a higher version of
    * the key is already listed.
    */
-  public MissingStoreKeys with(NeededKey more) {
-    return find(more.keyId()).filter(entry -> entry.version() >= more.version()).isPresent()
+  public MissingStoreKeys with(NeededKey missingKey) {
+    return find(missingKey.keyId())
+            .filter(entry -> entry.version() >= missingKey.version())
+            .isPresent()
         ? this
         : new MissingStoreKeys(
-            Stream.concat(without(more.keyId()).needed.stream(), Stream.of(more)).toList(), gone);
+            Stream.concat(without(missingKey.keyId()).needed.stream(), Stream.of(missingKey))
+                .toList(),
+            gone);
   }
 
   /** Removes the key's entry. */

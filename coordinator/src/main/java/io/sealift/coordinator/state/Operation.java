@@ -46,7 +46,7 @@ public record Operation(
     return KIND + operationId;
   }
 
-  public static Operation begun(
+  public static Operation started(
       CopyJobId operationId, AccountId account, RegionId region, Kind kind, Instant now) {
     return new Operation(
         operationId,
@@ -72,15 +72,17 @@ public record Operation(
   /** Returns the image that a verification reads. */
   public Optional<ImageId> image() {
 
-    return kind instanceof Verification check ? Optional.of(check.imageId()) : Optional.empty();
+    return kind instanceof Verification verification
+        ? Optional.of(verification.imageId())
+        : Optional.empty();
   }
 
-  public Operation succeeded(String words, Instant now) {
-    return ended(OperationState.SUCCEEDED, Optional.of(words), Optional.empty(), now);
+  public Operation succeeded(String resultMessage, Instant now) {
+    return ended(OperationState.SUCCEEDED, Optional.of(resultMessage), Optional.empty(), now);
   }
 
-  public Operation failed(String words, Instant now) {
-    return ended(OperationState.FAILED, Optional.empty(), Optional.of(words), now);
+  public Operation failed(String failureMessage, Instant now) {
+    return ended(OperationState.FAILED, Optional.empty(), Optional.of(failureMessage), now);
   }
 
   public Operation cancelled(Instant now) {
@@ -88,8 +90,16 @@ public record Operation(
   }
 
   private Operation ended(
-      OperationState end, Optional<String> words, Optional<String> complaint, Instant now) {
-    return with().state(end).result(words).failure(complaint).endedAt(Optional.of(now)).build();
+      OperationState finalState,
+      Optional<String> resultMessage,
+      Optional<String> failureMessage,
+      Instant now) {
+    return with()
+        .state(finalState)
+        .result(resultMessage)
+        .failure(failureMessage)
+        .endedAt(Optional.of(now))
+        .build();
   }
 
   /** The kind of operation, with its parameters. */
@@ -144,8 +154,9 @@ public record Operation(
       adopt = List.copyOf(adopt);
     }
 
-    public Rebuild plusNewer(List<SnapshotId> more) {
-      return withNewer(Stream.concat(newer.stream(), more.stream()).filter(tally::isNew).toList());
+    public Rebuild plusNewer(List<SnapshotId> snapshotIds) {
+      return withNewer(
+          Stream.concat(newer.stream(), snapshotIds.stream()).filter(tally::isNew).toList());
     }
   }
 

@@ -11,10 +11,10 @@ public record RateLimit(long bytesPerSecond) {
   /** The lowest rate that users can set. */
   public static final RateLimit LOWEST = new RateLimit(64 << 10);
 
-  private static final long ENOUGH_FOR_A_SEGMENT = 1 << 20;
+  private static final long TARGET_RATE_PER_SEGMENT = 1 << 20;
 
-  public int segmentsAtOnce() {
-    return (int) Math.min(Integer.MAX_VALUE, Math.max(1, bytesPerSecond / ENOUGH_FOR_A_SEGMENT));
+  public int maxConcurrentSegments() {
+    return (int) Math.min(Integer.MAX_VALUE, Math.max(1, bytesPerSecond / TARGET_RATE_PER_SEGMENT));
   }
 
   /**
@@ -23,7 +23,7 @@ public record RateLimit(long bytesPerSecond) {
    * other agents have nothing to copy.
    */
   public long shareOf(int agents) {
-    return bytesPerSecond / Math.max(1, Math.min(agents, segmentsAtOnce()));
+    return bytesPerSecond / Math.max(1, Math.min(agents, maxConcurrentSegments()));
   }
 
   /**
@@ -31,6 +31,6 @@ public record RateLimit(long bytesPerSecond) {
    * this limit.
    */
   public Duration timeFor(long bytes) {
-    return Duration.ofSeconds(1 + bytes / Math.min(bytesPerSecond, ENOUGH_FOR_A_SEGMENT));
+    return Duration.ofSeconds(1 + bytes / Math.min(bytesPerSecond, TARGET_RATE_PER_SEGMENT));
   }
 }

@@ -62,12 +62,12 @@ public record RebuildProgress(
     return withKnown(known + 1);
   }
 
-  public RebuildProgress countLeftAlone(SnapshotId snapshot, String reason) {
+  public RebuildProgress countSkipped(SnapshotId snapshot, String reason) {
     return withLeftAlone(leftAlone + 1)
         .withLine("snapshot %s was skipped: %s".formatted(snapshot, reason));
   }
 
-  public boolean has(String line) {
+  public boolean hasLine(String line) {
     return lines.contains(line);
   }
 
@@ -81,15 +81,15 @@ public record RebuildProgress(
 
   /** Adds a line, unless the report already has it. */
   public RebuildProgress withLine(String line) {
-    if (has(line)) {
+    if (hasLine(line)) {
       return this;
     }
     if (lines.size() >= MAX_LINES) {
       return withUnlisted(unlisted + 1);
     }
-    List<String> more = new ArrayList<>(lines);
-    more.add(line);
-    return withLines(more);
+    List<String> updatedLines = new ArrayList<>(lines);
+    updatedLines.add(line);
+    return withLines(updatedLines);
   }
 
   /**

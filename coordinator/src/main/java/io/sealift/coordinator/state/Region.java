@@ -36,17 +36,17 @@ public record Region(RegionId region, int generation, Status status, Optional<In
   }
 
   public static Optional<Region> active(EntityLookup state, RegionId region) {
-    return of(state, region).filter(found -> !found.isRemoved());
+    return of(state, region).filter(entity -> !entity.isRemoved());
   }
 
-  public static Region added(EntityLookup state, RegionId region, int lowestGeneration) {
+  public static Region added(EntityLookup state, RegionId region, int minGeneration) {
     return active(state, region)
         .orElseGet(
             () ->
                 new Region(
                     region,
                     Math.max(
-                        lowestGeneration, of(state, region).map(Region::generation).orElse(0) + 1),
+                        minGeneration, of(state, region).map(Region::generation).orElse(0) + 1),
                     Status.ADDED,
                     Optional.empty()));
   }
@@ -66,12 +66,12 @@ public record Region(RegionId region, int generation, Status status, Optional<In
 
   /**
    * Returns the record after the region's machine was replaced. The generation grows, at least to
-   * {@code lowestGeneration}. Agents' certificates name the generation, so those of the old machine
+   * {@code minGeneration}. Agents' certificates name the generation, so those of the old machine
    * stop working.
    */
-  public Region replaced(int lowestGeneration, Instant now) {
+  public Region replaced(int minGeneration, Instant now) {
     return new Region(
-        region, Math.max(lowestGeneration, generation + 1), Status.ADDED, Optional.of(now));
+        region, Math.max(minGeneration, generation + 1), Status.ADDED, Optional.of(now));
   }
 
   /**

@@ -50,8 +50,8 @@ public record RegionAbsence(
    * clock, so that the engine and all readers get the same result.
    */
   public long seconds(EntityLookup state) {
-    Instant known = ClockReading.of(state).map(ClockReading::engineTime).orElse(since);
-    return Math.max(notedSeconds, Duration.between(since, known).toSeconds());
+    Instant engineTime = ClockReading.of(state).map(ClockReading::engineTime).orElse(since);
+    return Math.max(notedSeconds, Duration.between(since, engineTime).toSeconds());
   }
 
   public RegionAbsence notedAt(Instant engineTime) {

@@ -41,7 +41,7 @@ public record RegionKey(
    * ring lacks versions of this key, the reported versions and rotation interval are ignored: such
    * a ring cannot rotate the key, so the journal's values are still current.
    */
-  public RegionKey described(KeyDescription reported) {
+  public RegionKey withReportedDescription(KeyDescription reported) {
     return new RegionKey(
         missingVersions.isEmpty()
             ? reported.withVersionsOf(description)
@@ -51,7 +51,7 @@ public record RegionKey(
   }
 
   /** Returns a copy that marks these key versions as missing from the region's key ring. */
-  public RegionKey lacking(List<Integer> versions) {
+  public RegionKey withMissingVersions(List<Integer> versions) {
     return new RegionKey(
         description,
         versions()
@@ -61,7 +61,7 @@ public record RegionKey(
   }
 
   /** Returns a copy that marks all missing key versions as permanently lost. */
-  public RegionKey givenUp() {
+  public RegionKey withMissingVersionsLost() {
     return new RegionKey(
         description,
         List.of(),
@@ -116,12 +116,12 @@ public record RegionKey(
    * Whether the key belongs to the region itself. All accounts use such a key, and no account owns
    * it.
    */
-  public boolean isOfRegion() {
+  public boolean isRegionOwned() {
     return description.owner().isEmpty();
   }
 
-  public boolean isShownTo(AccountId account) {
-    return !isDestroyed() && (isOfRegion() || description.owner().equals(Optional.of(account)));
+  public boolean isVisibleTo(AccountId account) {
+    return !isDestroyed() && (isRegionOwned() || description.owner().equals(Optional.of(account)));
   }
 
   /**
@@ -131,16 +131,17 @@ public record RegionKey(
    */
   public RegionKey lostUpTo(int last, Instant now) {
     int first = description.version() + 1;
-    KeyRotation before = description.rotation().orElse(KeyRotation.NONE);
-    List<Instant> times = new ArrayList<>(before.madeAt());
+    KeyRotation oldRotation = description.rotation().orElse(KeyRotation.NONE);
+    List<Instant> rotationTimes = new ArrayList<>(oldRotation.madeAt());
     List<Integer> lost = new ArrayList<>(lostVersions);
     for (int version = first; version <= last; version++) {
-      times.add(now);
+      rotationTimes.add(now);
       lost.add(version);
     }
-    KeyRotation rotation = new KeyRotation(times, before.intervalSeconds(), before.nextAt());
+    KeyRotation rotation =
+        new KeyRotation(rotationTimes, oldRotation.intervalSeconds(), oldRotation.nextAt());
     return new RegionKey(
-        description.withVersion(times.size() + 1).withRotation(Optional.of(rotation)),
+        description.withVersion(rotationTimes.size() + 1).withRotation(Optional.of(rotation)),
         missingVersions,
         lost);
   }

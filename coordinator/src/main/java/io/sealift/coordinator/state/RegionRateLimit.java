@@ -24,7 +24,7 @@ public record RegionRateLimit(
    * How many segments may be copied concurrently even under a low rate limit, so that other copies
    * can use the bandwidth that a slow copy leaves idle.
    */
-  private static final int SEVERAL = 4;
+  private static final int MIN_CONCURRENT_SEGMENTS = 4;
 
   public static RegionRateLimit of(EntityLookup state, RegionId region) {
     return state
@@ -42,20 +42,23 @@ public record RegionRateLimit(
     RegionSettings settings = RegionSettings.of(state, region);
     // All agents share the send limit, because a receiver may ask any of them.
     Optional<Long> sendShare = settings.sendRateAt(now).map(rate -> rate / Math.max(1, agents));
-    RegionRateLimit whole =
+    RegionRateLimit undividedLimit =
         new RegionRateLimit(region, settings.calendar().rateAt(now), 1, sendShare);
-    int segments = Math.max(whole.segmentsAtOnce(), dispatchedSegments);
-    return whole.bytesPerSecond.isEmpty()
-        ? whole
+    int segments = Math.max(undividedLimit.maxConcurrentSegments(), dispatchedSegments);
+    return undividedLimit.bytesPerSecond.isEmpty()
+        ? undividedLimit
         : new RegionRateLimit(
-            region, whole.bytesPerSecond, Math.max(1, Math.min(agents, segments)), sendShare);
+            region,
+            undividedLimit.bytesPerSecond,
+            Math.max(1, Math.min(agents, segments)),
+            sendShare);
   }
 
   public static DirectiveMessage directive(EntityLookup state, RegionId region) {
     RegionRateLimit rate = of(state, region);
     return new DirectiveMessage.RegionDirective(
         region,
-        rate.bytesPerSecond.map(whole -> whole / rate.agents),
+        rate.bytesPerSecond.map(totalRate -> totalRate / rate.agents),
         RegionSettings.of(state, region).via(),
         rate.sendShare);
   }
@@ -73,14 +76,15 @@ public record RegionRateLimit(
    * Returns how many segments may run at once. Each segment must get at least {@link
    * RateLimit#LOWEST}, so that it finishes before its ticket expires.
    */
-  public int segmentsAtOnce() {
+  public int maxConcurrentSegments() {
     return bytesPerSecond
         .map(
             rate ->
                 (int)
                     Math.min(
                         rate / RateLimit.LOWEST.bytesPerSecond(),
-                        Math.max(SEVERAL, new RateLimit(rate).segmentsAtOnce())))
+                        Math.max(
+                            MIN_CONCURRENT_SEGMENTS, new RateLimit(rate).maxConcurrentSegments())))
         .orElse(Integer.MAX_VALUE);
   }
 }

@@ -23,10 +23,10 @@ public record RegionTraffic(RegionId region, Map<String, Long> bytesByMonth) imp
    * The number of monthly totals to keep. Only two months are shown, but extra room is needed so
    * that entries with a wrong date cannot evict them.
    */
-  private static final int KEPT_MONTHS = 6;
+  private static final int RETAINED_MONTHS = 6;
 
   /** Caps a month's total, so that the numbers that a site reports cannot overflow it. */
-  private static final long MOST_BYTES = 1L << 60;
+  private static final long MAX_BYTES = 1L << 60;
 
   public RegionTraffic {
     bytesByMonth = Collections.unmodifiableMap(new TreeMap<>(bytesByMonth));
@@ -54,10 +54,10 @@ public record RegionTraffic(RegionId region, Map<String, Long> bytesByMonth) imp
   public RegionTraffic plus(long bytes, Instant now) {
     YearMonth month = monthOf(now);
     NavigableMap<String, Long> months = new TreeMap<>(bytesByMonth);
-    if (months.size() >= KEPT_MONTHS && !months.containsKey(month.toString())) {
+    if (months.size() >= RETAINED_MONTHS && !months.containsKey(month.toString())) {
       months.pollFirstEntry();
     }
-    months.put(month.toString(), Math.min(MOST_BYTES, bytesIn(month) + bytes));
+    months.put(month.toString(), Math.min(MAX_BYTES, bytesIn(month) + bytes));
     return new RegionTraffic(region, months);
   }
 }

@@ -30,16 +30,16 @@ public record Repair(SnapshotId snapshotId, CopyJobId jobId, List<SnapshotId> so
   }
 
   /** Returns the open target that repairs a snapshot. */
-  public static Optional<TargetCopy> running(EntityLookup state, Snapshot broken) {
-    return of(state, broken.snapshotId())
-        .flatMap(repair -> state.target(new TargetId(repair.jobId(), broken.region())))
-        .filter(target -> !target.state().isEnd());
+  public static Optional<TargetCopy> runningTarget(EntityLookup state, Snapshot damaged) {
+    return of(state, damaged.snapshotId())
+        .flatMap(repair -> state.target(new TargetId(repair.jobId(), damaged.region())))
+        .filter(target -> !target.state().isTerminal());
   }
 
   /** Returns why the last try to repair a snapshot has failed. Empty while a try runs. */
-  public static Optional<String> failure(EntityLookup state, Snapshot broken) {
-    return of(state, broken.snapshotId())
-        .flatMap(repair -> state.target(new TargetId(repair.jobId(), broken.region())))
+  public static Optional<String> failure(EntityLookup state, Snapshot damaged) {
+    return of(state, damaged.snapshotId())
+        .flatMap(repair -> state.target(new TargetId(repair.jobId(), damaged.region())))
         .flatMap(
             target ->
                 target.state() instanceof TargetState.CreateFailed failed

@@ -56,7 +56,7 @@ public record ReplicationRule(
           List.of(),
           Optional.empty(),
           Map.of(),
-          Optional.of(NameJson.Rule.USUAL_WAIT_SECONDS),
+          Optional.of(NameJson.Rule.DEFAULT_WAIT_SECONDS),
           Duration.ofDays(1).toSeconds(),
           false,
           Optional.empty(),
@@ -70,7 +70,7 @@ public record ReplicationRule(
     trust = List.copyOf(trust);
     excluded = List.copyOf(excluded);
     // A test without any pilot would pass every version.
-    pilots = pilots.filter(some -> !some.regions().isEmpty());
+    pilots = pilots.filter(pilotConfig -> !pilotConfig.regions().isEmpty());
     keepIn = Collections.unmodifiableMap(new TreeMap<>(keepIn));
   }
 
@@ -92,7 +92,7 @@ public record ReplicationRule(
 
     Pilots without(RegionId region) {
       return new Pilots(
-          regions.stream().filter(each -> !each.equals(region)).toList(), releaseAfterSeconds);
+          regions.stream().filter(other -> !other.equals(region)).toList(), releaseAfterSeconds);
     }
   }
 
@@ -118,14 +118,14 @@ public record ReplicationRule(
         : targets.stream().anyMatch(target -> target.region().equals(region));
   }
 
-  /** Returns the regions in {@code ofCluster} that this rule covers, sorted by id. */
-  public List<RegionId> regions(Set<RegionId> ofCluster) {
-    return ofCluster.stream().filter(this::covers).sorted().toList();
+  /** Returns the regions in {@code clusterRegions} that this rule covers, sorted by id. */
+  public List<RegionId> regions(Set<RegionId> clusterRegions) {
+    return clusterRegions.stream().filter(this::covers).sorted().toList();
   }
 
   /** Returns the covered regions that are not optional. */
-  public List<RegionId> required(Set<RegionId> ofCluster) {
-    return regions(ofCluster).stream().filter(region -> !optional.contains(region)).toList();
+  public List<RegionId> required(Set<RegionId> clusterRegions) {
+    return regions(clusterRegions).stream().filter(region -> !optional.contains(region)).toList();
   }
 
   /** Returns how many released versions the region keeps; empty if it keeps all. */
@@ -142,14 +142,14 @@ public record ReplicationRule(
   }
 
   public ReplicationRule without(RegionId region) {
-    List<Target> others =
+    List<Target> remainingTargets =
         targets.stream().filter(target -> !target.region().equals(region)).toList();
-    Map<RegionId, Integer> numbers = new TreeMap<>(keepIn);
-    numbers.remove(region);
-    return withTargets(others)
-        .withKeepIn(numbers)
-        .withPilots(pilots.map(some -> some.without(region)))
-        .withExcluded(excluded.stream().filter(each -> !each.equals(region)).toList())
-        .withOptional(optional.stream().filter(each -> !each.equals(region)).toList());
+    Map<RegionId, Integer> remainingKeepIn = new TreeMap<>(keepIn);
+    remainingKeepIn.remove(region);
+    return withTargets(remainingTargets)
+        .withKeepIn(remainingKeepIn)
+        .withPilots(pilots.map(pilotConfig -> pilotConfig.without(region)))
+        .withExcluded(excluded.stream().filter(other -> !other.equals(region)).toList())
+        .withOptional(optional.stream().filter(other -> !other.equals(region)).toList());
   }
 }

@@ -39,7 +39,8 @@ public record Restore(
    * The message for work that waits because its region's store has not been compared with the
    * restored journal yet.
    */
-  public static final String WAITS = "the region has not reported its images since the restore";
+  public static final String AWAITING_COMPARISON_MESSAGE =
+      "the region has not reported its images since the restore";
 
   /**
    * The minimum number of regions that must send their revocation lists before the lists count as
@@ -92,7 +93,7 @@ public record Restore(
    * Returns the id of the operation that compares the region's store with the journal after this
    * restore. All coordinators derive the same id.
    */
-  public CopyJobId comparisonOf(RegionId region) {
+  public CopyJobId comparisonOperationId(RegionId region) {
     String hash = Hashes.sha256Hex((at + "/" + region).getBytes(StandardCharsets.UTF_8));
     return new CopyJobId(CopyJobId.PREFIX + hash.substring(0, 20));
   }
@@ -129,11 +130,11 @@ public record Restore(
   }
 
   /**
-   * Returns the timestamp for a new restore: {@code now}, but always later than {@code journal},
-   * the previous journal's creation time in epoch milliseconds. Sites and hosts order journals by
-   * this timestamp, so it must increase even if a clock was wrong.
+   * Returns the timestamp for a new restore: {@code now}, but always later than {@code
+   * journalEpoch}, the previous journal's creation time in epoch milliseconds. Sites and hosts
+   * order journals by this timestamp, so it must increase even if a clock was wrong.
    */
-  public static Instant timeAfter(long journal, Instant now) {
-    return now.toEpochMilli() > journal ? now : Instant.ofEpochMilli(journal + 1);
+  public static Instant timeAfter(long journalEpoch, Instant now) {
+    return now.toEpochMilli() > journalEpoch ? now : Instant.ofEpochMilli(journalEpoch + 1);
   }
 }

@@ -28,7 +28,7 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
    * The maximum number of entries of each kind. It is small because sites download the whole list
    * after every change.
    */
-  public static final int MOST = 64;
+  public static final int MAX_ENTRIES_PER_KIND = 64;
 
   /** The type of the revoked object. */
   public enum Kind {
@@ -52,8 +52,8 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
       boolean revoked,
       DecisionSequenceNumber stamp,
       Optional<Recovery> recovery) {
-    public Entry with(Optional<Recovery> other) {
-      return new Entry(kind, id, build, revoked, stamp, other);
+    public Entry with(Optional<Recovery> newRecovery) {
+      return new Entry(kind, id, build, revoked, stamp, newRecovery);
     }
   }
 
@@ -62,7 +62,8 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
    * revocation list.
    *
    * @param subject the revoked object's name, as {@code confirm-restore} shows it
-   * @param journal identifies the restored journal by its {@link JournalRevision#journal} timestamp
+   * @param journal identifies the restored journal by its {@link JournalRevision#journalEpoch}
+   *     timestamp
    */
   public record Recovery(String subject, RegionId provedBy, long journal) {}
 
@@ -71,8 +72,8 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
   }
 
   public static Revocations of(EntityLookup state, Optional<ImageNameId> name) {
-    Revocations none = new Revocations(name, List.of());
-    return state.find(Revocations.class, none.key()).orElse(none);
+    Revocations emptyList = new Revocations(name, List.of());
+    return state.find(Revocations.class, emptyList.key()).orElse(emptyList);
   }
 
   /** Returns all revocation lists: the one for access keys, and one for each image name. */
@@ -85,7 +86,7 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
    * last restore.
    */
   public Stream<Entry> recovered(EntityLookup state) {
-    long journal = JournalRevision.journal(state);
+    long journal = JournalRevision.journalEpoch(state);
     return entries.stream()
         .filter(entry -> entry.recovery.isPresent() && entry.recovery.get().journal == journal);
   }
@@ -101,20 +102,24 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
 
   /**
    * Returns a copy with the entry added, replacing any entry for the same object. Beyond {@link
-   * #MOST} entries of that kind, the oldest is evicted.
+   * #MAX_ENTRIES_PER_KIND} entries of that kind, the oldest is evicted.
    */
   public Revocations with(Entry added) {
-    List<Entry> all = new ArrayList<>(entries);
-    find(added.kind, added.id).ifPresent(all::remove);
-    all.add(added);
-    all.sort(Comparator.comparing(Entry::stamp).reversed());
-    all.removeAll(all.stream().filter(entry -> entry.kind == added.kind).skip(MOST).toList());
-    return new Revocations(name, all);
+    List<Entry> updatedEntries = new ArrayList<>(entries);
+    find(added.kind, added.id).ifPresent(updatedEntries::remove);
+    updatedEntries.add(added);
+    updatedEntries.sort(Comparator.comparing(Entry::stamp).reversed());
+    updatedEntries.removeAll(
+        updatedEntries.stream()
+            .filter(entry -> entry.kind == added.kind)
+            .skip(MAX_ENTRIES_PER_KIND)
+            .toList());
+    return new Revocations(name, updatedEntries);
   }
 
   /** Whether the list has reached its size limit, so that older entries may have been evicted. */
-  public boolean mayHaveDropped() {
-    return entries.size() >= MOST;
+  public boolean mayHaveEvictedEntries() {
+    return entries.size() >= MAX_ENTRIES_PER_KIND;
   }
 
   /**
@@ -122,15 +127,17 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
    * from.
    */
   public String text() {
-    List<Entry> shown = entries.stream().map(entry -> entry.with(Optional.empty())).toList();
-    return StrictJson.text(new Revocations(name, shown));
+    List<Entry> strippedEntries =
+        entries.stream().map(entry -> entry.with(Optional.empty())).toList();
+    return StrictJson.text(new Revocations(name, strippedEntries));
   }
 
   /** Parses the output of {@link #text}. Empty if this Sealift release cannot read it. */
   public static Optional<Revocations> parse(String text) {
     try {
       return Optional.of(
-          JsonMessageCodec.outline(text.getBytes(StandardCharsets.UTF_8), Revocations.class));
+          JsonMessageCodec.decodePartially(
+              text.getBytes(StandardCharsets.UTF_8), Revocations.class));
     } catch (MessageFormatException e) {
       return Optional.empty();
     }

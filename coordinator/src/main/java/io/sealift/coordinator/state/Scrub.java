@@ -26,7 +26,7 @@ public record Scrub(
     Optional<FinishedPass> last)
     implements Entity, ScrubBuilder.With {
   public static final String KIND = "scrub/";
-  private static final Duration DEFAULT_EVERY = Duration.ofDays(30);
+  private static final Duration DEFAULT_INTERVAL = Duration.ofDays(30);
   private static final long DEFAULT_BYTES_PER_SECOND = 50L << 20;
 
   /**
@@ -64,7 +64,7 @@ public record Scrub(
             () ->
                 new Scrub(
                     region,
-                    DEFAULT_EVERY.toSeconds(),
+                    DEFAULT_INTERVAL.toSeconds(),
                     DEFAULT_BYTES_PER_SECOND,
                     Optional.empty(),
                     Optional.empty()));
@@ -75,12 +75,13 @@ public record Scrub(
     return KIND + region;
   }
 
-  public Scrub at(Pass reached) {
-    return withPass(Optional.of(reached));
+  public Scrub at(Pass progress) {
+    return withPass(Optional.of(progress));
   }
 
-  public Scrub ended(Pass whole, Instant now) {
+  public Scrub ended(Pass finishedPass, Instant now) {
     return withPass(Optional.empty())
-        .withLast(Optional.of(new FinishedPass(whole.startedAt(), now, whole.unchecked())));
+        .withLast(
+            Optional.of(new FinishedPass(finishedPass.startedAt(), now, finishedPass.unchecked())));
   }
 }

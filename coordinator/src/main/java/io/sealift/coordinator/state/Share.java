@@ -51,7 +51,7 @@ public record Share(String id, Subject subject, AccountId account, Instant since
     @Override
     public String toString() {
       return nameId
-          .map(name -> name + number.map(each -> ":" + each).orElse(""))
+          .map(name -> name + number.map(versionNumber -> ":" + versionNumber).orElse(""))
           .orElseGet(() -> imageId.orElseThrow().value());
     }
 

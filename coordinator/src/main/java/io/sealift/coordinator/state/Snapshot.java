@@ -76,8 +76,9 @@ public record Snapshot(
    * Returns the range of segments that an agent must check to verify the whole snapshot. Empty
    * until the snapshot's manifest is written.
    */
-  public Optional<SnapshotVerificationRange> wholeCheck() {
-    return committed.map(data -> SnapshotVerificationRange.of(data, digest));
+  public Optional<SnapshotVerificationRange> fullVerificationRange() {
+    return committed.map(
+        committedSnapshot -> SnapshotVerificationRange.of(committedSnapshot, digest));
   }
 
   /**
@@ -88,32 +89,32 @@ public record Snapshot(
     return new SourceSnapshot(region, snapshotId, prepared.orElseThrow().sealId());
   }
 
-  public Snapshot prepared(PreparedSnapshot settled) {
-    return withPrepared(Optional.of(settled));
+  public Snapshot prepared(PreparedSnapshot prepared) {
+    return withPrepared(Optional.of(prepared));
   }
 
   /**
    * Returns a copy that records the written manifest and the transferred bytes. The status stays
    * unchanged until all disks of the target are committed.
    */
-  public Snapshot committed(CommittedSnapshot durable, long transferred) {
-    return withCommitted(Optional.of(durable)).withTransferredBytes(transferred);
+  public Snapshot committed(CommittedSnapshot committedSnapshot, long bytes) {
+    return withCommitted(Optional.of(committedSnapshot)).withTransferredBytes(bytes);
   }
 
   /**
-   * Returns a copy of this snapshot that takes over the name, job and source of {@code old}, the
-   * broken snapshot being replaced.
+   * Returns a copy of this snapshot that takes over the name, job and source of {@code replaced},
+   * the broken snapshot being replaced.
    */
-  public Snapshot inPlaceOf(Snapshot old) {
-    return with().name(old.name).jobId(old.jobId).source(old.source).build();
+  public Snapshot inPlaceOf(Snapshot replaced) {
+    return with().name(replaced.name).jobId(replaced.jobId).source(replaced.source).build();
   }
 
   /**
-   * Returns this snapshot with its source changed to {@code other}, which must have the same plain
-   * bytes.
+   * Returns this snapshot with its source changed to {@code newSource}, which must have the same
+   * plain bytes.
    */
-  public Snapshot copiedFrom(SourceSnapshot other) {
-    return withSource(Optional.of(other));
+  public Snapshot copiedFrom(SourceSnapshot newSource) {
+    return withSource(Optional.of(newSource));
   }
 
   public Snapshot available() {
@@ -124,8 +125,8 @@ public record Snapshot(
     return withStatus(Status.LOST);
   }
 
-  public Snapshot damaged(Damage found) {
-    return withStatus(Status.DAMAGED).withDamage(Optional.of(found));
+  public Snapshot damaged(Damage newDamage) {
+    return withStatus(Status.DAMAGED).withDamage(Optional.of(newDamage));
   }
 
   public boolean isLost() {

@@ -72,13 +72,13 @@ public record TargetCopy(
    * Returns the region that this target downloads from: the source region or a hub. Empty if the
    * target needs no blocks at present.
    */
-  public Optional<RegionId> fetchesFrom(EntityLookup cluster) {
+  public Optional<RegionId> fetchesFrom(EntityLookup lookup) {
     if (!needsLink()) {
       return Optional.empty();
     }
     return snapshots.stream()
         .findFirst()
-        .flatMap(cluster::snapshot)
+        .flatMap(lookup::snapshot)
         .flatMap(Snapshot::source)
         .map(SourceSnapshot::region);
   }
@@ -87,8 +87,8 @@ public record TargetCopy(
    * Returns the digest of the image that this target creates. Empty if that image has failed or was
    * deleted.
    */
-  public Optional<ImageDigest> digest(EntityLookup cluster) {
-    return image(cluster).flatMap(image -> image.digest(cluster));
+  public Optional<ImageDigest> digest(EntityLookup lookup) {
+    return image(lookup).flatMap(image -> image.digest(lookup));
   }
 
   /**
@@ -109,7 +109,7 @@ public record TargetCopy(
    * queue.
    */
   public Optional<RegionId> awaitedHub() {
-    return hop.filter(way -> way.copy().isEmpty() && state instanceof TargetState.Waiting)
+    return hop.filter(override -> override.copy().isEmpty() && state instanceof TargetState.Waiting)
         .map(CopySourceOverride::via);
   }
 
@@ -118,7 +118,7 @@ public record TargetCopy(
    * hub, or has ended.
    */
   public Optional<CopySourceOverride.HubCopy> hubCopy() {
-    return state.isEnd() ? Optional.empty() : hop.flatMap(CopySourceOverride::copy);
+    return state.isTerminal() ? Optional.empty() : hop.flatMap(CopySourceOverride::copy);
   }
 
   public TargetCopy withFailedAttempt() {
@@ -129,14 +129,14 @@ public record TargetCopy(
    * Returns the target for a user's retry, which starts from the beginning with the given new
    * snapshots.
    */
-  public TargetCopy nextRound(List<SnapshotId> others, TargetState changed) {
-    return with().snapshots(others).state(changed).round(round + 1).build();
+  public TargetCopy nextRound(List<SnapshotId> newSnapshots, TargetState newState) {
+    return with().snapshots(newSnapshots).state(newState).round(round + 1).build();
   }
 
   /**
    * Returns the target's image. Empty for the copy of a snapshot, and after the image was deleted.
    */
-  public Optional<Image> image(EntityLookup cluster) {
-    return imageId.flatMap(cluster::image);
+  public Optional<Image> image(EntityLookup lookup) {
+    return imageId.flatMap(lookup::image);
   }
 }

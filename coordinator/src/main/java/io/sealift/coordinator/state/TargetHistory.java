@@ -9,14 +9,14 @@ import java.util.List;
 /**
  * The states that a target has been in, the current one last.
  *
- * @param states at most the last {@value #MOST}
+ * @param states at most the last {@value #MAX_STATES}
  */
 public record TargetHistory(CopyJobId jobId, RegionId region, List<TargetState> states)
     implements Entity {
   public static final String KIND = "target-history/";
 
   /** The most states that are kept: enough for about ten retries. */
-  static final int MOST = 50;
+  static final int MAX_STATES = 50;
 
   public TargetHistory {
     states = List.copyOf(states);
@@ -28,15 +28,18 @@ public record TargetHistory(CopyJobId jobId, RegionId region, List<TargetState> 
         .orElseGet(() -> new TargetHistory(id.jobId(), id.region(), List.of()));
   }
 
-  public TargetHistory then(TargetState next) {
-    List<TargetState> more = new ArrayList<>(states);
-    more.add(next);
+  public TargetHistory append(TargetState next) {
+    List<TargetState> updatedStates = new ArrayList<>(states);
+    updatedStates.add(next);
     return new TargetHistory(
-        jobId, region, more.subList(Math.max(0, more.size() - MOST), more.size()));
+        jobId,
+        region,
+        updatedStates.subList(
+            Math.max(0, updatedStates.size() - MAX_STATES), updatedStates.size()));
   }
 
   /** Returns how long the target waited in the queue, summed over all its waits. */
-  public Duration queued() {
+  public Duration queuedTime() {
     Duration queued = Duration.ZERO;
     for (int i = 1; i < states.size(); i++) {
       TargetState before = states.get(i - 1);

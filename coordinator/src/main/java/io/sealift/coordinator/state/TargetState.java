@@ -32,7 +32,7 @@ public sealed interface TargetState {
    * Whether the target has ended: it is available, failed or cancelled. A user can still retry a
    * failed one.
    */
-  default boolean isEnd() {
+  default boolean isTerminal() {
     return this instanceof Available || this instanceof CreateFailed || this instanceof Cancelled;
   }
 

@@ -38,7 +38,7 @@ public record UnreadableSnapshotsMarker(RegionId region, List<KeyId> keys, boole
     return KIND + region;
   }
 
-  public boolean need(KeyReference key) {
+  public boolean needsKey(KeyReference key) {
     return keys.stream().map(KeyReference::of).anyMatch(key::equals);
   }
 

@@ -54,7 +54,7 @@ public record UnusableReason(ImageStatus status, String reason) {
   private static UnusableReason lost(EntityLookup state, RegionId region, KeyReference key) {
     return new UnusableReason(
         ImageStatus.LOST,
-        UnreadableSnapshotsMarker.of(state, region).need(key)
+        UnreadableSnapshotsMarker.of(state, region).needsKey(key)
             ? "it may be among the snapshots that the region cannot read until its key is usable"
                 + " again"
             : "the region has lost its data or its key");
@@ -84,11 +84,12 @@ public record UnusableReason(ImageStatus status, String reason) {
 
   private static Optional<UnusableReason> ofKey(
       EntityLookup state, KeyReference reference, Stream<Snapshot> disks) {
-    Optional<RegionKey> known = reference.isCustomerKey() ? state.key(reference) : Optional.empty();
-    if (known.isEmpty()) {
+    Optional<RegionKey> regionKey =
+        reference.isCustomerKey() ? state.key(reference) : Optional.empty();
+    if (regionKey.isEmpty()) {
       return Optional.empty();
     }
-    RegionKey key = known.get();
+    RegionKey key = regionKey.get();
     if (key.isDestroyed()) {
       return Optional.of(new UnusableReason(ImageStatus.KEY_MISSING, "its key was deleted"));
     }
@@ -100,8 +101,11 @@ public record UnusableReason(ImageStatus status, String reason) {
                   .formatted(key.description().region())));
     }
     return state
-        .unusable(reference)
-        .map(found -> new UnusableReason(ImageStatus.KEY_DISABLED, "its key is " + found.words()));
+        .unusableKeyState(reference)
+        .map(
+            keyState ->
+                new UnusableReason(
+                    ImageStatus.KEY_DISABLED, "its key is " + keyState.description()));
   }
 
   /** Whether the region's key ring lacks the version that wraps the snapshot's data key. */

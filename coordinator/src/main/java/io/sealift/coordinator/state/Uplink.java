@@ -38,6 +38,6 @@ public record Uplink(RegionId source, BandwidthCalendar calendar) {
 
   /** Returns a message for users if the calendar allows no transfers now. */
   public Optional<String> whyOff(Instant now) {
-    return calendar.whyNotSending(source, now);
+    return calendar.sendOffReason(source, now);
   }
 }

@@ -138,7 +138,9 @@ public record Version(
   public boolean needsApproval() {
     return status != Status.RELEASED
         && (!isTrusted()
-            || recovery.filter(found -> found.proof() == Proof.UNAPPROVED).isPresent());
+            || recovery
+                .filter(recoveryInfo -> recoveryInfo.proof() == Proof.UNAPPROVED)
+                .isPresent());
   }
 
   /** Whether decisions may rest on the import of this version; see {@link Importer#trusted}. */
@@ -174,8 +176,8 @@ public record Version(
     return id.number();
   }
 
-  public boolean has(Status wanted) {
-    return status == wanted;
+  public boolean has(Status expectedStatus) {
+    return status == expectedStatus;
   }
 
   public Optional<Copy> copyTo(RegionId region) {
@@ -183,24 +185,25 @@ public record Version(
   }
 
   public Version withTrust(boolean trusted) {
-    return withImporter(importer.map(key -> new Importer(key.accessKeyId(), trusted)));
+    return withImporter(importer.map(current -> new Importer(current.accessKeyId(), trusted)));
   }
 
   /**
    * Returns a pinned or unpinned copy. Pinning resets the retention grace period, which starts
    * again after the version is unpinned.
    */
-  public Version withPin(boolean other) {
-    return withPinned(other).withExpiredAt(other ? Map.of() : expiredAt);
+  public Version withPin(boolean isPinned) {
+    return withPinned(isPinned).withExpiredAt(isPinned ? Map.of() : expiredAt);
   }
 
   /**
-   * Sets the replication rule's last copy job for a region, or removes it if {@code other} is
+   * Sets the replication rule's last copy job for a region, or removes it if {@code newCopy} is
    * empty.
    */
-  public Version withCopy(RegionId region, Optional<Copy> other) {
+  public Version withCopy(RegionId region, Optional<Copy> newCopy) {
     return withCopies(
-        Stream.concat(copies.stream().filter(copy -> !copy.region().equals(region)), other.stream())
+        Stream.concat(
+                copies.stream().filter(copy -> !copy.region().equals(region)), newCopy.stream())
             .toList());
   }
 

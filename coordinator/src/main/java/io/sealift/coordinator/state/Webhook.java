@@ -34,7 +34,7 @@ public record Webhook(
    * The maximum number of announced problems and of pending events, so that the record fits into a
    * Kafka message. The oldest events are dropped.
    */
-  public static final int MOST = 200;
+  public static final int MAX_ENTRIES = 200;
 
   /** One event in a webhook notification. Its fields are sent to the webhook's receiver. */
   public record Event(
@@ -64,10 +64,10 @@ public record Webhook(
    */
   public static List<Webhook> servedBy(EntityLookup state, String coordinatorId) {
     var owner = state.find(EngineClaim.class, EngineClaim.KEY).map(EngineClaim::coordinatorId);
-    boolean sends =
+    boolean shouldNotify =
         owner.equals(Optional.of(coordinatorId))
             && (!Restore.isUnconfirmed(state) || Restore.unconfirmedLoss(state).isPresent());
-    return sends ? all(state) : List.of();
+    return shouldNotify ? all(state) : List.of();
   }
 
   /**
@@ -93,11 +93,12 @@ public record Webhook(
 
   /**
    * Returns a copy with {@code added} appended to the pending events, skipping duplicates, and with
-   * {@code done} removed.
+   * {@code completed} removed.
    */
-  public Webhook queue(List<Event> added, List<Event> done) {
-    var all = Stream.concat(pending.stream(), added.stream()).distinct();
-    List<Event> open = all.filter(event -> !done.contains(event)).toList();
-    return withPending(open.subList(Math.max(0, open.size() - MOST), open.size()));
+  public Webhook updateQueue(List<Event> added, List<Event> completed) {
+    var events = Stream.concat(pending.stream(), added.stream()).distinct();
+    List<Event> remaining = events.filter(event -> !completed.contains(event)).toList();
+    return withPending(
+        remaining.subList(Math.max(0, remaining.size() - MAX_ENTRIES), remaining.size()));
   }
 }

@@ -17,23 +17,23 @@ import java.util.Optional;
  * so it also records whose that is, once for each real address. Thread-safe.
  */
 public final class AuditedAdmission implements TunnelAdmission {
-  private static final int MAX_REMEMBERED = 10_000;
+  private static final int MAX_RECORDED_ADDRESSES = 10_000;
 
-  private final TunnelAdmission rules;
-  private final CoordinatorAuditLogger audits;
-  private final AuthFailureLimiter failures;
+  private final TunnelAdmission admission;
+  private final CoordinatorAuditLogger auditLogger;
+  private final AuthFailureLimiter failureLimiter;
   private final RoleRuntime runtime;
-  private final Cache<List<String>, Boolean> recorded =
-      Caffeine.newBuilder().maximumSize(MAX_REMEMBERED).executor(Runnable::run).build();
+  private final Cache<List<String>, Boolean> recordedAddresses =
+      Caffeine.newBuilder().maximumSize(MAX_RECORDED_ADDRESSES).executor(Runnable::run).build();
 
   public AuditedAdmission(
-      TunnelAdmission rules,
-      CoordinatorAuditLogger audits,
-      AuthFailureLimiter failures,
+      TunnelAdmission admission,
+      CoordinatorAuditLogger auditLogger,
+      AuthFailureLimiter failureLimiter,
       RoleRuntime runtime) {
-    this.rules = rules;
-    this.audits = audits;
-    this.failures = failures;
+    this.admission = admission;
+    this.auditLogger = auditLogger;
+    this.failureLimiter = failureLimiter;
     this.runtime = runtime;
   }
 
@@ -41,19 +41,19 @@ public final class AuditedAdmission implements TunnelAdmission {
   public TunnelGrant admit(TunnelRequest request, String challenge, String address)
       throws TunnelRefusedException, IOException {
     RequestAuditRecorder audit =
-        audits.begin("GET " + TunnelRequest.PATH, runtime.ids().next(), Optional.of(address));
+        auditLogger.begin("GET " + TunnelRequest.PATH, runtime.ids().next(), Optional.of(address));
     try {
-      TunnelGrant grant = rules.admit(request, challenge, address);
-      if (recorded.asMap().put(List.of(grant.sourceAddress(), address), true) == null) {
+      TunnelGrant grant = admission.admit(request, challenge, address);
+      if (recordedAddresses.asMap().put(List.of(grant.sourceAddress(), address), true) == null) {
         audit.addValue("caller", grant.caller());
         audit.addValue("sourceAddress", grant.sourceAddress());
-        audit.markAsChange().accepted();
+        audit.markAsChange().recordAccepted();
       }
       return grant;
     } catch (TunnelRefusedException e) {
-      if (e.isDenial() && failures.count(address, runtime.instant())) {
-        audit.deny();
-        audit.refused(RefusalReason.UNAUTHENTICATED, RefusalReason.UNAUTHENTICATED.name());
+      if (e.isDenial() && failureLimiter.recordFailure(address, runtime.instant())) {
+        audit.markAsDenied();
+        audit.recordRefused(RefusalReason.UNAUTHENTICATED, RefusalReason.UNAUTHENTICATED.name());
       }
       throw e;
     }

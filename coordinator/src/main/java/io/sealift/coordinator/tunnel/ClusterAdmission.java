@@ -29,7 +29,7 @@ import java.util.Set;
  */
 public record ClusterAdmission(
     ClusterTunnels tunnels,
-    ClusterStateReplica view,
+    ClusterStateReplica replica,
     LiveAgents agents,
     Authenticator authenticator,
     TunnelClient.Authorities authorities,
@@ -52,12 +52,12 @@ public record ClusterAdmission(
           "it does not know this site, or the region was removed, or this machine was replaced",
           true);
     }
-    TunnelGrant.Destination to = destination(site.region(), target);
+    TunnelGrant.Destination destination = destination(site.region(), target);
     return site.grant(
-        to,
+        destination,
         () ->
             isMember(site)
-                && !(to instanceof TunnelGrant.CalledAgent called
+                && !(destination instanceof TunnelGrant.CalledAgent called
                     && !called.isProbe()
                     && !mayCopy(site.region(), called.region())));
   }
@@ -65,7 +65,7 @@ public record ClusterAdmission(
   /** Whether the caller may cause more traffic at the source than a probe does. */
   private boolean mayCopy(RegionId caller, RegionId source) {
     Instant now = clock.instant();
-    view.visit(state -> agents.peers().plan(state, now));
+    replica.visit(state -> agents.peers().plan(state, now));
     return source.equals(caller)
         || isAtHeadOffice(caller)
         || isAtHeadOffice(source)
@@ -73,13 +73,18 @@ public record ClusterAdmission(
   }
 
   private boolean isAtHeadOffice(RegionId region) {
-    return tunnels.local().agent().filter(own -> own.id().region().equals(region)).isPresent()
+    return tunnels
+            .local()
+            .agent()
+            .filter(localAgent -> localAgent.id().region().equals(region))
+            .isPresent()
         || agents.aliveIn(region, clock.instant()).stream()
             .anyMatch(agent -> LiveAgents.tunnelForUsers(agent).isPresent());
   }
 
   private boolean isMember(SiteIdentity site) {
-    return view.read(state -> Region.active(state, site.region()))
+    return replica
+        .read(state -> Region.active(state, site.region()))
         .map(Region::principal)
         .equals(Optional.of(site.principal()));
   }
@@ -97,7 +102,7 @@ public record ClusterAdmission(
           "this access key may only " + user.scope().orElseThrow().describe(), true);
     }
     Optional<RegionId> region = target.agent().map(QualifiedAgentId::region);
-    if (!isOfAgent(target.port())
+    if (!isAgentPort(target.port())
         || target.callId().isPresent()
         || !region.map(this::isAtHeadOffice).orElse(true)) {
       throw new TunnelRefusedException("an access key reaches only the head office's agent", true);
@@ -114,7 +119,7 @@ public record ClusterAdmission(
     return !user.hasExpired(clock.instant()) && authenticator.isEnabled(user.accessKeyId());
   }
 
-  private static boolean isOfAgent(PortKind port) {
+  private static boolean isAgentPort(PortKind port) {
     return port == PortKind.CONTROL || port == PortKind.BLOCK;
   }
 
@@ -123,7 +128,7 @@ public record ClusterAdmission(
     if (target.port() == PortKind.KAFKA) {
       return broker(target.brokerPort());
     }
-    if (!isOfAgent(target.port())) {
+    if (!isAgentPort(target.port())) {
       throw new TunnelRefusedException("there is no such target", false);
     }
     if (target.callId().isPresent()) {
@@ -168,31 +173,35 @@ public record ClusterAdmission(
                         false));
     return new TunnelGrant.Listener(
         List.of(
-            LoopbackSockets.ofListener(port == PortKind.BLOCK ? agent.block() : agent.control())));
+            LoopbackSockets.listenerAddress(
+                port == PortKind.BLOCK ? agent.block() : agent.control())));
   }
 
-  private TunnelGrant.Destination calledAgent(RegionId caller, QualifiedAgentId name, PortKind port)
-      throws TunnelRefusedException {
+  private TunnelGrant.Destination calledAgent(
+      RegionId caller, QualifiedAgentId agentName, PortKind port) throws TunnelRefusedException {
     Instant now = clock.instant();
-    RegionId source = name.region();
+    RegionId source = agentName.region();
     // Without this check, any site could cause traffic on the metered link of any other.
     if (!source.equals(caller)
         && !isAtHeadOffice(source)
-        && !view.read(state -> agents.peers().plan(state, now))
+        && !replica
+            .read(state -> agents.peers().plan(state, now))
             .probed()
             .getOrDefault(caller, Set.of())
             .contains(source)) {
       throw new TunnelRefusedException("%s does not copy from %s".formatted(caller, source), false);
     }
-    String run =
+    String certificateSha256 =
         agents
-            .find(name)
-            .filter(heard -> heard.isAlive(now) && heard.agent().tunnel().isPresent())
+            .find(agentName)
+            .filter(
+                registration ->
+                    registration.isAlive(now) && registration.agent().tunnel().isPresent())
             .orElseThrow(
                 () ->
                     new TunnelRefusedException(
                         "agent %s is not connected to the head office's port"
-                            .formatted(name.agentId()),
+                            .formatted(agentName.agentId()),
                         false))
             .agent()
             .certificateSha256();
@@ -201,9 +210,10 @@ public record ClusterAdmission(
         !mayCopy(caller, source),
         callId ->
             tunnels
-                .sites()
+                .siteSender()
                 .accept(
                     source,
-                    new ViewMessage.TunnelWanted(run, port == PortKind.BLOCK, caller, callId)));
+                    new ViewMessage.TunnelWanted(
+                        certificateSha256, port == PortKind.BLOCK, caller, callId)));
   }
 }

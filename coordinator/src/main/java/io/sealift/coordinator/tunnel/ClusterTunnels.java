@@ -7,6 +7,6 @@ import java.util.function.BiConsumer;
 /**
  * What tunnels can reach in this cluster.
  *
- * @param sites sends a message to a region's agents
+ * @param siteSender sends a message to a region's agents
  */
-public record ClusterTunnels(LocalTargets local, BiConsumer<RegionId, ViewMessage> sites) {}
+public record ClusterTunnels(LocalTargets local, BiConsumer<RegionId, ViewMessage> siteSender) {}

@@ -7,25 +7,27 @@ import com.github.benmanes.caffeine.cache.Ticker;
  * MB/s of them would occupy the event loop of all tunnels. Thread-safe.
  */
 final class FrameRateLimiter {
-  private static final int SMALL_BYTES = 1_000;
-  private static final long SECOND_NANOS = 1_000_000_000;
+  private static final int SMALL_FRAME_BYTES = 1_000;
+  private static final long NANOS_PER_SECOND = 1_000_000_000;
 
   private final long nanosPerFrame;
-  private final Ticker time;
+  private final Ticker ticker;
   private long paidUntilNanos;
 
   /** Creates a limiter that allows the frames of one second as a burst. */
-  FrameRateLimiter(int framesPerSecond, Ticker time) {
-    this.nanosPerFrame = SECOND_NANOS / framesPerSecond;
-    this.time = time;
-    this.paidUntilNanos = time.read();
+  FrameRateLimiter(int framesPerSecond, Ticker ticker) {
+    this.nanosPerFrame = NANOS_PER_SECOND / framesPerSecond;
+    this.ticker = ticker;
+    this.paidUntilNanos = ticker.read();
   }
 
   /** Counts a frame, and returns for how many nanoseconds its connection must pause. */
   synchronized long charge(int frameBytes) {
-    long now = time.read();
+    long now = ticker.read();
     paidUntilNanos =
-        now + Math.max(0, paidUntilNanos - now) + (frameBytes < SMALL_BYTES ? nanosPerFrame : 0);
-    return Math.max(0, paidUntilNanos - now - SECOND_NANOS);
+        now
+            + Math.max(0, paidUntilNanos - now)
+            + (frameBytes < SMALL_FRAME_BYTES ? nanosPerFrame : 0);
+    return Math.max(0, paidUntilNanos - now - NANOS_PER_SECOND);
   }
 }

@@ -21,7 +21,7 @@ class RelayEnd extends ChannelInboundHandlerAdapter {
   private static final long LINGER_SECONDS = 60;
 
   final Channel channel;
-  private volatile @Nullable RelayEnd other;
+  private volatile @Nullable RelayEnd peer;
   private volatile boolean isPaused;
   private final AtomicBoolean isFinishing = new AtomicBoolean();
 
@@ -31,13 +31,13 @@ class RelayEnd extends ChannelInboundHandlerAdapter {
 
   /** Starts to pass this connection's bytes, and its end, to the other. */
   void relayTo(RelayEnd receiver) {
-    other = receiver;
+    peer = receiver;
     channel.closeFuture().addListener(closed -> receiver.finish());
     updateReading();
   }
 
   private void updateReading() {
-    RelayEnd receiver = other;
+    RelayEnd receiver = peer;
     channel.config().setAutoRead(!isPaused && (receiver == null || receiver.channel.isWritable()));
   }
 
@@ -64,7 +64,7 @@ class RelayEnd extends ChannelInboundHandlerAdapter {
 
   /** Closes the connection when its remaining bytes are sent. */
   final void finish() {
-    other = null;
+    peer = null;
     if (channel.isOpen() && !isFinishing.getAndSet(true)) {
       var deadline = channel.eventLoop().schedule(this::abort, LINGER_SECONDS, TimeUnit.SECONDS);
       channel.closeFuture().addListener(closed -> deadline.cancel(false));
@@ -83,7 +83,7 @@ class RelayEnd extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) {
-    RelayEnd receiver = other;
+    RelayEnd receiver = peer;
     if (receiver == null) {
       ((ByteBuf) bytes).release();
     } else {
@@ -93,7 +93,7 @@ class RelayEnd extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
-    RelayEnd sender = other;
+    RelayEnd sender = peer;
     if (sender != null) {
       sender.updateReading();
     }

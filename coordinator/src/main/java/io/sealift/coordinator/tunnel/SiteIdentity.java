@@ -22,27 +22,28 @@ import java.util.regex.Pattern;
  * @param principal the certificate's name, which includes the region's generation
  */
 record SiteIdentity(RegionId region, String principal) {
-  private static final Pattern NAME =
-      Pattern.compile(Principals.AGENTS + "(" + IdFormat.NAME + ")(\\.\\d+)?");
+  private static final Pattern PRINCIPAL_PATTERN =
+      Pattern.compile(Principals.AGENT_PREFIX + "(" + IdFormat.NAME + ")(\\.\\d+)?");
 
   static SiteIdentity of(
       TunnelRequest request, String challenge, List<X509Certificate> authorities, Instant now)
       throws TunnelRefusedException {
-    Optional<X509Certificate> shown =
+    Optional<X509Certificate> certificate =
         request
             .proof()
             .flatMap(proof -> proof.certificate(authorities, challenge, request.target()));
-    Matcher name = NAME.matcher(shown.map(TlsCertificate::commonNameOf).orElse(""));
-    if (!name.matches()) {
+    Matcher matcher =
+        PRINCIPAL_PATTERN.matcher(certificate.map(TlsCertificate::commonNameOf).orElse(""));
+    if (!matcher.matches()) {
       throw new TunnelRefusedException("it does not accept this certificate", true);
     }
-    if (now.isBefore(shown.orElseThrow().getNotBefore().toInstant())
-        || now.isAfter(CertificateExpiry.of(shown.orElseThrow()))) {
+    if (now.isBefore(certificate.orElseThrow().getNotBefore().toInstant())
+        || now.isAfter(CertificateExpiry.of(certificate.orElseThrow()))) {
       throw new TunnelRefusedException(
           "the site's certificate is not valid at the head office's time, " + ReadableTime.utc(now),
           true);
     }
-    return new SiteIdentity(new RegionId(name.group(1)), name.group());
+    return new SiteIdentity(new RegionId(matcher.group(1)), matcher.group());
   }
 
   TunnelGrant grant(TunnelGrant.Destination destination, BooleanSupplier isValid) {

@@ -26,16 +26,16 @@ final class TunnelLimits {
    * One caller's tunnels in a pool. An agent needs about 11 for Kafka, and up to 32 for each
    * source.
    */
-  static final int PER_CALLER = 200;
+  static final int MAX_TUNNELS_PER_CALLER = 200;
 
   /** How often a site may make another dial back. Each call costs the other about 5 kB. */
-  static final int CALLS_PER_MINUTE = 300;
+  static final int MAX_CALLS_PER_MINUTE = 300;
 
   /** The calls that a site may make without a copy. A probe needs two. */
-  static final int PROBE_CALLS_PER_HOUR = 20;
+  static final int MAX_PROBE_CALLS_PER_HOUR = 20;
 
   /** Enough for a TLS handshake. */
-  static final int PROBE_BYTES = 8_000;
+  static final int MAX_PROBE_BYTES = 8_000;
 
   private static final int FRAMES_PER_SECOND = 5_000;
 
@@ -53,23 +53,23 @@ final class TunnelLimits {
   }
 
   private final Map<Pool, FairShareLimiter<String>> pools = new EnumMap<>(Pool.class);
-  private final Cache<List<String>, AtomicInteger> calls =
+  private final Cache<List<String>, AtomicInteger> callCounts =
       Caffeine.newBuilder().expireAfterWrite(Duration.ofMinutes(1)).executor(Runnable::run).build();
 
-  private final Cache<List<String>, AtomicInteger> probes =
+  private final Cache<List<String>, AtomicInteger> probeCounts =
       Caffeine.newBuilder().expireAfterWrite(Duration.ofHours(1)).executor(Runnable::run).build();
-  private final Cache<String, FrameRateLimiter> frames =
+  private final Cache<String, FrameRateLimiter> frameLimiters =
       Caffeine.newBuilder().expireAfterAccess(Duration.ofDays(1)).executor(Runnable::run).build();
 
   TunnelLimits(MeterRegistry meters) {
     for (Pool pool : Pool.values()) {
-      var slots = new FairShareLimiter<String>(pool.size, PER_CALLER);
+      var slots = new FairShareLimiter<String>(pool.size, MAX_TUNNELS_PER_CALLER);
       pools.put(pool, slots);
       meters.gauge(
           ApiMetricNames.TUNNELS,
           Tags.of("kind", pool.name().toLowerCase(Locale.ROOT)),
           slots,
-          own -> pool.size - own.available());
+          limiter -> pool.size - limiter.available());
     }
   }
 
@@ -81,24 +81,25 @@ final class TunnelLimits {
         && !mayCall(grant.caller(), agent)) {
       return Optional.empty();
     }
-    Pool ofBlocks = grant.kind() == LoopbackSockets.CallerKind.SITE ? Pool.COPIES : Pool.USERS;
+    Pool blockPool = grant.kind() == LoopbackSockets.CallerKind.SITE ? Pool.COPIES : Pool.USERS;
     FairShareLimiter<String> slots =
-        Objects.requireNonNull(pools.get(isKafka ? Pool.KAFKA : ofBlocks));
+        Objects.requireNonNull(pools.get(isKafka ? Pool.KAFKA : blockPool));
     return slots.tryAcquire(grant.caller())
         ? Optional.of(() -> slots.release(grant.caller()))
         : Optional.empty();
   }
 
   private boolean mayCall(String caller, TunnelGrant.CalledAgent agent) {
-    AtomicInteger made =
-        (agent.isProbe() ? probes : calls)
-            .get(List.of(caller, agent.region().value()), any -> new AtomicInteger());
-    return made.incrementAndGet() <= (agent.isProbe() ? PROBE_CALLS_PER_HOUR : CALLS_PER_MINUTE);
+    AtomicInteger callCount =
+        (agent.isProbe() ? probeCounts : callCounts)
+            .get(List.of(caller, agent.region().value()), unused -> new AtomicInteger());
+    return callCount.incrementAndGet()
+        <= (agent.isProbe() ? MAX_PROBE_CALLS_PER_HOUR : MAX_CALLS_PER_MINUTE);
   }
 
-  FrameRateLimiter framesOf(TunnelGrant grant) {
-    return frames.get(
+  FrameRateLimiter frameLimiterFor(TunnelGrant grant) {
+    return frameLimiters.get(
         grant.sourceAddress(),
-        any -> new FrameRateLimiter(FRAMES_PER_SECOND, Ticker.systemTicker()));
+        unused -> new FrameRateLimiter(FRAMES_PER_SECOND, Ticker.systemTicker()));
   }
 }

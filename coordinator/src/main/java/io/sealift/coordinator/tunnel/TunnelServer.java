@@ -43,10 +43,10 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // Listeners handle each outcome.
 public final class TunnelServer {
   private static final Logger LOGGER = LoggerFactory.getLogger(TunnelServer.class);
-  private static final long DIAL_BACK_SECONDS = 12;
+  private static final long DIAL_BACK_TIMEOUT_SECONDS = 12;
 
   /** Allows for two dead brokers within the 15 seconds that a caller waits. */
-  private static final int CONNECT_MILLIS = 5_000;
+  private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
 
   private static final int MAX_ORIGINS = 10_000;
 
@@ -54,7 +54,7 @@ public final class TunnelServer {
 
   private final TunnelAdmission admission;
   private final TunnelLimits limits;
-  private final Map<Call, WebSocketEnd> waiting = new ConcurrentHashMap<>();
+  private final Map<Call, WebSocketEnd> awaitingDialBack = new ConcurrentHashMap<>();
 
   // The real address behind the source address of each tunnel to the API.
   private final Cache<String, String> origins =
@@ -78,23 +78,23 @@ public final class TunnelServer {
   /** Handles a request for a tunnel. Call it on the request's event loop. */
   public void handle(HttpServerRequest request) {
     var caller = new WebSocketEnd(ConnectionGuard.connectionOf(request));
-    InetAddress peer = caller.guarded.address();
+    InetAddress peer = caller.connection.address();
     // A nested tunnel would get a new address with a new budget. An Origin means that a web page
     // calls.
     if (!isUpgrade(request)
-        || LoopbackSockets.isOfCaller(peer)
+        || LoopbackSockets.isCallerAddress(peer)
         || request.headers().contains("Origin")) {
       request
           .response()
           .setStatusCode(400)
           .putHeader("Connection", "close")
           .end("This path needs a WebSocket from Sealift.\n");
-      caller.guarded.closeSoon();
+      caller.connection.closeSoon();
       return;
     }
     Context context = Vertx.currentContext();
     String challenge = UUID.randomUUID().toString();
-    caller.guarded.awaitBody();
+    caller.connection.awaitBody();
     caller.request.thenAccept(text -> admit(context, caller, text, challenge, peer));
     caller.upgrade(request, challenge);
   }
@@ -116,9 +116,9 @@ public final class TunnelServer {
       caller.refuse("the request is malformed", false);
       return;
     }
-    caller.guarded.requestReceived();
+    caller.connection.requestReceived();
     if (request.target().equals(TunnelTarget.API)) {
-      caller.watch(request.heartbeats(), () -> {});
+      caller.startTimers(request.heartbeats(), () -> {});
       connectToApi(caller, peer);
       return;
     }
@@ -138,36 +138,40 @@ public final class TunnelServer {
   }
 
   private void connectToApi(WebSocketEnd caller, InetAddress peer) {
-    String source =
-        LoopbackSockets.addressOf(LoopbackSockets.CallerKind.STRANGER, caller.guarded.client());
-    origins.put(source, peer.getHostAddress());
-    var api = (InetSocketAddress) caller.channel.localAddress();
+    String sourceAddress =
+        LoopbackSockets.addressOf(LoopbackSockets.CallerKind.STRANGER, caller.connection.client());
+    origins.put(sourceAddress, peer.getHostAddress());
+    var apiAddress = (InetSocketAddress) caller.channel.localAddress();
     connect(
         caller,
-        List.of(api.getAddress() instanceof Inet4Address ? api : LoopbackSockets.at(api.getPort())),
-        source,
+        List.of(
+            apiAddress.getAddress() instanceof Inet4Address
+                ? apiAddress
+                : LoopbackSockets.loopbackAddress(apiAddress.getPort())),
+        sourceAddress,
         "API");
   }
 
   private void open(
       Context context, WebSocketEnd caller, TunnelRequest request, TunnelGrant grant) {
-    Consumer<Runnable> admitted =
+    Consumer<Runnable> detachAndRun =
         next ->
             caller.detach(
                 grant.caller(),
-                limits.framesOf(grant),
+                limits.frameLimiterFor(grant),
                 () -> {
-                  caller.watch(request.heartbeats(), () -> recheck(context, caller, grant));
+                  caller.startTimers(request.heartbeats(), () -> recheck(context, caller, grant));
                   next.run();
                 });
-    if (grant.destination() instanceof TunnelGrant.WaitingCall answered) {
+    if (grant.destination() instanceof TunnelGrant.WaitingCall waitingCall) {
       // An answer needs no slot, because the waiting tunnel has one.
-      WebSocketEnd other = waiting.remove(new Call(grant.caller(), answered.callId()));
-      if (other == null) {
+      WebSocketEnd waitingEnd =
+          awaitingDialBack.remove(new Call(grant.caller(), waitingCall.callId()));
+      if (waitingEnd == null) {
         caller.refuse("nobody waits for this tunnel", false);
       } else {
-        caller.channel.closeFuture().addListener(closed -> other.finish());
-        admitted.accept(() -> caller.join(other));
+        caller.channel.closeFuture().addListener(closed -> waitingEnd.finish());
+        detachAndRun.accept(() -> caller.join(waitingEnd));
       }
       return;
     }
@@ -181,7 +185,7 @@ public final class TunnelServer {
     if (isKafka) {
       TcpSocketTuning.leaveKeepAliveToPeer(caller.channel);
     }
-    admitted.accept(
+    detachAndRun.accept(
         grant.destination() instanceof TunnelGrant.Listener listener
             ? () ->
                 connect(
@@ -189,7 +193,8 @@ public final class TunnelServer {
                     listener.addresses(),
                     grant.sourceAddress(),
                     isKafka ? "Kafka" : "agent")
-            : () -> call(context, caller, (TunnelGrant.CalledAgent) grant.destination()));
+            : () ->
+                requestDialBack(context, caller, (TunnelGrant.CalledAgent) grant.destination()));
   }
 
   private static void recheck(Context context, WebSocketEnd caller, TunnelGrant grant) {
@@ -203,40 +208,44 @@ public final class TunnelServer {
             });
   }
 
-  private void call(Context context, WebSocketEnd caller, TunnelGrant.CalledAgent agent) {
+  private void requestDialBack(
+      Context context, WebSocketEnd caller, TunnelGrant.CalledAgent agent) {
     Call call = new Call(agent.region().value(), UUID.randomUUID().toString());
     if (agent.isProbe()) {
-      caller.limitTo(TunnelLimits.PROBE_BYTES);
+      caller.limitTo(TunnelLimits.MAX_PROBE_BYTES);
     }
-    waiting.put(call, caller);
+    awaitingDialBack.put(call, caller);
     caller
         .channel
         .eventLoop()
         .schedule(
             () -> {
-              if (waiting.remove(call) != null) {
+              if (awaitingDialBack.remove(call) != null) {
                 caller.refuse(agent.region() + " does not dial back", false);
               }
             },
-            DIAL_BACK_SECONDS,
+            DIAL_BACK_TIMEOUT_SECONDS,
             TimeUnit.SECONDS);
     context.executeBlocking(Executors.callable(() -> agent.call().accept(call.id())), false);
   }
 
   /** Joins the caller to the first of the addresses that accepts a connection. */
   private static void connect(
-      WebSocketEnd caller, List<InetSocketAddress> addresses, String source, String name) {
+      WebSocketEnd caller,
+      List<InetSocketAddress> addresses,
+      String sourceAddress,
+      String targetName) {
     if (addresses.isEmpty()) {
-      caller.refuse("the head office's %s is not running".formatted(name), false);
+      caller.refuse("the head office's %s is not running".formatted(targetName), false);
       return;
     }
-    InetSocketAddress port = addresses.get(0);
+    InetSocketAddress address = addresses.get(0);
     ChannelFuture connecting =
         new Bootstrap()
             .group(caller.channel.eventLoop())
             .channel(caller.channel.getClass())
             .handler(new ChannelInboundHandlerAdapter())
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
             .option(ChannelOption.AUTO_READ, false)
             // Keep reading after a failed write: an agent may refuse an upload before its end.
             .option(ChannelOption.AUTO_CLOSE, false)
@@ -244,16 +253,16 @@ public final class TunnelServer {
             .option(ChannelOption.SO_SNDBUF, LoopbackSockets.BUFFER_BYTES)
             .option(
                 ChannelOption.RECVBUF_ALLOCATOR,
-                new FixedRecvByteBufAllocator(ClientWebSocket.MESSAGE_BYTES))
-            .connect(port, LoopbackSockets.sourceFor(port, source));
+                new FixedRecvByteBufAllocator(ClientWebSocket.MAX_MESSAGE_BYTES))
+            .connect(address, LoopbackSockets.sourceFor(address, sourceAddress));
     connecting.addListener(
-        done -> {
-          if (done.isSuccess()) {
+        connectResult -> {
+          if (connectResult.isSuccess()) {
             RelayEnd target = new RelayEnd(connecting.channel());
             target.channel.pipeline().addLast(target);
             caller.join(target);
           } else {
-            connect(caller, addresses.subList(1, addresses.size()), source, name);
+            connect(caller, addresses.subList(1, addresses.size()), sourceAddress, targetName);
           }
         });
   }

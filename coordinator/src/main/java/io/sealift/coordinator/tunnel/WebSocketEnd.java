@@ -40,59 +40,60 @@ import java.util.stream.StreamSupport;
     "FutureReturnValueIgnored") // A failed write closes the connection, which ends the tunnel.
 final class WebSocketEnd extends RelayEnd {
   private static final int TICK_SECONDS = 2;
-  private static final int CHECK_SECONDS = 10;
+  private static final int CHECK_INTERVAL_SECONDS = 10;
   private static final int ANONYMOUS_FRAMES_PER_SECOND = 100;
 
   /** Below the 25 s of TCP keep-alive, so that a tunnel does not pay for both. */
   private static final int HEARTBEAT_SECONDS = 24;
 
   /** A tunnel is closed if its caller has read nothing for this long. */
-  private static final int STALL_SECONDS = 120;
+  private static final int STALL_TIMEOUT_SECONDS = 120;
 
   /**
    * Longer than the idle timeouts of Kafka and agents. It ends tunnels whose two sides are both
    * gone.
    */
-  private static final int IDLE_SECONDS = 900;
+  private static final int IDLE_TIMEOUT_SECONDS = 900;
 
-  final ConnectionGuard.GuardedConnection guarded;
+  final ConnectionGuard.GuardedConnection connection;
   final CompletableFuture<String> request = new CompletableFuture<>();
   private final AtomicInteger idleSeconds = new AtomicInteger();
   private volatile boolean isOpen;
-  private final AtomicLong bytesLeft = new AtomicLong(Long.MAX_VALUE);
+  private final AtomicLong remainingBytes = new AtomicLong(Long.MAX_VALUE);
 
   // Confined to the event loop.
-  private FrameRateLimiter frames =
+  private FrameRateLimiter frameLimiter =
       new FrameRateLimiter(ANONYMOUS_FRAMES_PER_SECOND, Ticker.systemTicker());
   private long pauseNanos;
   private boolean isAborted;
 
-  WebSocketEnd(ConnectionGuard.GuardedConnection guarded) {
-    super(guarded.channel());
-    this.guarded = guarded;
+  WebSocketEnd(ConnectionGuard.GuardedConnection connection) {
+    super(connection.channel());
+    this.connection = connection;
   }
 
   /**
    * Takes the connection from Vert.x, completes the handshake of RFC 6455, and sends the challenge.
    */
-  void upgrade(HttpServerRequest head, String challenge) {
-    var upgrade =
+  void upgrade(HttpServerRequest httpRequest, String challenge) {
+    var upgradeRequest =
         new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, TunnelRequest.PATH);
-    upgrade
+    upgradeRequest
         .headers()
         .set("Connection", "Upgrade")
         .set("Upgrade", "websocket")
-        .set("Sec-WebSocket-Key", head.getHeader("Sec-WebSocket-Key"));
+        .set("Sec-WebSocket-Key", httpRequest.getHeader("Sec-WebSocket-Key"));
     ChannelPipeline pipeline = channel.pipeline();
     while (!(pipeline.last() instanceof HttpResponseEncoder
         || pipeline.last() instanceof HttpRequestDecoder)) {
       pipeline.removeLast();
     }
     pipeline.addLast(this);
-    new WebSocketServerHandshaker13(TunnelRequest.PATH, null, false, ClientWebSocket.MESSAGE_BYTES)
-        .handshake(channel, upgrade)
+    new WebSocketServerHandshaker13(
+            TunnelRequest.PATH, null, false, ClientWebSocket.MAX_MESSAGE_BYTES)
+        .handshake(channel, upgradeRequest)
         .addListener(sent -> channel.writeAndFlush(new TextWebSocketFrame(challenge)));
-    upgrade.release();
+    upgradeRequest.release();
 
     channel.config().setAutoRead(true);
   }
@@ -102,28 +103,29 @@ final class WebSocketEnd extends RelayEnd {
    * strangers at the API cannot delay a site's Kafka, and blocks do not delay the API.
    *
    * @param user the site or access key that has opened the tunnel
-   * @param ofCaller is shared by all tunnels of the caller
+   * @param sharedLimiter is shared by all tunnels of the caller
    */
-  void detach(String user, FrameRateLimiter ofCaller, Runnable next) {
-    guarded.release(user);
-    frames = ofCaller;
-    EventLoop api = channel.eventLoop();
-    var loop =
+  void detach(String user, FrameRateLimiter sharedLimiter, Runnable next) {
+    connection.release(user);
+    frameLimiter = sharedLimiter;
+    EventLoop apiLoop = channel.eventLoop();
+    var tunnelLoop =
         (EventLoop)
-            StreamSupport.stream(api.parent().spliterator(), false)
-                .filter(each -> each != api)
+            StreamSupport.stream(apiLoop.parent().spliterator(), false)
+                .filter(executor -> executor != apiLoop)
                 .findFirst()
-                .orElse(api);
+                .orElse(apiLoop);
     channel.config().setAutoRead(false);
     channel
         .deregister()
         .addListener(
-            left ->
-                loop.register(channel)
+            deregistered ->
+                tunnelLoop
+                    .register(channel)
                     .addListener(
-                        arrived -> {
-                          if (arrived.isSuccess()) {
-                            pause(frames.charge(0));
+                        registered -> {
+                          if (registered.isSuccess()) {
+                            pause(frameLimiter.charge(0));
                             next.run();
                           }
                         }));
@@ -131,13 +133,13 @@ final class WebSocketEnd extends RelayEnd {
 
   /** Closes the tunnel after this many bytes in both directions together. */
   void limitTo(long bytes) {
-    bytesLeft.set(bytes);
+    remainingBytes.set(bytes);
   }
 
   /** Counts relayed bytes, and returns whether they may pass. */
-  private boolean passes(ByteBuf bytes) {
+  private boolean tryConsumeBytes(ByteBuf bytes) {
     idleSeconds.set(0);
-    boolean isWithinLimit = bytesLeft.addAndGet(-bytes.readableBytes()) >= 0;
+    boolean isWithinLimit = remainingBytes.addAndGet(-bytes.readableBytes()) >= 0;
     if (!isWithinLimit) {
       abort();
     }
@@ -149,7 +151,7 @@ final class WebSocketEnd extends RelayEnd {
    *
    * @param check runs on the event loop every ten seconds
    */
-  void watch(boolean heartbeats, Runnable check) {
+  void startTimers(boolean heartbeats, Runnable check) {
     var ticks =
         channel
             .eventLoop()
@@ -158,7 +160,8 @@ final class WebSocketEnd extends RelayEnd {
     var checks =
         channel
             .eventLoop()
-            .scheduleWithFixedDelay(check, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
+            .scheduleWithFixedDelay(
+                check, CHECK_INTERVAL_SECONDS, CHECK_INTERVAL_SECONDS, TimeUnit.SECONDS);
     channel
         .closeFuture()
         .addListener(
@@ -170,7 +173,7 @@ final class WebSocketEnd extends RelayEnd {
 
   private void tick(boolean heartbeats) {
     int idle = idleSeconds.addAndGet(TICK_SECONDS);
-    if (idle > (channel.isWritable() ? IDLE_SECONDS : STALL_SECONDS)) {
+    if (idle > (channel.isWritable() ? IDLE_TIMEOUT_SECONDS : STALL_TIMEOUT_SECONDS)) {
       abort();
     } else if (heartbeats && idle % HEARTBEAT_SECONDS == 0) {
       // A pong needs no answer (RFC 6455, section 5.5.3), so it costs less than a ping.
@@ -187,22 +190,22 @@ final class WebSocketEnd extends RelayEnd {
   @Override
   void relayTo(RelayEnd receiver) {
     isOpen = true;
-    answer(new TunnelAnswer(Optional.empty(), false));
+    sendResponse(new TunnelAnswer(Optional.empty(), false));
     super.relayTo(receiver);
   }
 
   void refuse(String problem, boolean isDenial) {
-    answer(new TunnelAnswer(Optional.of(problem), isDenial));
-    guarded.closeSoon();
+    sendResponse(new TunnelAnswer(Optional.of(problem), isDenial));
+    connection.closeSoon();
   }
 
-  private void answer(TunnelAnswer answer) {
-    channel.writeAndFlush(new TextWebSocketFrame(StrictJson.text(answer)));
+  private void sendResponse(TunnelAnswer response) {
+    channel.writeAndFlush(new TextWebSocketFrame(StrictJson.text(response)));
   }
 
   @Override
   void send(ByteBuf bytes) {
-    if (passes(bytes)) {
+    if (tryConsumeBytes(bytes)) {
       channel.writeAndFlush(new BinaryWebSocketFrame(bytes));
     } else {
       bytes.release();
@@ -218,14 +221,14 @@ final class WebSocketEnd extends RelayEnd {
 
   @Override
   void abort() {
-    guarded.abort();
+    connection.abort();
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof WebSocketFrame frame && !isAborted) {
-      pauseNanos = Math.max(pauseNanos, frames.charge(frame.content().readableBytes()));
-      read(context, frame);
+      pauseNanos = Math.max(pauseNanos, frameLimiter.charge(frame.content().readableBytes()));
+      handleFrame(context, frame);
     }
     ReferenceCountUtil.release(message);
     if (pauseNanos > 0) {
@@ -233,7 +236,7 @@ final class WebSocketEnd extends RelayEnd {
     }
   }
 
-  private void read(ChannelHandlerContext context, WebSocketFrame frame) {
+  private void handleFrame(ChannelHandlerContext context, WebSocketFrame frame) {
     if (frame instanceof TextWebSocketFrame text && !request.isDone()) {
       request.complete(text.text());
     } else if (!isOpen
@@ -246,7 +249,7 @@ final class WebSocketEnd extends RelayEnd {
       if (channel.isWritable() && pauseNanos == 0) {
         channel.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
       }
-    } else if (!(frame instanceof PongWebSocketFrame) && passes(frame.content())) {
+    } else if (!(frame instanceof PongWebSocketFrame) && tryConsumeBytes(frame.content())) {
       super.channelRead(context, frame.content().retain());
     }
   }

@@ -32,7 +32,7 @@ class ProducerAclReconcilerTest {
   private AccountKafkaAccess wanted(StoredAccessKey... keys) {
     Account account = new Account(ALICE, AccountRole.OPERATOR, List.of(keys), NOW);
     state.apply(account.key(), account);
-    return ProducerAclReconciler.wanted(state, NOW);
+    return ProducerAclReconciler.desiredAccess(state, NOW);
   }
 
   @Test
@@ -45,7 +45,7 @@ class ProducerAclReconcilerTest {
                 wanted(key.withEnabled(false)),
                 wanted(key.withExpiresAt(Optional.of(NOW))),
                 wanted()))
-        .allMatch(producers -> producers.excludes(user));
+        .allMatch(access -> access.excludes(user));
   }
 
   @Test

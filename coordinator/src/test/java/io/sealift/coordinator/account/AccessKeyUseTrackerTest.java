@@ -21,29 +21,30 @@ class AccessKeyUseTrackerTest {
     Account.StoredAccessKey key = new Account.StoredAccessKey("ak-host", "sealed", true);
     Account account =
         new Account(new AccountId("acme"), AccountRole.OPERATOR, List.of(key), Instant.EPOCH);
-    ClusterStateReplica view = new ClusterStateReplica();
-    view.apply(account.key(), account);
+    ClusterStateReplica replica = new ClusterStateReplica();
+    replica.apply(account.key(), account);
     List<AccountCommand.RecordKeyUses> sent = new ArrayList<>();
     CommandSender engine =
         (caller, trace, command, accessKeyId) -> {
           AccountCommand.RecordKeyUses uses = (AccountCommand.RecordKeyUses) command;
           sent.add(uses);
-          view.read(state -> AccountCommandValidator.recordUses(state, uses))
+          replica
+              .read(state -> AccountCommandValidator.recordUses(state, uses))
               .put()
-              .forEach(use -> view.apply(use.key(), use));
+              .forEach(use -> replica.apply(use.key(), use));
           return new CompletableFuture<>();
         };
     AccessKeyUseTracker uses = new AccessKeyUseTracker();
 
     for (int minute = 0; minute < 150; minute++) {
-      uses.used(CallerIdentity.of(account, key), Instant.EPOCH.plusSeconds(60L * minute));
-      uses.flush(view, engine);
+      uses.recordUse(CallerIdentity.of(account, key), Instant.EPOCH.plusSeconds(60L * minute));
+      uses.flush(replica, engine);
     }
 
     assertThat(sent).hasSize(3);
-    view.visit(
+    replica.visit(
         state ->
-            assertThat(new AccessKeyUseTracker().of(state, key.id()))
+            assertThat(new AccessKeyUseTracker().lastUsedAt(state, key.id()))
                 .contains(Instant.EPOCH.plusSeconds(7200)));
   }
 }

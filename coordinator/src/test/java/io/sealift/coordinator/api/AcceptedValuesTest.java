@@ -27,7 +27,7 @@ final class AcceptedValuesTest {
     api = new ApiFixture(directory);
     rpc = new RpcClient(api);
     GoodRequests.seed(api.cluster);
-    api.engine.decides(new DecidingEngine(api.view));
+    api.engine.decides(new DecidingEngine(api.replica));
   }
 
   @AfterAll

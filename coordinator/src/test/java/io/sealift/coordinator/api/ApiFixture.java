@@ -95,9 +95,9 @@ final class ApiFixture implements AutoCloseable {
     }
   }
 
-  final ClusterStateReplica view = new ClusterStateReplica();
-  final FakeJournal cluster = new FakeJournal(view);
-  final CompletionWaiter ends = new CompletionWaiter(view, SystemRuntime.INSTANCE);
+  final ClusterStateReplica replica = new ClusterStateReplica();
+  final FakeJournal cluster = new FakeJournal(replica);
+  final CompletionWaiter waiter = new CompletionWaiter(replica, SystemRuntime.INSTANCE);
   final FakeEngine engine = new FakeEngine();
   final NoKafkaAccess topics = new NoKafkaAccess();
   final FakeArchive archive = new FakeArchive();
@@ -107,7 +107,7 @@ final class ApiFixture implements AutoCloseable {
   final ClusterBackupService backups;
   final TicketSigner tickets = new TicketSigner("test", SystemRuntime.INSTANCE.monotonic());
   final SecretSealer sealer;
-  final NonceCache nonces = new NonceCache(view);
+  final NonceCache nonces = new NonceCache(replica);
   final FakeNonceLog nonceLog = new FakeNonceLog();
   volatile Instant now = FakeJournal.NOW;
   final RecordedAudits audits = new RecordedAudits(() -> now);
@@ -128,7 +128,7 @@ final class ApiFixture implements AutoCloseable {
 
   private final AtomicInteger nonceNumbers = new AtomicInteger();
   private final Vertx vertx;
-  final RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
+  final RoleMetricsRegistry metrics = new RoleMetricsRegistry();
   private final ApiServer server;
 
   ApiFixture(Path directory) throws IOException, InterruptedException {
@@ -151,12 +151,12 @@ final class ApiFixture implements AutoCloseable {
     this(directory, settings, noRefusalLimit());
   }
 
-  ApiFixture(Path directory, ApiSettings settings, AuthFailureLimiter refusals)
+  ApiFixture(Path directory, ApiSettings settings, AuthFailureLimiter failureLimiter)
       throws IOException, InterruptedException {
     this(
         directory,
         settings,
-        refusals,
+        failureLimiter,
         TestPolicies.defaults(Set.of(FakeJournal.EAST, FakeJournal.WEST)),
         NO_TUNNELS);
   }
@@ -173,19 +173,19 @@ final class ApiFixture implements AutoCloseable {
   private ApiFixture(
       Path directory,
       ApiSettings settings,
-      AuthFailureLimiter refusals,
+      AuthFailureLimiter failureLimiter,
       EnginePolicy policy,
       ClusterTunnels tunnels)
       throws IOException, InterruptedException {
     certificates =
         new ClusterCertificates(
-            Optional.of(authority(directory)), "kafka:9092", view, new ManualRuntime(() -> now));
+            Optional.of(authority(directory)), "kafka:9092", replica, new ManualRuntime(() -> now));
     backups =
         new ClusterBackupService(
             new CoordinatorDataDirectory(directory),
             Optional.empty(),
             new FakeBackupSource(),
-            view,
+            replica,
             new ManualRuntime(() -> now, () -> now));
     policy.knownRegions().forEach(cluster::put);
     sealer = SecretSealer.open(directory.resolve("sealing.key"));
@@ -198,24 +198,24 @@ final class ApiFixture implements AutoCloseable {
             new ApiServices(
                 "test",
                 engine,
-                view,
+                replica,
                 archive,
                 agents,
                 progress,
                 new Authenticator(
-                    view, sealer, nonces, nonceLog, refusals, new AccessKeyUseTracker()),
+                    replica, sealer, nonces, nonceLog, failureLimiter, new AccessKeyUseTracker()),
                 new AccessKeyFactory(sealer, new RandomIdSource()),
                 tickets,
                 (state, account, request) -> dryRun.check(state, account, request),
                 policy.catalog(),
                 policy.maxTargets(),
-                ends,
+                waiter,
                 audits.audits(),
                 AuditReader.of(
                     new AuditSettings(
                         Optional.of(auditFile(directory)),
                         AuditSettings.IN_LOG.size(),
-                        AuditSettings.IN_LOG.kept())),
+                        AuditSettings.IN_LOG.maxRotatedFiles())),
                 new CoordinatorHealth(kafka, () -> whyNotReady, () -> diskShortage),
                 topics,
                 certificates,
@@ -223,7 +223,7 @@ final class ApiFixture implements AutoCloseable {
                 new RandomIdSource(),
                 new ManualRuntime(() -> now),
                 tunnels),
-            telemetry);
+            metrics);
     port = server.start();
     metricsPort = server.startMetrics("127.0.0.1", 0);
   }
@@ -236,7 +236,7 @@ final class ApiFixture implements AutoCloseable {
     CertificateAuthoritySettings authority =
         new CertificateAuthoritySettings(
             directory.resolve("tls"), Duration.ofDays(365), Optional.empty(), Optional.empty());
-    authority.at(now).createAuthority();
+    authority.openDirectory(now).createAuthority();
     return authority;
   }
 
@@ -390,7 +390,7 @@ final class ApiFixture implements AutoCloseable {
   public void close() {
     server.close();
     vertx.close().toCompletionStage().toCompletableFuture().join();
-    telemetry.close();
+    metrics.close();
   }
 
   String metrics() throws IOException, InterruptedException {

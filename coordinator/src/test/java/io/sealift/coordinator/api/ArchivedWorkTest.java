@@ -49,9 +49,9 @@ final class ArchivedWorkTest {
         JobKind.COPY,
         JobState.FAILED,
         new TargetState.Cancelled(NOW.minusSeconds(5), 0));
-    ArchivedJobOrOperation work = api.view.read(state -> archived(state, id));
-    work.entities().forEach(entity -> api.view.apply(entity.key(), null));
-    api.archive.records.add(work);
+    ArchivedJobOrOperation archived = api.replica.read(state -> archived(state, id));
+    archived.entities().forEach(entity -> api.replica.apply(entity.key(), null));
+    api.archive.records.add(archived);
   }
 
   private static ArchivedJobOrOperation archived(ClusterState state, String id) {
@@ -104,7 +104,7 @@ final class ArchivedWorkTest {
             new ImageId("m-1"), List.of(new SnapshotId("s-1")), Optional.empty());
     api.archive.records.add(
         ArchivedJobOrOperation.of(
-            Operation.begun(new CopyJobId("j-check"), ALICE, EAST, kind, NOW)
+            Operation.started(new CopyJobId("j-check"), ALICE, EAST, kind, NOW)
                 .succeeded("all blocks are intact", NOW)));
 
     JsonNode operation = api.get("/v1/operations/j-check").json();

@@ -48,7 +48,7 @@ final class AuditRouteTest {
             new AuditSettings(
                 Optional.of(ApiFixture.auditFile(directory)),
                 AuditSettings.IN_LOG.size(),
-                AuditSettings.IN_LOG.kept()),
+                AuditSettings.IN_LOG.maxRotatedFiles()),
             "coordinator-1",
             new SimpleMeterRegistry(),
             new ManualRuntime(() -> FakeJournal.NOW.plusSeconds(number.get()))

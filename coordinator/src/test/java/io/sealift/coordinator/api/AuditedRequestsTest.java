@@ -36,7 +36,7 @@ final class AuditedRequestsTest {
       "{\"requestToken\":\"t-1\",\"region\":\"east\",\"imageId\":\"m-1\","
           + "\"targets\":[{\"region\":\"west\",\"encrypt\":true,\"keyId\":\"key-south\","
           + "\"name\":\"a name of alice's\"}]}";
-  private static final int MOST = 3;
+  private static final int MAX = 3;
 
   private ApiFixture api;
   private RpcClient rpc;
@@ -47,7 +47,7 @@ final class AuditedRequestsTest {
         new ApiFixture(
             directory,
             ApiSettings.listeningOn("127.0.0.1", 0),
-            new AuthFailureLimiter(MOST, new SimpleMeterRegistry()));
+            new AuthFailureLimiter(MAX, new SimpleMeterRegistry()));
     rpc = new RpcClient(api);
     GoodRequests.seed(api.cluster);
   }
@@ -74,7 +74,7 @@ final class AuditedRequestsTest {
   @ParameterizedTest
   @MethodSource("actions")
   void anActionThatIsMoreThanALookHasOneRecord(ActionSpec spec) throws Exception {
-    api.engine.decides(new DecidingEngine(api.view));
+    api.engine.decides(new DecidingEngine(api.replica));
     Map<String, String> parameters =
         rpc.old(ApiFixture.ALICE_KEY, spec.name(), "Version", spec.product().version());
     parameters.putAll(GoodRequests.of(spec));
@@ -222,19 +222,19 @@ final class AuditedRequestsTest {
 
   @Test
   void ofAStormOfWrongSignaturesFewHaveRecordsAndTheOthersOneTogether() throws Exception {
-    for (int i = 0; i < MOST + 4; i++) {
+    for (int i = 0; i < MAX + 4; i++) {
       api.get(WRONG, "/v1/images");
     }
     rpc.get(RpcClient.signed(WRONG, "GET", rpc.old(WRONG, "DescribeRegions")));
-    assertThat(api.audits.records()).hasSize(MOST);
+    assertThat(api.audits.records()).hasSize(MAX);
 
     api.audits.audits().close();
 
     List<JsonNode> records = api.audits.records();
-    assertThat(records).hasSize(MOST + 1);
-    assertThat(records.get(MOST).at("/who/address").asText()).isEqualTo("127.0.0.1");
-    assertThat(records.get(MOST).path("count").asLong()).isEqualTo(5);
-    assertThat(records.get(MOST).path("outcome").asText()).isEqualTo("DENIED");
+    assertThat(records).hasSize(MAX + 1);
+    assertThat(records.get(MAX).at("/who/address").asText()).isEqualTo("127.0.0.1");
+    assertThat(records.get(MAX).path("count").asLong()).isEqualTo(5);
+    assertThat(records.get(MAX).path("outcome").asText()).isEqualTo("DENIED");
   }
 
   @Test

@@ -22,7 +22,7 @@ final class BackupRoutesTest extends ProblemsFixture {
   }
 
   private int set(RecoveryKeys keys, RecoveryKey signer) throws Exception {
-    return post("/v1/recovery-key", new BackupApi.NewRecoveryKey(keys, signer.headOffice()));
+    return post("/v1/recovery-key", new BackupApi.NewRecoveryKey(keys, signer.headOfficeSigner()));
   }
 
   @Test

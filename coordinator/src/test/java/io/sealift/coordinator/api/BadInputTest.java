@@ -78,9 +78,9 @@ final class BadInputTest extends UnwantedRequests {
   @Test
   void aBodyOfTheLimitIsReadAndALongerOneIsNot() throws Exception {
     int limit = 64 << 10;
-    String most = "{}" + " ".repeat(limit - 2);
-    assertThat(api.post("/v1/jobs", most).status()).isEqualTo(400);
-    Reply reply = api.post("/v1/jobs", most + " ");
+    String max = "{}" + " ".repeat(limit - 2);
+    assertThat(api.post("/v1/jobs", max).status()).isEqualTo(400);
+    Reply reply = api.post("/v1/jobs", max + " ");
     assertThat(reply.status()).isEqualTo(413);
     assertThat(reply.message()).isEqualTo("body: must be at most 65536 bytes");
   }
@@ -88,10 +88,10 @@ final class BadInputTest extends UnwantedRequests {
   @Test
   void onlyTheEndOfAnImportMayBeLong() throws Exception {
     int limit = 1 << 20;
-    String most = "{}" + " ".repeat(limit - 2);
-    assertThat(api.post("/v1/imports/j-one/complete", most).message())
+    String max = "{}" + " ".repeat(limit - 2);
+    assertThat(api.post("/v1/imports/j-one/complete", max).message())
         .isEqualTo("disks: is missing");
-    assertThat(api.post("/v1/imports/j-one/complete", most + " ").status()).isEqualTo(413);
+    assertThat(api.post("/v1/imports/j-one/complete", max + " ").status()).isEqualTo(413);
   }
 
   @Test

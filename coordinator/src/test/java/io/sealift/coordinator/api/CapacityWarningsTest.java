@@ -46,7 +46,7 @@ final class CapacityWarningsTest extends ProblemsFixture {
       Image image =
           api.cluster.image("web" + number, ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
       api.cluster.put(image.withVersion(WEB.version(number)).withCreatedAt(time));
-      Snapshot disk = api.view.read(state -> image.disks(state).findFirst().orElseThrow());
+      Snapshot disk = api.replica.read(state -> image.disks(state).findFirst().orElseThrow());
       api.cluster.put(
           disk.committed(
               new CommittedSnapshot(disk.snapshotId(), "ab".repeat(32), "80", 100, 100), 0));
@@ -66,7 +66,7 @@ final class CapacityWarningsTest extends ProblemsFixture {
   }
 
   private List<Problem> warnings(long maxHeap, long backup) {
-    return api.view.read(
+    return api.replica.read(
         state -> BackupProblems.ofCapacity(new ImageVersions(state, WEB), maxHeap, backup));
   }
 

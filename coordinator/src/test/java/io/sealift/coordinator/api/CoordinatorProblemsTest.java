@@ -20,7 +20,7 @@ final class CoordinatorProblemsTest extends ProblemsFixture {
     pass(61);
     assertThat(listed(BOB_KEY)).containsExactly("HEAD_OFFICE_CUT_OFF cluster");
 
-    api.kafka.reportLasting("Kafka", "does not answer");
+    api.kafka.reportPersistent("Kafka", "does not answer");
 
     assertThat(listed(BOB_KEY)).containsExactly("KAFKA_UNAVAILABLE cluster");
     assertThat(consequences(BOB_KEY, ProblemCode.KAFKA_UNAVAILABLE))
@@ -33,7 +33,7 @@ final class CoordinatorProblemsTest extends ProblemsFixture {
   @Test
   void aFullDiskOfKafkaIsNamedFirst() throws Exception {
     api.diskShortage = Optional.of("the disk of Kafka's broker 1 has 0 MiB free");
-    api.kafka.reportLasting("Kafka", "does not answer");
+    api.kafka.reportPersistent("Kafka", "does not answer");
 
     assertThat(listed(BOB_KEY)).containsExactly("KAFKA_DISK_FULL cluster");
     assertThat(consequences(BOB_KEY, ProblemCode.KAFKA_DISK_FULL))
@@ -63,11 +63,11 @@ final class CoordinatorProblemsTest extends ProblemsFixture {
         new AgentMessage.IdClaimed(
             copy.agentId(), EAST, "real", new Endpoint("10.0.0.2", 9102), Optional.empty());
     api.agents.recordRegistration(copy, api.now.minusSeconds(2));
-    assertThat(api.agents.answer(claim, api.now.minusSeconds(1))).isEmpty();
+    assertThat(api.agents.answerClaim(claim, api.now.minusSeconds(1))).isEmpty();
     api.agents.recordRegistration(copy, api.now);
-    Optional<Endpoint> heldAt = api.agents.answer(claim, api.now).orElseThrow().heldAt();
+    Optional<Endpoint> heldAt = api.agents.answerClaim(claim, api.now).orElseThrow().heldAt();
     var unused =
-        api.agents.answer(
+        api.agents.answerClaim(
             new AgentMessage.IdClaimed(copy.agentId(), EAST, "real", claim.address(), heldAt),
             api.now);
 

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * at once, as if an agent had carried them out.
  */
 final class DecidingEngine implements FakeEngine.Decision {
-  private final ClusterStateReplica view;
+  private final ClusterStateReplica replica;
   private final EngineDecider decider =
       new EngineDecider(
           TestPolicies.defaults(Set.of(FakeJournal.EAST, FakeJournal.WEST)),
@@ -40,15 +40,15 @@ final class DecidingEngine implements FakeEngine.Decision {
   private final Set<String> written = new TreeSet<>();
 
   /** Begins with what the view holds now. */
-  DecidingEngine(ClusterStateReplica view) {
-    this.view = view;
-    view.visit(state -> seeds.putAll(state.entities()));
+  DecidingEngine(ClusterStateReplica replica) {
+    this.replica = replica;
+    replica.visit(state -> seeds.putAll(state.entities()));
   }
 
   @Override
   public CommandOutcome decide(AccountId account, Command command) {
     String id = "c-" + commands.incrementAndGet();
-    return view.read(
+    return replica.read(
         state -> {
           BatchChanges changes = new BatchChanges(state, FakeJournal.NOW);
           CommandMessage message = new CommandMessage(id, account, command, Optional.empty());
@@ -87,7 +87,7 @@ final class DecidingEngine implements FakeEngine.Decision {
 
   /** The keys of what was written since the last call, which is all as it was again. */
   Set<String> takeBack() {
-    return view.read(
+    return replica.read(
         state -> {
           Set<String> touched = new TreeSet<>(state.entities().keySet());
           touched.addAll(seeds.keySet());

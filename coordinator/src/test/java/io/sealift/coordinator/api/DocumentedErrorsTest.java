@@ -71,7 +71,7 @@ final class DocumentedErrorsTest {
     rpc = new RpcClient(api);
     GoodRequests.seed(api.cluster);
     seed(api.cluster);
-    engine = new DecidingEngine(api.view);
+    engine = new DecidingEngine(api.replica);
     api.engine.decides(engine);
   }
 

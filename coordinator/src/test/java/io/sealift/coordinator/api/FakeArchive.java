@@ -18,7 +18,7 @@ final class FakeArchive implements JobArchive {
   @Override
   public Optional<ArchivedJobOrOperation> find(String kind, AccountId account, CopyJobId id) {
     return records.stream()
-        .filter(work -> work.key().equals(ArchivedJobOrOperation.key(kind, account, id)))
+        .filter(archived -> archived.key().equals(ArchivedJobOrOperation.key(kind, account, id)))
         .findFirst();
   }
 
@@ -26,7 +26,7 @@ final class FakeArchive implements JobArchive {
   public PageRequest.Slice<ArchivedJobOrOperation> jobs(AccountId account, PageRequest page) {
     List<ArchivedJobOrOperation> jobs =
         records.stream()
-            .filter(work -> work.key().startsWith(CopyJob.KIND + account + "/"))
+            .filter(archived -> archived.key().startsWith(CopyJob.KIND + account + "/"))
             .toList();
     return new PageRequest.Slice<>(
         jobs.stream().skip(page.offset().orElse(0)).limit(page.limit().orElse(100)).toList(),
@@ -34,7 +34,7 @@ final class FakeArchive implements JobArchive {
   }
 
   @Override
-  public Optional<String> omission(AccountId account) {
+  public Optional<String> truncationNotice(AccountId account) {
     return omission;
   }
 }

@@ -50,14 +50,14 @@ final class FakeJournal {
   static final AccountId BOB = new AccountId("bob");
   static final long MIB = 1 << 20;
 
-  private final ClusterStateReplica view;
+  private final ClusterStateReplica replica;
 
-  FakeJournal(ClusterStateReplica view) {
-    this.view = view;
+  FakeJournal(ClusterStateReplica replica) {
+    this.replica = replica;
   }
 
   void put(Entity entity) {
-    view.apply(entity.key(), entity);
+    replica.apply(entity.key(), entity);
   }
 
   void account(AccountId id, AccountRole role, Account.StoredAccessKey... keys) {

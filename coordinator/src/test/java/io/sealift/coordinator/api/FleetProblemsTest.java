@@ -70,7 +70,7 @@ final class FleetProblemsTest extends ProblemsFixture {
   }
 
   private void startCoordinator() {
-    api.view.visit(
+    api.replica.visit(
         state ->
             api.agents.contacts().start(state, EAST::equals, api.kafka::isUnreachable, api.now));
   }
@@ -88,7 +88,7 @@ final class FleetProblemsTest extends ProblemsFixture {
               TestAgents.agent("a-" + site, site, 1, 1, api.now).withResting(rests), api.now);
         }
       }
-      api.view.visit(state -> api.agents.dueRollCalls(state, api.now));
+      api.replica.visit(state -> api.agents.dueRollCalls(state, api.now));
       seen.addAll(listed(ALICE_KEY));
     }
     return seen;
@@ -169,10 +169,10 @@ final class FleetProblemsTest extends ProblemsFixture {
   @Test
   void sitesGetTimeToReturnAfterAnOutageOfKafka() throws Exception {
     silent.addAll(sites);
-    api.kafka.reportLasting("Kafka", "does not answer");
+    api.kafka.reportPersistent("Kafka", "does not answer");
     assertThat(during(120)).containsExactly("KAFKA_UNAVAILABLE cluster");
 
-    api.kafka.reachable();
+    api.kafka.markReachable();
 
     assertThat(during(60)).isEmpty();
   }
@@ -207,7 +207,7 @@ final class FleetProblemsTest extends ProblemsFixture {
 
   @Test
   void anAgentThatSignsOffIsOfflineAtOnce() throws Exception {
-    api.agents.left(new QualifiedAgentId(SHOP, new AgentId("a-shop-1")));
+    api.agents.unregister(new QualifiedAgentId(SHOP, new AgentId("a-shop-1")));
 
     assertThat(listed(ALICE_KEY)).containsExactly("NO_AGENT shop-1");
   }
@@ -218,7 +218,7 @@ final class FleetProblemsTest extends ProblemsFixture {
     SiteContacts restored = new LiveAgents().contacts();
     Instant later = NOW.plusSeconds(100);
 
-    api.view.visit(
+    api.replica.visit(
         state -> {
           restored.start(state, EAST::equals, () -> false, NOW);
           for (Instant at = NOW; !at.isAfter(later); at = at.plusSeconds(5)) {

@@ -36,8 +36,8 @@ final class FollowedListTest {
     api.close();
   }
 
-  private JsonNode page(String action, String most, String token) throws Exception {
-    return rpc.getSigned(action, "RegionId", "east", "MaxResults", most, "NextToken", token).json();
+  private JsonNode page(String action, String max, String token) throws Exception {
+    return rpc.getSigned(action, "RegionId", "east", "MaxResults", max, "NextToken", token).json();
   }
 
   private String token(String action) throws Exception {
@@ -53,7 +53,7 @@ final class FollowedListTest {
       JsonNode answer = page(action, "2", token);
       for (String id : answer.at(items).findValuesAsText(idField)) {
         seen.add(id);
-        api.view.apply(kind + id, null);
+        api.replica.apply(kind + id, null);
       }
       token = answer.path("NextToken").asText();
     } while (!token.isEmpty());

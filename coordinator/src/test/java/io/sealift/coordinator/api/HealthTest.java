@@ -39,7 +39,9 @@ final class HealthTest {
     Command change = new Command.AcceptStore("east");
 
     assertThat(
-            health.watching(late).send(FakeJournal.ALICE, new TraceParentFactory().begin(), change))
+            health
+                .watching(late)
+                .send(FakeJournal.ALICE, new TraceParentFactory().newTrace(), change))
         .isCompletedExceptionally();
 
     assertThat(health.whyNotReady()).contains("the last change: was not decided in time");
@@ -86,10 +88,10 @@ final class HealthTest {
   @Test
   void anOutdatedViewAnswersNoRequest() throws Exception {
     try (ApiFixture api = new ApiFixture(directory)) {
-      api.view.outdated(true);
+      api.replica.outdated(true);
       assertThat(api.get("/v1/images").status()).isEqualTo(503);
 
-      api.view.outdated(false);
+      api.replica.outdated(false);
       assertThat(api.get("/v1/images").status()).isEqualTo(200);
     }
   }

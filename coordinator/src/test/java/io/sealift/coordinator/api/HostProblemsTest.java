@@ -223,7 +223,7 @@ final class HostProblemsTest extends ProblemsFixture {
             "web", EAST, "pve1", "e", true, Optional.of(2), Optional.empty(), Optional.empty());
     api.cluster.put(
         new FollowingHost(WEB, ALICE, report, NOW)
-            .heard(NOW, true)
+            .reportedAt(NOW, true)
             .withAccessKeyId(Optional.of(ALICE_KEY.id())));
     engineHasRun(600);
 

@@ -67,7 +67,7 @@ final class HostileValueTest {
     api = new ApiFixture(directory);
     rpc = new RpcClient(api);
     GoodRequests.seed(api.cluster);
-    engine = new DecidingEngine(api.view);
+    engine = new DecidingEngine(api.replica);
     api.engine.decides(engine);
   }
 

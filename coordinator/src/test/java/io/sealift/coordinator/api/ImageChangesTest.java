@@ -31,7 +31,7 @@ final class ImageChangesTest {
   void start(@TempDir Path directory) throws Exception {
     api = new ApiFixture(directory);
     GoodRequests.seed(api.cluster);
-    api.engine.decides(new DecidingEngine(api.view));
+    api.engine.decides(new DecidingEngine(api.replica));
   }
 
   @AfterEach

@@ -89,11 +89,12 @@ final class JobEventsTest {
   @Test
   void aWaitForAJobEndsWithTheJob() {
     CopyJobId id = new CopyJobId("j-one");
-    CompletionStage<Boolean> ended = api.ends.jobEnded(id, Duration.ofHours(1));
-    assertThat(api.ends.jobEnded(id, Duration.ofMillis(1)).toCompletableFuture().join()).isFalse();
+    CompletionStage<Boolean> ended = api.waiter.jobEnded(id, Duration.ofHours(1));
+    assertThat(api.waiter.jobEnded(id, Duration.ofMillis(1)).toCompletableFuture().join())
+        .isFalse();
 
     job(JobState.SUCCEEDED, new TargetState.Available(NOW, 0));
-    api.ends.seen(api.view.read(state -> state.job(id)).orElseThrow());
+    api.waiter.onEntity(api.replica.read(state -> state.job(id)).orElseThrow());
 
     assertThat(ended.toCompletableFuture().join()).isTrue();
   }
@@ -118,7 +119,7 @@ final class JobEventsTest {
   void aJobThatIsForgottenEndsItsStream() throws Exception {
     try (Follower follower = new Follower()) {
       follower.next();
-      api.view.apply("job/j-one", null);
+      api.replica.apply("job/j-one", null);
       assertThat(follower.rest()).hasSizeLessThan(5);
     }
   }

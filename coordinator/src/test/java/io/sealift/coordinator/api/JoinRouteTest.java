@@ -51,10 +51,10 @@ final class JoinRouteTest {
             Optional.empty(),
             Optional.empty());
     api.cluster.put(
-        api.view
+        api.replica
             .<JoinTokens>read(
                 state -> JoinTokens.of(state, Region.active(state, FakeJournal.EAST).orElseThrow()))
-            .with(List.of(stored)));
+            .withTokens(List.of(stored)));
     KeyPairGenerator keys = KeyPairGenerator.getInstance("EC");
     keys.initialize(new ECGenParameterSpec("secp256r1"));
     String key =

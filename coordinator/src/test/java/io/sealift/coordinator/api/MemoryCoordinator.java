@@ -51,7 +51,7 @@ public final class MemoryCoordinator implements AutoCloseable {
         TestPolicies.withTransfer(TestPolicies.reachingAll(this.regions), transfer);
     engine = new MemoryEngine(policy);
     api = start(directory, engine, policy);
-    api.view
+    api.replica
         .read(state -> List.copyOf(state.all(Account.class, Account.KIND)))
         .forEach(engine::put);
   }
@@ -70,8 +70,8 @@ public final class MemoryCoordinator implements AutoCloseable {
     engine.restart(
         policy,
         (key, entity) -> {
-          started.view.apply(key, entity.orElse(null));
-          entity.ifPresent(started.ends::seen);
+          started.replica.apply(key, entity.orElse(null));
+          entity.ifPresent(started.waiter::onEntity);
         });
     return started;
   }
@@ -113,7 +113,7 @@ public final class MemoryCoordinator implements AutoCloseable {
     for (RegionId region : regions) {
       AgentRegistered agent = TestAgents.at(agents, region, now);
       if (engine.isStopped(region)) {
-        api.agents.left(agent.name());
+        api.agents.unregister(agent.qualifiedId());
       } else {
         api.agents.recordRegistration(agent, now);
       }
@@ -124,7 +124,7 @@ public final class MemoryCoordinator implements AutoCloseable {
   /** From now on, this region has a key ring, and exchanges backups before each request. */
   public void backUpWith(String region) {
     FakeBranch site = new FakeBranch(new RegionId(region));
-    api.view.read(site::records).forEach(engine::put);
+    api.replica.read(site::records).forEach(engine::put);
     branch = Optional.of(site);
   }
 
@@ -144,7 +144,7 @@ public final class MemoryCoordinator implements AutoCloseable {
     List<ArchivedJobOrOperation> archived = engine.archiveJobs();
     api.archive.records.addAll(0, archived);
     return archived.stream()
-        .map(work -> ((CopyJob) work.entities().get(0)).jobId().value())
+        .map(orOperation -> ((CopyJob) orOperation.entities().get(0)).jobId().value())
         .toList();
   }
 

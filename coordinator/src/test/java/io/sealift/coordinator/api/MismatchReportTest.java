@@ -68,7 +68,7 @@ final class MismatchReportTest {
   }
 
   private Snapshot disk() {
-    return api.view.read(state -> state.snapshot(DISK)).orElseThrow();
+    return api.replica.read(state -> state.snapshot(DISK)).orElseThrow();
   }
 
   /** Gives Alice a second access key, which pulls in these regions. */

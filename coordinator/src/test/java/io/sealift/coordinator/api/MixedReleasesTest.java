@@ -126,8 +126,10 @@ final class MixedReleasesTest extends ProblemsFixture {
 
     assertThat(reply.status()).isEqualTo(400);
     assertThat(reply.text())
-        .contains("the head office has Sealift " + ReleaseHeader.OWN, "upgrade to 99.0.0");
-    assertThat(reply.headers().get(ReleaseHeader.NAME)).containsExactly(ReleaseHeader.OWN);
+        .contains(
+            "the head office has Sealift " + ReleaseHeader.CURRENT_VALUE, "upgrade to 99.0.0");
+    assertThat(reply.headers().get(ReleaseHeader.NAME))
+        .containsExactly(ReleaseHeader.CURRENT_VALUE);
   }
 
   @Test

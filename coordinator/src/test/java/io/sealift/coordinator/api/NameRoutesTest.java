@@ -42,7 +42,7 @@ final class NameRoutesTest extends WithApi {
     IntStream.rangeClosed(1, 3).forEach(number -> image(ALICE, "web", number, EAST));
     IntStream.rangeClosed(1, 2).forEach(number -> image(ALICE, "web", number, WEST));
     image(ALICE, "db", 1, EAST);
-    engine = new DecidingEngine(api.view);
+    engine = new DecidingEngine(api.replica);
     api.engine.decides(engine);
   }
 

@@ -33,7 +33,7 @@ final class NoKafkaAccess implements KafkaAccessProvisioner {
   }
 
   @Override
-  public CompletionStage<Void> createTopics(AccountKafkaAccess topics) {
+  public CompletionStage<Void> createTopics(AccountKafkaAccess access) {
     return CompletableFuture.allOf();
   }
 }

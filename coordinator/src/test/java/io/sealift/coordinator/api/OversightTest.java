@@ -48,7 +48,7 @@ final class OversightTest extends ProblemsFixture {
   void anAdministratorCancelsTheOperationOfAnotherAccount() throws Exception {
     CopyJobId id = new CopyJobId("j-other");
     api.cluster.put(
-        Operation.begun(
+        Operation.started(
             id,
             ALICE,
             FakeJournal.EAST,

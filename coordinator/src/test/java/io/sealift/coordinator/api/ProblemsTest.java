@@ -221,7 +221,7 @@ final class ProblemsTest extends ProblemsFixture {
     assertThat(remedy(ProblemCode.IMAGES_LOST)).isEqualTo("image delete m-gone --account alice");
 
     Version gone =
-        api.view.read(state -> Version.of(state, state.image("m-gone").orElseThrow().version()));
+        api.replica.read(state -> Version.of(state, state.image("m-gone").orElseThrow().version()));
     api.cluster.put(gone.withStatus(Version.Status.WITHDRAWN));
     assertThat(listed(ALICE_KEY))
         .containsExactly("DISKS_DAMAGED alice/east", "NO_USABLE_VERSION alice/m-gone");
@@ -235,7 +235,7 @@ final class ProblemsTest extends ProblemsFixture {
     pass(60, EAST, WEST);
     assertThat(since(ProblemCode.STORE_UNKNOWN)).isEqualTo(NOW);
 
-    api.view.apply(unknown.key(), null);
+    api.replica.apply(unknown.key(), null);
     assertThat(listed(ADMIN_KEY)).isEmpty();
     api.cluster.put(unknown);
 
@@ -409,7 +409,7 @@ final class ProblemsTest extends ProblemsFixture {
                 Optional.of(
                     new SourceSnapshot(WEST, new SnapshotId("s-source"), new DataKeyId("c-1")))));
     api.cluster.job("j-web", ALICE, JobKind.COPY, JobState.RUNNING, new TargetState.Preflight(NOW));
-    TargetCopy toEast = api.view.read(state -> state.work().openTargets().iterator().next());
+    TargetCopy toEast = api.replica.read(state -> state.openWork().openTargets().iterator().next());
     api.cluster.put(toEast.withRegion(far));
     probeWest(EAST, Optional.of("no answer"));
     probeWest(far, Optional.of("no answer"));

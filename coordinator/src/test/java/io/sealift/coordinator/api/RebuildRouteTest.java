@@ -59,16 +59,14 @@ final class RebuildRouteTest {
 
   @Test
   void whatItHasToTellIsInItsOperation() throws Exception {
-    RebuildProgress tally =
-        RebuildProgress.NONE
-            .countAdded()
-            .countLeftAlone(new SnapshotId("s-1"), "it has no manifest");
+    RebuildProgress progress =
+        RebuildProgress.NONE.countAdded().countSkipped(new SnapshotId("s-1"), "it has no manifest");
     api.cluster.put(
-        Operation.begun(
+        Operation.started(
                 new CopyJobId("j-rebuild"),
                 new AccountId("admin"),
                 new RegionId("east"),
-                new Operation.Rebuild(Effect.TELL, tally, List.of(), false, List.of(), false),
+                new Operation.Rebuild(Effect.TELL, progress, List.of(), false, List.of(), false),
                 NOW)
             .succeeded("would add 1", NOW));
 
@@ -103,7 +101,7 @@ final class RebuildRouteTest {
   void onlyItsOwnerListsARunningOne() throws Exception {
     CopyJobId id = new CopyJobId("j-rebuild");
     Operation running =
-        Operation.begun(
+        Operation.started(
             id,
             new AccountId("admin"),
             new RegionId("east"),
@@ -134,7 +132,7 @@ final class RebuildRouteTest {
   @Test
   void onlyAnAdministratorListsThoseOfAllAccounts() throws Exception {
     api.cluster.put(
-        Operation.begun(
+        Operation.started(
             new CopyJobId("j-other"),
             new AccountId("alice"),
             new RegionId("east"),

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("gate")
 final class RefusalLimitTest {
   private static final AccessKey WRONG = new AccessKey(ApiFixture.ALICE_KEY.id(), "not-hers");
-  private static final int MOST = 100;
+  private static final int MAX = 100;
 
   private static String badRpc(ApiFixture api) throws Exception {
     RpcClient rpc = new RpcClient(api);
@@ -45,7 +45,7 @@ final class RefusalLimitTest {
       @TempDir Path directory) throws Exception {
     try (ApiFixture api = fixture(directory)) {
       List<String> codes = new ArrayList<>();
-      for (int i = 0; i < MOST; i++) {
+      for (int i = 0; i < MAX; i++) {
         codes.add(badRpc(api));
       }
       assertThat(codes).containsOnly("SignatureDoesNotMatch");
@@ -54,12 +54,12 @@ final class RefusalLimitTest {
       Reply reply = api.get(WRONG, "/v1/images");
       assertThat(reply.status()).isEqualTo(429);
       assertThat(reply.headers().get("retry-after")).containsExactly("60");
-      assertThat(counted(ApiMetricNames.AUTHENTICATION_REFUSALS)).isEqualTo(MOST + 2);
+      assertThat(counted(ApiMetricNames.AUTHENTICATION_REFUSALS)).isEqualTo(MAX + 2);
       assertThat(counted(ApiMetricNames.ADDRESSES_THROTTLED)).isEqualTo(1);
       api.now = api.now.plusSeconds(60);
       assertThat(badRpc(api)).isEqualTo("SignatureDoesNotMatch");
       assertThat(api.get(WRONG, "/v1/images").status()).isEqualTo(401);
-      assertThat(counted(ApiMetricNames.AUTHENTICATION_REFUSALS)).isEqualTo(MOST + 4);
+      assertThat(counted(ApiMetricNames.AUTHENTICATION_REFUSALS)).isEqualTo(MAX + 4);
       assertThat(counted(ApiMetricNames.ADDRESSES_THROTTLED)).isEqualTo(1);
     }
   }
@@ -67,7 +67,7 @@ final class RefusalLimitTest {
   @Test
   void whoSignsWellIsNotShutOutByOthersOfTheSameAddress(@TempDir Path directory) throws Exception {
     try (ApiFixture api = fixture(directory)) {
-      for (int i = 0; i < 2 * MOST; i++) {
+      for (int i = 0; i < 2 * MAX; i++) {
         badRpc(api);
       }
 
@@ -80,15 +80,15 @@ final class RefusalLimitTest {
   void addressesAreCountedApartAndAsOneWhereThereAreTooMany() {
     AuthFailureLimiter limit = new AuthFailureLimiter(1, meters);
     Instant now = FakeJournal.NOW;
-    assertThat(limit.count("a", now)).isTrue();
-    assertThat(limit.count("b", now)).isTrue();
-    assertThat(limit.count("a", now)).isFalse();
+    assertThat(limit.recordFailure("a", now)).isTrue();
+    assertThat(limit.recordFailure("b", now)).isTrue();
+    assertThat(limit.recordFailure("a", now)).isFalse();
 
     for (int i = 0; i < 10_000; i++) {
-      limit.count("address-" + i, now);
+      limit.recordFailure("address-" + i, now);
     }
 
-    assertThat(limit.count("one more", now)).isFalse();
-    assertThat(limit.count("one more", now.plusSeconds(60))).isTrue();
+    assertThat(limit.recordFailure("one more", now)).isFalse();
+    assertThat(limit.recordFailure("one more", now.plusSeconds(60))).isTrue();
   }
 }

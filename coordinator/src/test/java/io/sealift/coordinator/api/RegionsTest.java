@@ -60,7 +60,7 @@ final class RegionsTest extends WithApi {
   @Test
   void aRegionStaysWhenItsAgentsHaveLeft() throws Exception {
     api.agents.recordRegistration(FakeJournal.agent("east-1", EAST, 2), NOW);
-    api.agents.left(new QualifiedAgentId(EAST, new AgentId("east-1")));
+    api.agents.unregister(new QualifiedAgentId(EAST, new AgentId("east-1")));
 
     JsonNode regions = api.get("/v1/regions").json().path("regions");
     assertThat(regions.findValuesAsText("region")).containsExactly("east", "west");

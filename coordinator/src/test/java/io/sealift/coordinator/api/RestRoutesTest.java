@@ -124,7 +124,7 @@ final class RestRoutesTest extends WithApi {
   }
 
   private static Operation operation(String id, AccountId account) {
-    return Operation.begun(
+    return Operation.started(
         new CopyJobId(id),
         account,
         EAST,

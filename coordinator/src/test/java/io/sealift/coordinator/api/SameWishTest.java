@@ -98,7 +98,7 @@ final class SameWishTest {
     rpc = new RpcClient(api);
     GoodRequests.seed(api.cluster);
     api.cluster.put(new ExtendedImageAttributes(new ImageId("m-1"), Status.CURRENT, WINDOWS));
-    engine = new DecidingEngine(api.view);
+    engine = new DecidingEngine(api.replica);
     api.engine.decides(
         (account, command) -> {
           CommandOutcome outcome = engine.decide(account, command);
@@ -184,7 +184,7 @@ final class SameWishTest {
   }
 
   private Copied copied() {
-    return api.view.read(
+    return api.replica.read(
         state ->
             state.all(Image.class, Image.KIND).stream()
                 .filter(image -> image.region().equals(FakeJournal.WEST))
@@ -240,7 +240,7 @@ final class SameWishTest {
 
   /** Puts the image m-old with the disk s-old into the west. */
   private void olderVersion() {
-    Snapshot like = api.view.read(state -> state.snapshot("s-alone").orElseThrow());
+    Snapshot like = api.replica.read(state -> state.snapshot("s-alone").orElseThrow());
     api.cluster.put(
         new Snapshot(
             OLD_DISK,
@@ -279,10 +279,10 @@ final class SameWishTest {
 
   private void assertCompactCopyOntoOlderVersion() {
     assertThat(last.refusal()).isEmpty();
-    api.view.visit(
+    api.replica.visit(
         state -> {
           TargetCopy target =
-              state.work().openTargets().stream()
+              state.openWork().openTargets().stream()
                   .filter(open -> open.region().equals(FakeJournal.WEST))
                   .findFirst()
                   .orElseThrow();

@@ -259,7 +259,7 @@ final class SignatureTest {
     assertThat(api.get(new AccessKey(id, "guess"), "/v1/images").code())
         .isEqualTo("UNAUTHENTICATED");
     // The other tests share this cluster.
-    api.view.apply(suspended.key(), null);
+    api.replica.apply(suspended.key(), null);
   }
 
   @Test

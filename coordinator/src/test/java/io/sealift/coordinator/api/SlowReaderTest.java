@@ -36,7 +36,7 @@ final class SlowReaderTest {
   private static final byte[] ASKS_OFTEN =
       "GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n".repeat(50).getBytes(US_ASCII);
   // A server that stopped to read has long refused by then.
-  private static final int MOST_WRITES = 20_000;
+  private static final int MAX_WRITES = 20_000;
   private static final String LIVE =
       "GET /health/live HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
   private static final Duration FAR = Duration.ofMinutes(10);
@@ -67,7 +67,7 @@ final class SlowReaderTest {
     AtomicInteger count = new AtomicInteger();
     Gauge.builder("long.text", count::incrementAndGet)
         .description("x".repeat(ANSWER_BYTES))
-        .register(api.telemetry.registry());
+        .register(api.metrics.registry());
     return count;
   }
 
@@ -76,7 +76,7 @@ final class SlowReaderTest {
     try (ApiFixture api = api(Duration.ofSeconds(4));
         Greedy client = new Greedy(api.metricsPort)) {
       client.asking().drop();
-      assertThat(client.writesUntilRefused()).isLessThan(MOST_WRITES);
+      assertThat(client.writesUntilRefused()).isLessThan(MAX_WRITES);
 
       assertThat(asked.get()).isBetween(1, ANSWERS_AT_HAND);
       assertThat(api.exchange(LIVE)).startsWith("HTTP/1.1 200 ");
@@ -93,7 +93,7 @@ final class SlowReaderTest {
         client.asking().drop();
         client.drip();
 
-        assertThat(client.writesUntilRefused()).isLessThan(MOST_WRITES);
+        assertThat(client.writesUntilRefused()).isLessThan(MAX_WRITES);
         assertThat(asked.get()).isLessThanOrEqualTo(ANSWERS_AT_HAND);
         drops = client.drops();
       }
@@ -171,7 +171,7 @@ final class SlowReaderTest {
       int writes = 0;
       try {
         OutputStream out = socket.getOutputStream();
-        for (; writes < MOST_WRITES; writes++) {
+        for (; writes < MAX_WRITES; writes++) {
           out.write(ASKS_OFTEN);
         }
       } catch (SocketException e) {

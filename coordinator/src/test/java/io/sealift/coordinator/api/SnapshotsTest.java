@@ -27,7 +27,7 @@ final class SnapshotsTest {
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
     api = new ApiFixture(directory);
-    api.engine.decides(new DecidingEngine(api.view));
+    api.engine.decides(new DecidingEngine(api.replica));
     snapshot("s-root", "web-root", KeyReference.DEFAULT);
     snapshot("s-data", "web-data", KeyReference.DEFAULT);
     snapshot("s-sealed", "vault", KeyReference.SERVICE);

@@ -144,11 +144,11 @@ class TunnelTest {
   }
 
   private TunnelClient holder(String name) throws IOException {
-    return holder(api.certificates.requireAuthority().at(api.now).authority(), name);
+    return holder(api.certificates.requireAuthority().openDirectory(api.now).authority(), name);
   }
 
   private static Dialer dialer(TunnelClient client, TunnelTarget to) {
-    return Dialer.through(client.server(), client.to(to));
+    return Dialer.through(client.server(), client.tunnelTo(to));
   }
 
   private static <T> Future<T> inBackground(Callable<T> work) {
@@ -179,7 +179,7 @@ class TunnelTest {
   }
 
   private double openTunnels(String kind) {
-    return api.telemetry.registry().get(ApiMetricNames.TUNNELS).tag("kind", kind).gauge().value();
+    return api.metrics.registry().get(ApiMetricNames.TUNNELS).tag("kind", kind).gauge().value();
   }
 
   @Test
@@ -288,7 +288,7 @@ class TunnelTest {
     }
     api.cluster.put(Region.configured(WEST).replaced(2, api.now));
     assertRefused(old, TunnelTarget.KAFKA, "replaced");
-    assertThat(holder("agent-west.2").fault(TunnelTarget.KAFKA)).isEmpty();
+    assertThat(holder("agent-west.2").findFault(TunnelTarget.KAFKA)).isEmpty();
   }
 
   @Test
@@ -299,7 +299,7 @@ class TunnelTest {
     var call = (ViewMessage.TunnelWanted) calls.take();
     var answer = TunnelTarget.ofCall(call.callId(), PortKind.BLOCK);
     assertRefused(holder("agent-east"), answer, "nobody waits");
-    new DialBack(holder("agent-west")).answer(call, listener);
+    new DialBack(holder("agent-west")).handle(call, listener);
     assertCarries(target.accept(), waiting.get().socket());
     assertRefused(holder("agent-west"), answer, "nobody waits");
   }
@@ -332,9 +332,9 @@ class TunnelTest {
     }
   }
 
-  private String statusOf(Dialer server, String head) throws IOException {
+  private String statusOf(Dialer dialer, String head) throws IOException {
     try (DialedConnection open =
-        server.openTls(new ClusterSocketFactory(List.of(authority.certificate())), LONG, LONG)) {
+        dialer.openTls(new ClusterSocketFactory(List.of(authority.certificate())), LONG, LONG)) {
       open.socket().getOutputStream().write((head + "\r\n").getBytes(US_ASCII));
       return new String(
           open.socket().getInputStream().readNBytes("HTTP/1.1 200".length()), US_ASCII);
@@ -361,9 +361,9 @@ class TunnelTest {
     try (ServerSocket direct = new ServerSocket(0)) {
       both =
           Dialer.of(new Endpoint("127.0.0.1", direct.getLocalPort()))
-              .orThrough(holder("agent-west").to(BLOCK));
+              .withFallback(holder("agent-west").tunnelTo(BLOCK));
       try (DialedConnection open = both.open(LONG)) {
-        assertThat(open.way().isDirect()).isTrue();
+        assertThat(open.route().isDirect()).isTrue();
       }
     }
     assertCarries(both.open(LONG).socket(), target.accept());
@@ -405,7 +405,7 @@ class TunnelTest {
     Dialer toWest =
         dialer(holder("agent-shop"), TunnelTarget.ofAgent(agentOf(WEST), PortKind.BLOCK));
     Future<DialedConnection> waiting = inBackground(() -> toWest.open(LONG));
-    new DialBack(holder("agent-west")).answer((ViewMessage.TunnelWanted) calls.take(), listener);
+    new DialBack(holder("agent-west")).handle((ViewMessage.TunnelWanted) calls.take(), listener);
     try (Socket west = target.accept();
         DialedConnection shop = waiting.get()) {
       shop.socket().getOutputStream().write(new byte[20_000]);
@@ -442,7 +442,7 @@ class TunnelTest {
             TunnelTarget.ofAgent(second, PortKind.BLOCK));
 
     Future<DialedConnection> waiting = inBackground(() -> user.open(LONG));
-    new DialBack(holder("agent-east")).answer((ViewMessage.TunnelWanted) calls.take(), listener);
+    new DialBack(holder("agent-east")).handle((ViewMessage.TunnelWanted) calls.take(), listener);
 
     assertCarries(target.accept(), waiting.get().socket());
   }

@@ -10,43 +10,45 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which fields of requests a record has. */
 class ResourceIdCollectorTest {
-  private final ResourceIdCollector things =
+  private final ResourceIdCollector resources =
       new ResourceIdCollector(key -> Optional.of("south").filter(region -> key.equals("key-1")));
 
   @Test
   void idsAreKnownByTheirFields() {
-    things.add("jobId", "j-1");
-    things.add("DestinationRegionId", "south");
-    things.add("KMSKeyId", "key-1");
-    things.add("DestinationKeyId", "alias/web");
-    things.add("DiskDeviceMapping.1.SnapshotId", "s-1");
-    things.add("ResourceId.12", "m-1");
-    things.add("AliasName", "alias/new");
-    things.add("AddAccount.1", "bob");
+    resources.add("jobId", "j-1");
+    resources.add("DestinationRegionId", "south");
+    resources.add("KMSKeyId", "key-1");
+    resources.add("DestinationKeyId", "alias/web");
+    resources.add("DiskDeviceMapping.1.SnapshotId", "s-1");
+    resources.add("ResourceId.12", "m-1");
+    resources.add("AliasName", "alias/new");
+    resources.add("AddAccount.1", "bob");
 
-    assertThat(things.job()).contains("j-1");
-    assertThat(things.regions()).containsExactly("south");
-    assertThat(things.keys()).extracting(key -> key.keyId()).containsExactly("key-1", "alias/web");
-    assertThat(things.keys())
+    assertThat(resources.job()).contains("j-1");
+    assertThat(resources.regions()).containsExactly("south");
+    assertThat(resources.keys())
+        .extracting(key -> key.keyId())
+        .containsExactly("key-1", "alias/web");
+    assertThat(resources.keys())
         .extracting(key -> key.region().orElse(""))
         .containsExactly("south", "");
-    assertThat(things.resources()).containsExactly("s-1", "m-1", "alias/new", "share:bob");
+    assertThat(resources.resources()).containsExactly("s-1", "m-1", "alias/new", "share:bob");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"image", "imageId", "baseId"})
   void aFieldThatTakesANameOrAnIdIsRecordedOnlyAsAnId(String field) {
     List.of("payroll", "payroll:7", "bob/payroll", "m-1")
-        .forEach(value -> things.add(field, value));
+        .forEach(value -> resources.add(field, value));
 
-    assertThat(things.resources()).containsExactly("m-1");
+    assertThat(resources.resources()).containsExactly("m-1");
   }
 
   @Test
   void aKeyIsNamedByItsArnToo() {
-    things.add("ProtectedResourceArn", "acs:kms:south:alice:key/key-1");
+    resources.add("ProtectedResourceArn", "acs:kms:south:alice:key/key-1");
 
-    assertThat(things.keys()).extracting(key -> key.keyId()).containsExactly("key-1");
+    assertThat(resources.keys()).extracting(key -> key.keyId()).containsExactly("key-1");
   }
 
   @ParameterizedTest
@@ -70,30 +72,30 @@ class ResourceIdCollectorTest {
         "Parameters.1.ParameterValue"
       })
   void namesTextsAndSecretsArePassedOver(String field) {
-    things.add(field, "value");
+    resources.add(field, "value");
 
-    assertThat(things.job()).isEmpty();
-    assertThat(things.keys()).isEmpty();
-    assertThat(things.regions()).isEmpty();
-    assertThat(things.resources()).isEmpty();
+    assertThat(resources.job()).isEmpty();
+    assertThat(resources.keys()).isEmpty();
+    assertThat(resources.regions()).isEmpty();
+    assertThat(resources.resources()).isEmpty();
   }
 
   @Test
   void aRecordDoesNotGrowWithItsRequest() {
     for (int i = 0; i < 10_000; i++) {
-      things.add("stackId", i + "m".repeat(1_000));
+      resources.add("stackId", i + "m".repeat(1_000));
     }
 
-    assertThat(things.resources()).hasSize(50).allMatch(id -> id.length() <= 131);
-    assertThat(things.omitted()).contains(9_950);
+    assertThat(resources.resources()).hasSize(50).allMatch(id -> id.length() <= 131);
+    assertThat(resources.omitted()).contains(9_950);
   }
 
   @Test
   void deletionProtectionIsRecordedAsOnOrOff() {
     List.of("a secret", "True", "false")
-        .forEach(value -> things.add("EnableDeletionProtection", value));
+        .forEach(value -> resources.add("EnableDeletionProtection", value));
 
-    assertThat(things.resources())
+    assertThat(resources.resources())
         .containsExactly("deletion-protection:on", "deletion-protection:off");
   }
 }

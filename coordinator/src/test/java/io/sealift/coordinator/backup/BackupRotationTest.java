@@ -51,7 +51,7 @@ class BackupRotationTest {
 
   @BeforeEach
   void allSitesHaveABackup() throws IOException {
-    change(name().with(Optional.of(ReplicationRule.DEFAULTS)));
+    change(name().withRule(Optional.of(ReplicationRule.DEFAULTS)));
     assertThat(deliver()).hasSize(30);
   }
 
@@ -67,7 +67,8 @@ class BackupRotationTest {
     now = now.plusSeconds(10);
     state.apply(entity.key(), entity);
     String hash =
-        BackupTriggers.state(BackupTriggers.entities(state), Map.of(), List.of(), key, new byte[0]);
+        BackupTriggers.stateHash(
+            BackupTriggers.triggerEntities(state), Map.of(), List.of(), key, new byte[0]);
     newest = new SealedBackup.Label(Optional.empty(), "begun-1", hash, now);
   }
 
@@ -117,7 +118,7 @@ class BackupRotationTest {
         List.of(
             account,
             account.withKeyEnabled("ak-1", false),
-            name().with(Optional.empty()),
+            name().withRule(Optional.empty()),
             version().withPin(true))) {
       change(entity);
       release();
@@ -164,7 +165,7 @@ class BackupRotationTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 47})
   void noMonthOfAYearCostsASiteThirtyMegabytes(int minutesBetweenBackups) throws IOException {
-    SiteTokenBucket budget = SiteTokenBucket.ofBackups();
+    SiteTokenBucket bucket = SiteTokenBucket.ofBackups();
     Map<String, Integer> monthlyBytes = new HashMap<>();
     Instant start = now;
     for (int day = 0; day < 365; day++) {
@@ -175,7 +176,7 @@ class BackupRotationTest {
         Set<RegionId> served = deliver();
         assertThat(served)
             .isNotEmpty()
-            .allMatch(id -> budget.take(id.value(), BYTES, now.toEpochMilli()));
+            .allMatch(id -> bucket.tryAcquire(id.value(), BYTES, now.toEpochMilli()));
         for (RegionId id : served) {
           monthlyBytes.merge(id + "/" + day / 30, BYTES, Integer::sum);
         }

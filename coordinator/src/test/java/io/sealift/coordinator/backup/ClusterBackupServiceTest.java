@@ -46,7 +46,7 @@ class ClusterBackupServiceTest {
   private static final RegionId SOUTH = new RegionId("south");
   @TempDir private Path home;
   private final RecoveryKey key = RecoveryKey.generate();
-  private final ClusterStateReplica view = new ClusterStateReplica();
+  private final ClusterStateReplica replica = new ClusterStateReplica();
   private final FakeBackupSource source = new FakeBackupSource();
   private final FakeBranch branch = new FakeBranch(SOUTH);
   private Instant now = Instant.parse("2026-03-01T00:00:00Z");
@@ -55,7 +55,7 @@ class ClusterBackupServiceTest {
   @BeforeEach
   void aClusterThatHasRunForAMinute() throws Exception {
     put(Region.configured(SOUTH));
-    view.read(branch::records).forEach(this::put);
+    replica.read(branch::records).forEach(this::put);
     PublicRecoveryKeyFile.of(key).write(new CoordinatorDataDirectory(home));
     backups = open(Optional.empty());
     rounds(6);
@@ -71,7 +71,7 @@ class ClusterBackupServiceTest {
         new CoordinatorDataDirectory(home),
         directory,
         source,
-        view,
+        replica,
         new ManualRuntime(() -> now, () -> now));
   }
 
@@ -81,7 +81,7 @@ class ClusterBackupServiceTest {
   }
 
   private void put(Entity entity) {
-    view.apply(entity.key(), entity);
+    replica.apply(entity.key(), entity);
   }
 
   private void decide() {
@@ -189,7 +189,7 @@ class ClusterBackupServiceTest {
     String old = rings().get(0).backupId();
     branch.ring = "kr-2";
     branch.changes++;
-    view.read(branch::records).forEach(this::put);
+    replica.read(branch::records).forEach(this::put);
     rounds(6);
     int downloads = branch.receivedBackups;
     for (int change = 0; change < 15; change++) {
@@ -211,7 +211,7 @@ class ClusterBackupServiceTest {
     if (inventsRing) {
       branch.ring = "kr-2";
     } else {
-      branch.signer = key.headOffice();
+      branch.signer = key.headOfficeSigner();
     }
     branch.changes++;
     rounds(2);
@@ -223,9 +223,9 @@ class ClusterBackupServiceTest {
 
   @Test
   void aRingThatTheJournalLearnsLateIsNoFailure() throws Exception {
-    view.apply(KeyRingRecord.KIND + SOUTH, null);
+    replica.apply(KeyRingRecord.KIND + SOUTH, null);
     rounds(2);
-    view.read(branch::records).forEach(this::put);
+    replica.read(branch::records).forEach(this::put);
     rounds(1);
 
     assertThat(problems()).isEmpty();
@@ -245,7 +245,7 @@ class ClusterBackupServiceTest {
 
   @Test
   void aBackupThatIsTooLargeAsksForADirectory() throws Exception {
-    journalOf(ViewMessage.BackupPiece.MAX_SIZE);
+    journalOf(ViewMessage.BackupPiece.MAX_BACKUP_BYTES);
     rounds(3);
     now = now.plus(Duration.ofHours(1));
 
@@ -256,7 +256,7 @@ class ClusterBackupServiceTest {
 
   @Test
   void aRequestedBackupIsSentAlthoughNothingHasChanged() throws Exception {
-    backups.request();
+    backups.requestBackup();
     rounds(6);
 
     assertThat(branch.receivedBackups).isEqualTo(2);
@@ -267,18 +267,18 @@ class ClusterBackupServiceTest {
   void aKeyRingThatIsEncryptedAgainGetsIntoTheNextBackup() throws Exception {
     RecoveryKey next = RecoveryKey.generate();
     new PublicRecoveryKeyFile(
-            RecoveryKeys.of(key).replacing(key, next), next.headOffice(), Optional.empty())
+            RecoveryKeys.of(key).replacing(key, next), next.headOfficeSigner(), Optional.empty())
         .write(new CoordinatorDataDirectory(home));
     offlineFor(Duration.ofMinutes(1));
     offlineFor(Duration.ofMinutes(1));
 
     rounds(8);
 
-    HeadOfficeBackupParts saved =
+    HeadOfficeBackupParts parts =
         HeadOfficeBackupParts.of(
             SealedBackup.read(Path.of(headOffice().file().orElseThrow())), next);
     byte[] ring =
-        Objects.requireNonNull(saved.parts().get("key-ring-south"))
+        Objects.requireNonNull(parts.parts().get("key-ring-south"))
             .bytes(KeyRingBackupBundler.CURRENT);
     assertThat(SealedBackup.read("ring", ring).isFor(next.publicHalf())).isTrue();
   }
@@ -290,7 +290,8 @@ class ClusterBackupServiceTest {
     drive.add(old, now);
     drive.write(
         file ->
-            SealedBackup.write(file, old.label(), key.publicHalf(), key.headOffice(), plain -> {}),
+            SealedBackup.write(
+                file, old.label(), key.publicHalf(), key.headOfficeSigner(), plain -> {}),
         now.plus(Duration.ofDays(1)));
     List<Path> before = drive.files();
 
@@ -333,7 +334,7 @@ class ClusterBackupServiceTest {
   void aFailureIsAProblemUntilAWholeBackupSucceeds() throws Exception {
     Optional<Instant> last = headOffice().lastAt();
     source.failure = Optional.of("cannot read the journal");
-    backups.request();
+    backups.requestBackup();
     rounds(2);
     assertThat(problems()).containsExactly("BACKUP_FAILED head office");
     assertThat(headOffice().lastAt()).isEqualTo(last);
@@ -367,7 +368,7 @@ class ClusterBackupServiceTest {
 
   @Test
   void aNewKeyIsNoProblemBeforeItsFirstRound() throws Exception {
-    Files.delete(new CoordinatorDataDirectory(home).recovery());
+    Files.delete(new CoordinatorDataDirectory(home).recoveryFile());
     rounds(1);
     assertAll(BackupState.OFF);
 
@@ -377,7 +378,7 @@ class ClusterBackupServiceTest {
 
   @Test
   void aSiteOnTheSameMachineProtectsNothing() throws Exception {
-    branch.bootId = BootId.OWN;
+    branch.bootId = BootId.CURRENT;
     rounds(3);
 
     assertAll(BackupState.LOCAL);
@@ -385,7 +386,7 @@ class ClusterBackupServiceTest {
 
   @Test
   void aSingleMachineKeepsItsWarningWhileABackupIsPending() throws Exception {
-    branch.bootId = BootId.OWN;
+    branch.bootId = BootId.CURRENT;
     rounds(3);
 
     decide();
@@ -401,7 +402,7 @@ class ClusterBackupServiceTest {
   void anUnconfirmedRestoreDisplacesNoBackupAtASite() throws Exception {
     put(new Restore(now, List.of(), false, 0, Optional.empty()));
     decide();
-    backups.request();
+    backups.requestBackup();
     rounds(6);
 
     assertThat(branch.receivedBackups).isEqualTo(1);
@@ -428,11 +429,11 @@ class ClusterBackupServiceTest {
 
   @Test
   void theLimitOfBranchesMattersOnlyIfThereIsABranch() throws Exception {
-    assertThat(backups.bytesForBranches()).isEqualTo(backups.files().get(0).bytes());
+    assertThat(backups.bytesForRemoteSites()).isEqualTo(backups.files().get(0).bytes());
 
-    branch.bootId = BootId.OWN;
+    branch.bootId = BootId.CURRENT;
     rounds(1);
 
-    assertThat(backups.bytesForBranches()).isZero();
+    assertThat(backups.bytesForRemoteSites()).isZero();
   }
 }

@@ -28,7 +28,7 @@ public final class FakeBranch {
   final RegionId region;
   String ring = "kr-1";
   int changes;
-  BackupSigner signer = RecoveryKey.generate().headOffice();
+  BackupSigner signer = RecoveryKey.generate().headOfficeSigner();
   String bootId = "b".repeat(32);
   Optional<String> pin = Optional.empty();
   Optional<AgentMessage.HeldBackup> held = Optional.empty();

@@ -151,7 +151,7 @@ class JournalRestoreTest {
             new BrokerClients(KafkaSettings.of("localhost:1")), SystemRuntime.INSTANCE);
 
     assertThat(
-            journal.failure(
+            journal.toIoException(
                 "restore", new KafkaException(new InvalidProducerEpochException("old epoch"))))
         .hasMessageStartingWith("a coordinator is running");
   }

@@ -32,18 +32,20 @@ class ClusterCertificatesTest {
   private static final Duration YEAR = Duration.ofDays(365);
   private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 
-  private final ClusterStateReplica view = TestRegions.view(SOUTH);
-  private final CertificateAuthoritySettings own;
+  private final ClusterStateReplica replica = TestRegions.view(SOUTH);
+  private final CertificateAuthoritySettings authoritySettings;
   private final ClusterCertificates certificates;
   private final CertificateAuthority foreign;
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
   ClusterCertificatesTest(@TempDir Path directory) throws IOException {
-    own = new CertificateAuthoritySettings(directory, YEAR, Optional.empty(), Optional.empty());
-    own.at(now).createAuthority();
+    authoritySettings =
+        new CertificateAuthoritySettings(directory, YEAR, Optional.empty(), Optional.empty());
+    authoritySettings.openDirectory(now).createAuthority();
     foreign = new CertificateAuthority(CertificateAuthority.create("other", now, YEAR));
     certificates =
-        new ClusterCertificates(Optional.of(own), "kafka:9092", view, new ManualRuntime(() -> now));
+        new ClusterCertificates(
+            Optional.of(authoritySettings), "kafka:9092", replica, new ManualRuntime(() -> now));
   }
 
   private X509Certificate issue(CertificateAuthority authority, String name) {
@@ -55,7 +57,7 @@ class ClusterCertificatesTest {
     certificates.onAgentMessage(
         new AgentMessage.CertificateHeld(new AgentId("south-1"), SOUTH, Pem.of(List.of(shown))));
     certificates.renewAgents(
-        own,
+        authoritySettings,
         message ->
             sent.addAll(
                 Pem.certificates(
@@ -65,7 +67,7 @@ class ClusterCertificatesTest {
 
   @Test
   void afterAThirdTheSameKeyAndNamesAreSignedAgain() throws Exception {
-    X509Certificate old = issue(own.at(now).authority(), "agent-south");
+    X509Certificate old = issue(authoritySettings.openDirectory(now).authority(), "agent-south");
     now = now.plus(Duration.ofDays(121));
     assertThat(renewals(old)).isEmpty();
     now = now.plus(Duration.ofDays(1));
@@ -79,7 +81,7 @@ class ClusterCertificatesTest {
 
   @Test
   void otherRolesAuthoritiesAndRemovedRegionsGetNothing() throws Exception {
-    CertificateAuthority authority = own.at(now).authority();
+    CertificateAuthority authority = authoritySettings.openDirectory(now).authority();
     List<X509Certificate> wrong =
         List.of(
             issue(authority, "admin"),
@@ -95,7 +97,7 @@ class ClusterCertificatesTest {
         List.of(
             Region.configured(SOUTH).removed(),
             new Region(SOUTH, 2, Region.Status.ADDED, Optional.empty()))) {
-      view.apply(region.key(), region);
+      replica.apply(region.key(), region);
       assertThat(renewals(right)).isEmpty();
     }
   }

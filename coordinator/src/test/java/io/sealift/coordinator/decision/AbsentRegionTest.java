@@ -64,7 +64,7 @@ class AbsentRegionTest {
 
     web.pass(Duration.ofDays(1).minusSeconds(63));
     assertThat(web.latest()).isEqualTo(1);
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
 
     assertThat(web.latest()).isEqualTo(3);
     assertThat(web.versions.versionsBehind(WEST)).isEqualTo(2);
@@ -199,7 +199,7 @@ class AbsentRegionTest {
     web.imports(6);
 
     web.recover(WEST);
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
 
     assertThat(web.copiesTo(WEST)).containsExactly(1, 2, 7, 6);
     assertThat(web.availableIn(WEST)).isEqualTo(web.availableIn(NORTH)).containsExactly(6, 7);

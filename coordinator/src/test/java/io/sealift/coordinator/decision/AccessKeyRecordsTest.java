@@ -87,7 +87,7 @@ class AccessKeyRecordsTest {
       case EXPIRED -> web.pass(LIFETIME);
     }
     cluster.pass(Duration.ofSeconds(11));
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
   }
 
   private CommandOutcome send(String key, Command command) {
@@ -194,10 +194,10 @@ class AccessKeyRecordsTest {
     cluster.done(
         ROOT, new ChangeAccessKey(ACME.value(), STOLEN, KeyChange.DISABLE, Optional.of(GENUINE)));
     cluster.done(ROOT, new ChangeAccessKey(ACME.value(), STOLEN, KeyChange.DELETE));
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
 
     assertThat(new AccessKeyRecords(cluster.state, ACME, GENUINE).hosts()).hasSize(1);
-    assertThat(cluster.again(running).state().isEnd()).isFalse();
+    assertThat(cluster.again(running).state().isTerminal()).isFalse();
   }
 
   @Test
@@ -242,12 +242,12 @@ class AccessKeyRecordsTest {
 
     end(ending);
     web.recover(SOUTH);
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
     assertThat(web.availableIn(SOUTH)).contains(2);
     assertThat(web.latest()).isEqualTo(1);
 
     send(GENUINE, new Command.SubmitImport(build.withRequestToken("again"), Optional.of(GENUINE)));
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
     assertThat(web.latest()).isEqualTo(2);
   }
 
@@ -259,7 +259,7 @@ class AccessKeyRecordsTest {
 
     end(Ending.DISABLED);
     web.recover(SOUTH);
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
 
     assertThat(web.availableIn(SOUTH)).contains(2);
     assertThat(web.versions.ready()).isEmpty();

@@ -63,7 +63,7 @@ class ArchiveTest {
     assertThat(cluster.image(target).status()).isEqualTo(ImageStatus.AVAILABLE);
     ArchivedJobOrOperation archived =
         cluster.last.archived().stream()
-            .filter(work -> work.key().equals("job/acme/" + target.jobId()))
+            .filter(orOperation -> orOperation.key().equals("job/acme/" + target.jobId()))
             .findFirst()
             .orElseThrow();
     assertThat(archived.asState().target(target.id())).contains(target);

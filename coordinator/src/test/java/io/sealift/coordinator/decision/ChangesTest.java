@@ -33,7 +33,7 @@ class ChangesTest {
   @Test
   void aSegmentWhoseSealingIsUndoneIsHandedOut() {
     TargetCopy target = cluster.creating(copy("t", cluster.image(0, 1), to(SOUTH)), ACME);
-    Set<Segment> pending = Set.copyOf(cluster.state.work().pending(target.id()));
+    Set<Segment> pending = Set.copyOf(cluster.state.openWork().pending(target.id()));
     assertThat(pending).hasSize(2);
     AttemptId attempt = cluster.attempt();
     ReportMessage late =
@@ -45,11 +45,11 @@ class ChangesTest {
             cluster.receipt(0, attempt, 100));
     BatchChanges changes = new BatchChanges(cluster.state, cluster.now);
     cluster.decider().report(changes, late, cluster.now);
-    assertThat(cluster.state.work().pending(target.id())).hasSize(1);
+    assertThat(cluster.state.openWork().pending(target.id())).hasSize(1);
 
     changes.undo(BatchChanges.Savepoint.START);
 
-    assertThat(cluster.state.work().pending(target.id()))
+    assertThat(cluster.state.openWork().pending(target.id()))
         .containsExactlyInAnyOrderElementsOf(pending);
   }
 

@@ -98,13 +98,13 @@ class ComingVersionTest {
     NameJson named =
         reader
             .names(new TestStateReader(cluster.state), ACME, empty(), all, cluster.now)
-            .shown()
+            .items()
             .get(0);
 
     assertThat(named.versions().get(0).regions())
         .flatMap(
             copy ->
-                copy.remedy().map(remedy -> remedy.after(copy.reason().orElseThrow())).stream()
+                copy.remedy().map(remedy -> remedy.appendTo(copy.reason().orElseThrow())).stream()
                     .toList())
         .contains("waits for a paused copy; to continue: sealift job resume " + job);
   }

@@ -200,7 +200,7 @@ class CopyKeyTest {
     cluster.done(ROOT, new ChangeAccessKey(ACME.value(), KEY, change));
 
     assertFailed(own, "is disabled or deleted");
-    assertThat(cluster.again(owners).state().isEnd()).isFalse();
+    assertThat(cluster.again(owners).state().isTerminal()).isFalse();
     assertThat(
             cluster.refusal(
                 ACME, new Command.ControlJob(own.jobId(), empty(), Command.Action.RETRY)))
@@ -237,7 +237,7 @@ class CopyKeyTest {
 
     cluster.done(
         ROOT, new ChangeAccessKey(ACME.value(), "ak-first", KeyChange.DISABLE, Optional.of(KEY)));
-    assertThat(cluster.again(copy).state().isEnd()).isFalse();
+    assertThat(cluster.again(copy).state().isTerminal()).isFalse();
     cluster.done(
         ROOT, new ChangeAccessKey(ACME.value(), KEY, KeyChange.DISABLE, Optional.of("ak-narrow")));
 

@@ -120,9 +120,9 @@ class DecisionCostTest {
         image();
         TestImages.twin(cluster, disk, Optional.of(inRegion));
         SnapshotId other = TestImages.twin(cluster, disk, Optional.empty());
-        SnapshotAttributes profile =
+        SnapshotAttributes attributes =
             SnapshotAttributes.of(cluster.state, other).withResourceGroup(Optional.of("rg-1"));
-        cluster.state.apply(profile.key(), profile);
+        cluster.state.apply(attributes.key(), attributes);
       }
       cluster.journal.clear();
     }

@@ -93,7 +93,7 @@ class DefaultEncryptionTest {
   }
 
   private TargetCopy only(RegionId region) {
-    return cluster.state.work().openTargets().stream()
+    return cluster.state.openWork().openTargets().stream()
         .filter(target -> target.region().equals(region))
         .findFirst()
         .orElseThrow();
@@ -111,7 +111,7 @@ class DefaultEncryptionTest {
                     FakeRegions.copy("t-1", source, to(SOUTH, PLAIN, Optional.empty())))))
         .isEqualTo(
             "INVALID targets[0].encrypt: region %s needs a key other than the default one", SOUTH);
-    assertThat(cluster.state.work().openTargets()).isEmpty();
+    assertThat(cluster.state.openWork().openTargets()).isEmpty();
   }
 
   @Test
@@ -134,7 +134,7 @@ class DefaultEncryptionTest {
     cluster.done(ACME, copyImage(WEST, PLAIN));
     cluster.done(ACME, copySnapshot(WEST, NOT_SAID));
 
-    assertThat(cluster.state.work().openTargets())
+    assertThat(cluster.state.openWork().openTargets())
         .extracting(TargetCopy::keyReference)
         .containsOnly(KeyReference.DEFAULT);
   }

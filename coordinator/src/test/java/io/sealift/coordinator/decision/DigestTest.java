@@ -80,7 +80,7 @@ class DigestTest {
 
   private Optional<Integer> upToDate(ImportRequest request) {
     return new ImportVersionMatcher(state, ACME, request, image -> true)
-        .verdict()
+        .match()
         .version()
         .map(VersionId::number);
   }
@@ -141,14 +141,14 @@ class DigestTest {
     assertThat(find(ACME, "web@" + digest("a"))).isEqualTo(1);
     assertThat(
             new ImportVersionMatcher(state, ACME, request("web", "s"), image -> true)
-                .verdict()
+                .match()
                 .outcome())
         .isEqualTo(ImportAnswer.Outcome.CONTINUES);
     assertThat(
             new DeltaBaseSelector(state)
-                .ofImport(claim, 0, claimed, image -> image.version().nameId().equals(WEB)))
+                .selectForImport(claim, 0, claimed, image -> image.version().nameId().equals(WEB)))
         .contains(web.image(1, NORTH).snapshots().get(0));
-    assertThat(HubRouting.isComing(state, NORTH, secret.disks(state).toList())).isFalse();
+    assertThat(HubRouting.isInTransitToHub(state, NORTH, secret.disks(state).toList())).isFalse();
     TargetCopy copy = web.copied("secret", TestImages.named(SOUTH, "web", empty()));
     assertThat(web.cluster.image(copy).version()).isEqualTo(WEB.version(4));
   }

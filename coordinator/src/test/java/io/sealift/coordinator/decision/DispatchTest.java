@@ -54,7 +54,7 @@ class DispatchTest {
   }
 
   private long segmentsOf(TargetCopy target) {
-    return cluster.state.work().tasksOf(target.id()).size();
+    return cluster.state.openWork().tasksOf(target.id()).size();
   }
 
   /** Targets that wait for agents, one for each account and rate. */
@@ -128,7 +128,7 @@ class DispatchTest {
     cluster.perform(cluster.take(TaskMessage.CopySegment.class));
 
     assertThat(segments()).hasSize(2);
-    assertThat(cluster.state.work().dispatchedSegments(SOUTH)).isEqualTo(2);
+    assertThat(cluster.state.openWork().dispatchedSegments(SOUTH)).isEqualTo(2);
   }
 
   @Test
@@ -344,7 +344,7 @@ class DispatchTest {
 
   @Test
   void manyOutcomesExpireInSeveralDecisionsWithoutAPause() {
-    for (int i = 0; i < EnginePolicy.EXPIRED_AT_ONCE + 5; i++) {
+    for (int i = 0; i < EnginePolicy.EXPIRY_BATCH_SIZE + 5; i++) {
       cluster.control(new CopyJobId("j-none"), Action.CANCEL);
     }
 

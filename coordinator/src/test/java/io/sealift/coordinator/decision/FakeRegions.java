@@ -130,8 +130,8 @@ final class FakeRegions {
     changes.records().forEach((key, entity) -> journal.add(Map.entry(key, entity)));
     var tickets =
         new TaskTicketIssuer(this::sign, now.plus(clockError), EnginePolicy.TICKET_VALIDITY);
-    TaskMessageFactory writer = new TaskMessageFactory(state, tickets, TestSigner.SIGNER);
-    changes.tasks().forEach(task -> writer.of(task).ifPresent(tasks::add));
+    TaskMessageFactory factory = new TaskMessageFactory(state, tickets, TestSigner.SIGNER);
+    changes.tasks().forEach(task -> factory.of(task).ifPresent(tasks::add));
   }
 
   private String sign(TransferTicket ticket) {

@@ -151,13 +151,13 @@ class FaultySourceTest {
                     .toList())
             .build();
     assertThat(
-            new ImportVersionMatcher(cluster.state, ACME, again, image -> true).verdict().version())
+            new ImportVersionMatcher(cluster.state, ACME, again, image -> true).match().version())
         .contains(image.version());
 
     readerReports("ak-host");
 
     assertThat(
-            new ImportVersionMatcher(cluster.state, ACME, again, image -> true).verdict().version())
+            new ImportVersionMatcher(cluster.state, ACME, again, image -> true).match().version())
         .isEmpty();
   }
 
@@ -207,7 +207,7 @@ class FaultySourceTest {
       assertThat(source(task)).isEqualTo(SOUTH);
       cluster.fail(task, FailureCode.NEEDS_UPGRADE);
       for (int waits = 0;
-          waits <= Backoff.UPGRADE.longest().toSeconds() / 5
+          waits <= Backoff.UPGRADE.maxDelay().toSeconds() / 5
               && cluster.all(PrepareTarget.class).findAny().isEmpty();
           waits++) {
         world.pass(Duration.ofSeconds(5));
@@ -397,7 +397,7 @@ class FaultySourceTest {
         world.agents();
         cluster.fail(task, FailureCode.NEEDS_UPGRADE);
         for (int waits = 0;
-            waits <= Backoff.UPGRADE.longest().toSeconds() / 5
+            waits <= Backoff.UPGRADE.maxDelay().toSeconds() / 5
                 && cluster.all(CopySegment.class).findAny().isEmpty();
             waits++) {
           cluster.pass(Duration.ofSeconds(5));

@@ -42,7 +42,7 @@ class FloodTest {
   @Test
   void aRegionHasNoMoreSlotsThanTheLargestWhateverAnAgentInvents() {
     cluster.agent(SOUTH, REAL.value(), 1, 1);
-    register("invented-", 2 * AgentRegistry.MOST_OF_REGION, Integer.MAX_VALUE);
+    register("invented-", 2 * AgentRegistry.MAX_AGENTS_PER_REGION, Integer.MAX_VALUE);
 
     assertThat(cluster.decider().roster().slots(SOUTH, cluster.now)).isEqualTo(16_000);
   }

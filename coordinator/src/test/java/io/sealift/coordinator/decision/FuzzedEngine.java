@@ -158,9 +158,9 @@ public final class FuzzedEngine {
     } else if (message instanceof AgentMessage.StoreOffered offer) {
       cluster.decider().storeOffered(changes, offer, cluster.now);
     } else if (message instanceof AgentMessage.IdClaimed claim) {
-      agents.answer(claim, cluster.now).ifPresent(StrictJson::bytes);
+      agents.answerClaim(claim, cluster.now).ifPresent(StrictJson::bytes);
     } else if (message instanceof AgentMessage.LinksProbed links) {
-      cluster.decider().roster().probed(links);
+      cluster.decider().roster().recordProbes(links);
     }
     agents.links().onAgentMessage(message);
     agents.views().onAgentMessage(message, cluster.now);
@@ -196,7 +196,7 @@ public final class FuzzedEngine {
     RegionReader regions = new RegionReader(agents, progress);
     assertThat(FuzzedProblems.of(cluster.state, regions, cluster.policy.catalog(), cluster.now))
         .allMatch(problem -> TextSanitizer.isPrintable(problem.toString()))
-        .allMatch(problem -> problem.message().length() <= Problem.MAX_MESSAGE);
+        .allMatch(problem -> problem.message().length() <= Problem.MAX_MESSAGE_LENGTH);
     cluster.pass(Duration.ofHours(1));
     for (Map.Entry<String, Optional<Entity>> record : cluster.journal) {
       record.getValue().ifPresent(FuzzedEngine::requireReadable);

@@ -93,7 +93,7 @@ class HoldsTest {
     assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
 
     web.run(detach);
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
 
     assertThat(web.availableIn(SOUTH)).containsExactly(2);
   }
@@ -120,9 +120,9 @@ class HoldsTest {
 
     Image failed = web.image(1, SOUTH);
     assertThat(failed).isEqualTo(copy.withStatus(ImageStatus.CREATE_FAILED));
-    assertThat(ReadSourceSelector.of(cluster.state, failed, source -> false)).isEqualTo(first);
+    assertThat(ReadSourceSelector.select(cluster.state, failed, source -> false)).isEqualTo(first);
     web.run(detach);
-    assertThatThrownBy(() -> ReadSourceSelector.of(cluster.state, failed, source -> false))
+    assertThatThrownBy(() -> ReadSourceSelector.select(cluster.state, failed, source -> false))
         .isInstanceOf(RefusedException.class);
     assertThat(web.refusal(add(failed, "/vm2"))).contains("not available");
   }
@@ -172,7 +172,7 @@ class HoldsTest {
     assertThat(web.refusal(add(first, "/a\nb"))).contains("printable");
     Account owner = TestAccounts.account(ACME, AccountRole.OPERATOR, "ak-acme", "ak-pve2");
     cluster.state.apply(owner.key(), owner);
-    for (int i = 0; i < HoldValidator.MAX_FOR_IMAGE; i++) {
+    for (int i = 0; i < HoldValidator.MAX_HOLDS_PER_IMAGE; i++) {
       Hold hold =
           new Hold(
               "h-" + i,

@@ -120,7 +120,7 @@ class HubTest {
 
     assertThat(web.refusal(delete)).contains(job.value());
     assertThat(
-            ReadSourceSelector.of(
+            ReadSourceSelector.select(
                     cluster.state, cluster.image(cluster.target(job, WEST)), any -> false)
                 .region())
         .isEqualTo(SOUTH);
@@ -168,7 +168,7 @@ class HubTest {
             SOUTH, Optional.empty(), Optional.empty(), Optional.of(problem), MissingStoreKeys.NONE);
     cluster.state.apply(ring.key(), ring);
 
-    assertThat(HubRouting.copyIn(cluster.state, SOUTH, image.disks(cluster.state).toList()))
+    assertThat(HubRouting.copiesAtHub(cluster.state, SOUTH, image.disks(cluster.state).toList()))
         .isEmpty();
   }
 }

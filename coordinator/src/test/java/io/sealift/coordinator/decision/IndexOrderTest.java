@@ -72,9 +72,9 @@ class IndexOrderTest {
   }
 
   private void putInGroup(SnapshotId id) {
-    SnapshotAttributes profile =
+    SnapshotAttributes attributes =
         SnapshotAttributes.of(cluster.state, id).withResourceGroup(Optional.of("rg-1"));
-    cluster.state.apply(profile.key(), profile);
+    cluster.state.apply(attributes.key(), attributes);
   }
 
   @Test
@@ -102,14 +102,16 @@ class IndexOrderTest {
   @Test
   void skippedStacksDoNotUseUpTheLimitOfATurn() {
     List<String> skipped = new ArrayList<>();
-    for (int i = 0; i < EnginePolicy.STACKS_AT_ONCE; i++) {
+    for (int i = 0; i < EnginePolicy.STACK_BATCH_SIZE; i++) {
       skipped.add(stack("skipped-" + i, Optional.of(10)).key());
     }
     RosStack last = stack("last", Optional.of(20));
     Instant later = cluster.now.plus(Duration.ofMinutes(21));
 
     assertThat(
-            cluster.decider().due(new BatchChanges(cluster.state, later), later, skipped::contains))
+            cluster
+                .decider()
+                .dueDecisions(new BatchChanges(cluster.state, later), later, skipped::contains))
         .map(Decision::subject)
         .contains(last.key())
         .doesNotContainAnyElementsOf(skipped);

@@ -60,7 +60,7 @@ class InterruptedTargetsTest {
     for (int done = 0; done < tasksBeforeBackup; done++) {
       stores.perform(cluster.tasks.remove(0));
     }
-    assertThat(cluster.target(job, SOUTH).state().isEnd()).isFalse();
+    assertThat(cluster.target(job, SOUTH).state().isTerminal()).isFalse();
     stores.backUp();
     stores.work();
     return cluster.image(cluster.target(job, SOUTH));

@@ -42,7 +42,7 @@ class KeyDirectivesTest {
                 0)));
     KeyRingRecord ring = KeyRingRecord.of(cluster.state, region);
     changes.put(ring);
-    changes.appended();
+    changes.clear();
 
     changes.put(
         ring.withProblem(
@@ -70,7 +70,7 @@ class KeyDirectivesTest {
         .isInstanceOfSatisfying(
             DirectiveMessage.KeyRingAccepted.class, ring -> assertThat(ring.needsVault()).isTrue());
 
-    changes.appended();
+    changes.clear();
     changes.put(
         cluster
             .state

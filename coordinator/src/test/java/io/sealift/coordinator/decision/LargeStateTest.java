@@ -123,13 +123,13 @@ class LargeStateTest {
 
     ClusterState view = new ClusterState();
     SnapshotId snapshot = cluster.target(job, SOUTH).snapshots().get(0);
-    long most = 0;
+    long max = 0;
     for (Map.Entry<String, Optional<Entity>> record : cluster.journal) {
       view.apply(record.getKey(), record.getValue().orElse(null));
-      assertThat(view.segments().plainBytes(snapshot)).isGreaterThanOrEqualTo(most);
-      most = view.segments().plainBytes(snapshot);
+      assertThat(view.segments().plainBytes(snapshot)).isGreaterThanOrEqualTo(max);
+      max = view.segments().plainBytes(snapshot);
     }
-    assertThat(most).isPositive();
+    assertThat(max).isPositive();
   }
 
   /** A region has one record for its scrub and one for its traffic, however many images it has. */

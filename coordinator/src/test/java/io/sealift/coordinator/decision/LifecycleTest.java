@@ -102,7 +102,7 @@ class LifecycleTest {
 
     control(target, Action.PAUSE);
     assertThat(cluster.again(target).state()).isInstanceOf(TargetState.Paused.class);
-    assertThat(cluster.state.work().tasksOf(target.id())).isEmpty();
+    assertThat(cluster.state.openWork().tasksOf(target.id())).isEmpty();
     cluster.perform(late); // Sealed before the pause was heard of: it counts.
     cluster.tasks.clear();
     control(target, Action.RESUME);

@@ -97,8 +97,11 @@ class LongHistoryCostTest {
                   new IncrementalRuleScanner<>()
                       .next(
                           state,
-                          (named, kept) ->
-                              Optional.of(kept.wanted().stream().map(kept::awaited).toList()))),
+                          (versions, retained) ->
+                              Optional.of(
+                                  retained.wanted().stream()
+                                      .map(retained::awaitedRegions)
+                                      .toList()))),
           bytes(this::publish));
     }
 
@@ -176,7 +179,7 @@ class LongHistoryCostTest {
         new CatalogReader(new ProgressAggregator(), new LiveAgents())
             .images(fleet.journal, ACME, empty(), all, Instant.EPOCH);
 
-    assertThat(list.shown()).hasSize(LARGE - 1).hasSize(list.total());
+    assertThat(list.items()).hasSize(LARGE - 1).hasSize(list.total());
     fleet.assertShortReads();
   }
 }

@@ -82,7 +82,7 @@ class LostStateTest {
 
   private boolean alarms(SignedJournalPosition seen) {
     BatchChanges changes = changes();
-    cluster.decider().positionShown(changes, SOUTH, seen, cluster.now);
+    cluster.decider().checkJournalPosition(changes, SOUTH, seen, cluster.now);
     return !changes.isEmpty();
   }
 
@@ -126,7 +126,7 @@ class LostStateTest {
   @Test
   void noNumberOfTakeoversRaisesAnAlarm() {
     SignedJournalPosition seen = decide(1);
-    for (int count = 0; count < 2 * JournalHistory.MOST_TERMS; count++) {
+    for (int count = 0; count < 2 * JournalHistory.MAX_TERMS; count++) {
       start(decide(count % 2).position());
       assertThat(alarms(seen)).isFalse();
     }

@@ -75,7 +75,7 @@ final class LostVersionTest {
     assertThat(web.refusal(submitImport(file("c", Optional.of(1))))).contains("equals no version");
 
     Image filled = web.imported(ACME, file("a", Optional.of(1)));
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
 
     assertThat(web.versions.images(first.version())).hasSize(2).allMatch(web.versions::isUsable);
     assertThat(web.latest()).isEqualTo(2);

@@ -92,7 +92,7 @@ class NameSharesTest {
     share("web");
     replicate(2);
     web.imported();
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
 
     assertThat(seenIn(NORTH)).containsExactly(2, 3);
     assertThat(seenIn(SOUTH)).containsExactly(2, 3);
@@ -104,11 +104,11 @@ class NameSharesTest {
     share(version);
     replicate(1);
     web.imported();
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
     assertThat(seenIn(SOUTH)).containsExactly(2);
 
     web.run(unshare("web:2"));
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
     assertThat(web.availableIn(SOUTH)).containsExactly(3);
   }
 
@@ -119,11 +119,11 @@ class NameSharesTest {
     CopyRequest copy = web.copy("acme/web:1", TestImages.named(NORTH, "old", empty()));
     CopyJobId job = cluster.accepted(BOLD, new Command.SubmitCopy(copy));
     replicate(1);
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
     assertThat(web.availableIn(NORTH)).containsExactly(1, 2);
 
     cluster.done(BOLD, new Command.ControlJob(job, empty(), Command.Action.PAUSE));
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
 
     assertThat(web.availableIn(NORTH)).containsExactly(2);
   }

@@ -191,7 +191,7 @@ final class OlderVersionsTest {
   private Optional<SnapshotId> baseOf(ImportRequest request) {
     TargetCopy target = cluster.creatingImport(ACME, request);
     Snapshot disk = cluster.state.snapshot(target.snapshots().get(0)).orElseThrow();
-    return new DeltaBaseSelector(cluster.state).ofImport(target, 0, disk, image -> true);
+    return new DeltaBaseSelector(cluster.state).selectForImport(target, 0, disk, image -> true);
   }
 
   @Test
@@ -203,7 +203,7 @@ final class OlderVersionsTest {
     TargetCopy target = cluster.creatingImport(ACME, importOnto(named.imageId().value()));
 
     Snapshot disk = cluster.state.snapshot(target.snapshots().get(0)).orElseThrow();
-    assertThat(new DeltaBaseSelector(cluster.state).ofImport(target, 0, disk, image -> true))
+    assertThat(new DeltaBaseSelector(cluster.state).selectForImport(target, 0, disk, image -> true))
         .isEqualTo(Optional.of(named.snapshots().get(0)));
     ImportRequest unknown = importOnto("m-nowhere");
     assertThat(cluster.refusal(ACME, submitImport(unknown)))

@@ -53,16 +53,16 @@ class OutageTest {
   /** Lets every task fail for so long; gives how many were tried at once, at most, at its end. */
   private int outage(FailureCode code, Duration time) {
     Instant end = cluster.now.plus(time);
-    int most = 0;
+    int max = 0;
     while (cluster.now.isBefore(end)) {
       cluster.agents(SOUTH, SLOTS, SLOTS);
-      most = cluster.tasks.size();
+      max = cluster.tasks.size();
       while (!cluster.tasks.isEmpty()) {
         cluster.fail(cluster.tasks.remove(0), code);
       }
       cluster.pass(Duration.ofSeconds(1));
     }
-    return most;
+    return max;
   }
 
   private TargetState state(TargetCopy target) {
@@ -120,7 +120,7 @@ class OutageTest {
     cluster.work();
 
     assertThat(cluster.state.segments().of(target.snapshots().get(0))).hasSize(3);
-    assertThat(cluster.state.work().tasksOf(target.id()))
+    assertThat(cluster.state.openWork().tasksOf(target.id()))
         .singleElement()
         .extracting(AgentTask::outage)
         .isEqualTo(
@@ -154,7 +154,7 @@ class OutageTest {
   }
 
   private List<AgentTask.Outage> outages(CopyJobId job) {
-    return cluster.state.work().tasksOf(cluster.target(job, SOUTH).id()).stream()
+    return cluster.state.openWork().tasksOf(cluster.target(job, SOUTH).id()).stream()
         .flatMap(task -> task.outage().stream())
         .toList();
   }
@@ -166,7 +166,7 @@ class OutageTest {
             ACME, submitImport(cluster.importRequest("t", Optional.empty(), Optional.empty())));
 
     outage(FailureCode.KEY_SERVICE_UNAVAILABLE, Duration.ofMinutes(10));
-    assertThat(cluster.target(job, NORTH).state().isEnd()).isFalse();
+    assertThat(cluster.target(job, NORTH).state().isTerminal()).isFalse();
 
     outage(FailureCode.TICKET_REFUSED, Duration.ofMinutes(1));
 
@@ -198,7 +198,7 @@ class OutageTest {
             ACME, submitImport(cluster.importRequest("t", Optional.empty(), Optional.empty())));
 
     cluster.fail(cluster.take(TaskMessage.PrepareTarget.class), FailureCode.STALLED);
-    assertThat(cluster.state.work().tasksOf(cluster.target(job, NORTH).id()))
+    assertThat(cluster.state.openWork().tasksOf(cluster.target(job, NORTH).id()))
         .singleElement()
         .matches(AgentTask::hasStalled);
 

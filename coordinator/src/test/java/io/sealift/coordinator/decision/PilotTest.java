@@ -116,7 +116,7 @@ class PilotTest {
     assertHeld("host test in south-1 (web-run) has not reported success");
 
     passes(3);
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
     assertThat(southAndWest()).containsExactly(3, 3);
     assertThat(web.events()).doesNotContain("released 2");
   }

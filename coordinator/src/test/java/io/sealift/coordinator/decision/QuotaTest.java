@@ -78,7 +78,7 @@ class QuotaTest {
                             + " needs 4.1 KiB more"));
     assertThat(cluster.state.find(PendingSnapshotDeletion.key(second.snapshots().get(0))))
         .isPresent();
-    assertThat(cluster.again(first).state().isEnd()).isFalse();
+    assertThat(cluster.again(first).state().isTerminal()).isFalse();
     assertThat(used(NORTH)).isEqualTo(SEGMENT);
   }
 
@@ -125,7 +125,7 @@ class QuotaTest {
     assertThat(web.copiesTo(SOUTH)).isEmpty();
 
     web.cluster.done(ROOT, new Command.SetQuota(ACME, SOUTH, Optional.empty()));
-    web.cluster.pass(ReplicationReconciler.PAUSE);
+    web.cluster.pass(ReplicationReconciler.POLL_INTERVAL);
     web.work();
     assertThat(web.availableIn(SOUTH)).containsExactly(1);
     assertThat(web.cluster.events)

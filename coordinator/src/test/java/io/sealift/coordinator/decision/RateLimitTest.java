@@ -54,7 +54,7 @@ class RateLimitTest {
         cluster.creating(
             copy("t", cluster.image(0, 1, 2, 3), 5, Optional.of(rate), to(SOUTH)), ACME);
 
-    assertThat(cluster.state.work().tasksOf(target.id())).hasSize(segments);
+    assertThat(cluster.state.openWork().tasksOf(target.id())).hasSize(segments);
     assertThat(share(target)).contains(share);
   }
 
@@ -62,7 +62,8 @@ class RateLimitTest {
   private List<CopyJobId> directedFromNow() {
     List<CopyJobId> all = new ArrayList<>();
     while (!cluster.last.directedJobs().isEmpty()) {
-      assertThat(cluster.last.directedJobs()).hasSizeLessThanOrEqualTo(RateLimitRebalancer.AT_ONCE);
+      assertThat(cluster.last.directedJobs())
+          .hasSizeLessThanOrEqualTo(RateLimitRebalancer.BATCH_SIZE);
       all.addAll(cluster.last.directedJobs());
       cluster.pass(Duration.ZERO);
     }
@@ -82,7 +83,7 @@ class RateLimitTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, RateLimitRebalancer.AT_ONCE, 2 * RateLimitRebalancer.AT_ONCE + 1})
+  @ValueSource(ints = {1, RateLimitRebalancer.BATCH_SIZE, 2 * RateLimitRebalancer.BATCH_SIZE + 1})
   void aNewAgentChangesEachShareOnceInLimitedSteps(int copies) {
     List<CopyJobId> jobs = limitedCopies(copies);
 
@@ -95,7 +96,7 @@ class RateLimitTest {
 
   @Test
   void sharesThatWereSentBeforeAnotherAgentCameAreSentAgain() {
-    List<CopyJobId> jobs = limitedCopies(RateLimitRebalancer.AT_ONCE + 1);
+    List<CopyJobId> jobs = limitedCopies(RateLimitRebalancer.BATCH_SIZE + 1);
     cluster.agent(SOUTH, "agent-2", 4, 0);
 
     cluster.agent(SOUTH, "agent-3", 4, 0);
@@ -107,7 +108,7 @@ class RateLimitTest {
   void theOthersGetTheShareOfASilentAgent() {
     List<CopyJobId> jobs = limitedCopies(1);
     cluster.agent(SOUTH, "agent-2", 4, 0);
-    cluster.pass(AgentMessage.SILENCE.plusSeconds(1));
+    cluster.pass(AgentMessage.HEARTBEAT_TIMEOUT.plusSeconds(1));
 
     cluster.agent(SOUTH, "agent-1", 4, 0);
 
@@ -119,7 +120,7 @@ class RateLimitTest {
   void agentsThatReturnTogetherGetTheirSharesAgain() {
     List<CopyJobId> jobs = limitedCopies(1);
     cluster.agent(SOUTH, "agent-2", 4, 0);
-    cluster.pass(AgentMessage.SILENCE.plusSeconds(1));
+    cluster.pass(AgentMessage.HEARTBEAT_TIMEOUT.plusSeconds(1));
     assertThat(share(cluster.target(jobs.get(0), SOUTH))).contains(8L << 20);
 
     cluster
@@ -160,8 +161,9 @@ class RateLimitTest {
     Set<String> failed = new HashSet<>();
     joins("agent-2", SOUTH);
     BatchChanges failing = new BatchChanges(cluster.state, cluster.now);
-    for (Decision decision : cluster.decider().due(failing, cluster.now, subject -> false)) {
-      decision.work().run();
+    for (Decision decision :
+        cluster.decider().dueDecisions(failing, cluster.now, subject -> false)) {
+      decision.action().run();
       if (failed.isEmpty() && failing.directedJobs().contains(south)) {
         failed.add(decision.subject());
       }
@@ -170,7 +172,10 @@ class RateLimitTest {
     joins("agent-3", SOUTH);
     joins("agent-3", FakeRegions.WEST);
     BatchChanges next = new BatchChanges(cluster.state, cluster.now);
-    cluster.decider().due(next, cluster.now, failed::contains).forEach(each -> each.work().run());
+    cluster
+        .decider()
+        .dueDecisions(next, cluster.now, failed::contains)
+        .forEach(each -> each.action().run());
 
     assertThat(next.directedJobs()).containsExactly(west);
   }

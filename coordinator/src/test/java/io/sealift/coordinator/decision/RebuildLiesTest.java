@@ -98,7 +98,7 @@ class RebuildLiesTest {
     cluster.agents(NORTH, 4, 4);
 
     assertThat(cluster.state.byPrefix(UnreadableSnapshotsMarker.KIND)).isEmpty();
-    assertThat(cluster.state.work().rebuild(NORTH)).isEmpty();
+    assertThat(cluster.state.openWork().rebuild(NORTH)).isEmpty();
   }
 
   @Test

@@ -325,7 +325,7 @@ class RebuildTest {
     List.of(0, 1, 1, 3).forEach(page -> cluster.report(reports.get(page)));
     assertThat(now(image)).contains(image);
 
-    cluster.listen(EnginePolicy.SILENCE.plusSeconds(5), NORTH, 4, 4);
+    cluster.listen(EnginePolicy.SILENCE_TIMEOUT.plusSeconds(5), NORTH, 4, 4);
     TaskMessage.ReadManifests again = cluster.take(TaskMessage.ReadManifests.class);
     stores.perform(again);
 
@@ -400,7 +400,7 @@ class RebuildTest {
     stores.work();
 
     assertThat(cluster.state.snapshots().isEmpty()).isTrue();
-    assertThat(cluster.state.garbage().count(NORTH)).isZero();
+    assertThat(cluster.state.pendingDeletions().count(NORTH)).isZero();
   }
 
   @Test

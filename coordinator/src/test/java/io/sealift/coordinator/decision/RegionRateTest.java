@@ -53,7 +53,7 @@ class RegionRateTest {
     cluster.fail(cluster.take(TaskMessage.CopySegment.class), FailureCode.PAUSED);
     web.recover(SOUTH);
     web.pass(Duration.ofDays(2));
-    assertThat(cluster.state.work().tasksOf(target.id())).isEmpty();
+    assertThat(cluster.state.openWork().tasksOf(target.id())).isEmpty();
     assertThat(web.waitingReason(target))
         .isEqualTo("region south-1 receives nothing until Sun 00:00 UTC");
 
@@ -89,6 +89,6 @@ class RegionRateTest {
       web.stores.perform(cluster.take(TaskMessage.PrepareTarget.class));
     }
 
-    assertThat(cluster.state.work().dispatchedSegments(SOUTH)).isEqualTo(5);
+    assertThat(cluster.state.openWork().dispatchedSegments(SOUTH)).isEqualTo(5);
   }
 }

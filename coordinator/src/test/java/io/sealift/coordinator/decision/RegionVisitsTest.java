@@ -40,7 +40,7 @@ class RegionVisitsTest {
   @Test
   void regionsThatDoNotFitIntoATurnAreTheNextOnes() {
     List<RegionId> regions =
-        IntStream.rangeClosed(0, RegionWorkQueue.AT_ONCE)
+        IntStream.rangeClosed(0, RegionWorkQueue.BATCH_SIZE)
             .mapToObj(i -> new RegionId("r-" + i))
             .toList();
     Set<RegionId> all = new HashSet<>(regions);
@@ -52,8 +52,8 @@ class RegionVisitsTest {
 
     regions.forEach(region -> register(cluster, region, 1));
 
-    assertThat(servedInNextTurn(cluster)).hasSize(RegionWorkQueue.AT_ONCE);
-    assertThat(servedInNextTurn(cluster)).containsExactly(regions.get(RegionWorkQueue.AT_ONCE));
+    assertThat(servedInNextTurn(cluster)).hasSize(RegionWorkQueue.BATCH_SIZE);
+    assertThat(servedInNextTurn(cluster)).containsExactly(regions.get(RegionWorkQueue.BATCH_SIZE));
   }
 
   @Test

@@ -56,7 +56,7 @@ class RegionsTest {
     assertThat(web.refusal(new RegionCommand.AddRegion(EAST, 1))).contains("administrator");
 
     web.administer(new RegionCommand.AddRegion(EAST, 1));
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
 
     assertThat(web.availableIn(EAST)).containsExactly(1);
   }
@@ -65,7 +65,7 @@ class RegionsTest {
   void aReplacedMachineLosesItsUserStoreAndImagesButNotTheSettingsOfItsRegion() {
     web.set(TestRule.to(SOUTH));
     web.administer(TestRegions.set(SOUTH, "'maxBytesPerSecond':100000"));
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
     assertThat(web.availableIn(SOUTH)).containsExactly(1);
     RegionSettings settings = RegionSettings.of(cluster.state, SOUTH);
     web.slow.add(SOUTH);
@@ -80,7 +80,7 @@ class RegionsTest {
     assertThat(RegionStore.of(cluster.state, SOUTH)).isEmpty();
     assertThat(KeyRingRecord.of(cluster.state, SOUTH).ringId()).isEmpty();
     assertThat(RegionSettings.of(cluster.state, SOUTH)).isEqualTo(settings);
-    assertThat(new RegionRemovalCheck(cluster.state, SOUTH).rulesNaming()).hasSize(1);
+    assertThat(new RegionRemovalCheck(cluster.state, SOUTH).namesWithAffectedRules()).hasSize(1);
   }
 
   @Test
@@ -207,7 +207,7 @@ class RegionsTest {
     cluster
         .decider()
         .roster()
-        .probed(
+        .recordProbes(
             new AgentMessage.LinksProbed(
                 TestStores.AGENT,
                 WEST,
@@ -271,7 +271,7 @@ class RegionsTest {
     assertThat(web.waitingReason(2, SOUTH)).endsWith("sealift rebuild --region south-1");
 
     web.administer(new Command.RebuildRegion(SOUTH.value(), Operation.Effect.ADD, List.of()));
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
 
     assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
   }

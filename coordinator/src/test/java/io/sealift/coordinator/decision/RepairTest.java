@@ -204,25 +204,25 @@ class RepairTest {
     world.copy(image, SOUTH);
     world.damage(image);
     PrepareTarget task = started();
-    Snapshot broken = cluster.state.snapshot(disk).orElseThrow();
+    Snapshot damaged = cluster.state.snapshot(disk).orElseThrow();
 
     cluster.fail(task, FailureCode.NO_SPACE);
-    assertThat(Repair.failure(cluster.state, broken))
+    assertThat(Repair.failure(cluster.state, damaged))
         .get()
         .asString()
         .startsWith("job %s could not repair it: ".formatted(task.head().jobId()));
 
     cluster.control(task.head().jobId(), Command.Action.RETRY);
-    assertThat(Repair.failure(cluster.state, broken)).isEmpty();
+    assertThat(Repair.failure(cluster.state, damaged)).isEmpty();
   }
 
   @Test
   void twoDamagedCopiesRepairEachOther() {
     Image copy = world.copy(image, SOUTH);
     for (Image each : List.of(image, copy)) {
-      Snapshot broken = cluster.state.snapshot(each.snapshots().get(0)).orElseThrow();
+      Snapshot damaged = cluster.state.snapshot(each.snapshots().get(0)).orElseThrow();
       new SnapshotHealthUpdater(cluster.context(new BatchChanges(cluster.state, cluster.now)))
-          .markDamaged(broken, "a flipped bit");
+          .markDamaged(damaged, "a flipped bit");
     }
 
     world.agents();

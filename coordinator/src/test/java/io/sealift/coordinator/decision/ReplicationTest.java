@@ -216,7 +216,7 @@ class ReplicationTest {
     assertThat(web.waitingReason(2, SOUTH)).contains("disabled");
 
     web.run(new Command.ChangeKey(key.value(), TaskMessage.KeyAction.ENABLE, empty()));
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
 
     assertThat(web.latest()).isEqualTo(2);
   }
@@ -231,9 +231,9 @@ class ReplicationTest {
       assertThat(web.waitingReason(1, SOUTH))
           .contains("because")
           .endsWith("next try in %d min".formatted(minutes));
-      web.pass(Duration.ofMinutes(minutes).minus(ReplicationReconciler.PAUSE));
+      web.pass(Duration.ofMinutes(minutes).minus(ReplicationReconciler.POLL_INTERVAL));
       assertThat(web.copiedTo(SOUTH)).isEmpty();
-      web.pass(ReplicationReconciler.PAUSE);
+      web.pass(ReplicationReconciler.POLL_INTERVAL);
       assertThat(web.copiedTo(SOUTH)).containsExactly(1);
     }
 

@@ -65,7 +65,7 @@ class RestoreBarrierTest {
   void aStoreIsListedOnlyWhenNoAgentWorksForTheOldJournal() {
     web.stores.backUp();
     web.stores.restore();
-    long epoch = JournalRevision.journal(cluster.state);
+    long epoch = JournalRevision.journalEpoch(cluster.state);
 
     register("old", epoch - 1);
     register("new", epoch);
@@ -85,8 +85,10 @@ class RestoreBarrierTest {
     web.stores.restore();
     web.work();
 
-    assertThat(web.versions.seenLacking(TestName.WEB.version(1), List.of(SOUTH))).isEmpty();
-    assertThat(web.versions.lacking(TestName.WEB.version(1), List.of(SOUTH))).contains(SOUTH);
+    assertThat(web.versions.regionsSeemingToLack(TestName.WEB.version(1), List.of(SOUTH)))
+        .isEmpty();
+    assertThat(web.versions.regionsLacking(TestName.WEB.version(1), List.of(SOUTH)))
+        .contains(SOUTH);
   }
 
   private void register(String agent, long epoch) {

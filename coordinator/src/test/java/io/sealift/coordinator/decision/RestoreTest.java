@@ -151,7 +151,7 @@ class RestoreTest {
     assertThat(cluster.state.image(image.imageId())).contains(repaired);
     assertThat(cluster.state.snapshot(image.snapshots().get(0))).isEmpty();
     Operation comparison =
-        cluster.operation(Restore.of(cluster.state).orElseThrow().comparisonOf(NORTH));
+        cluster.operation(Restore.of(cluster.state).orElseThrow().comparisonOperationId(NORTH));
     assertThat(((Operation.Rebuild) comparison.kind()).tally().lines())
         .containsExactly(image.describe() + " has a repaired disk");
     assertThat(comparison.result().orElseThrow()).contains(" 0 lost");
@@ -170,7 +170,7 @@ class RestoreTest {
 
     assertThat(status(image)).isEqualTo(ImageStatus.AVAILABLE);
     Operation comparison =
-        cluster.operation(Restore.of(cluster.state).orElseThrow().comparisonOf(NORTH));
+        cluster.operation(Restore.of(cluster.state).orElseThrow().comparisonOperationId(NORTH));
     assertThat(((Operation.Rebuild) comparison.kind()).tally().lines())
         .noneMatch(line -> line.contains("is lost"));
     assertThat(comparison.result().orElseThrow()).contains(" 0 lost");
@@ -261,7 +261,7 @@ class RestoreTest {
                 RosStackCommand.OnFailure.ROLL_BACK,
                 Map.of(),
                 Optional.empty())));
-    CopyJobId job = cluster.state.work().openTargets().iterator().next().jobId();
+    CopyJobId job = cluster.state.openWork().openTargets().iterator().next().jobId();
     stores.backUp();
     stores.work();
     stores.restore();

@@ -138,10 +138,11 @@ class RetentionTest {
     web.share(shared, true);
     web.set(TestRule.to().keep(2).noGrace());
     assertThat(web.availableIn(NORTH)).containsExactly(2, 3);
-    assertThat(RetainedVersions.protection(web.versions, shared).orElseThrow()).contains("shared");
+    assertThat(RetainedVersions.protectionReason(web.versions, shared).orElseThrow())
+        .contains("shared");
 
     web.share(shared, false);
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
 
     assertThat(web.availableIn(SOUTH)).containsExactly(2, 3);
   }
@@ -154,7 +155,7 @@ class RetentionTest {
     assertThat(web.availableIn(NORTH)).containsExactly(1, 2, 3);
 
     web.recover(WEST);
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
 
     assertThat(web.availableIn(NORTH)).containsExactly(2, 3);
   }

@@ -110,7 +110,7 @@ class ScrubTest {
     world.agents();
 
     assertThat(finishPass())
-        .extracting(check -> check.firstSegment() + "-" + check.endSegment())
+        .extracting(range -> range.firstSegment() + "-" + range.endSegment())
         .containsExactly("1-3", "3-4");
   }
 

@@ -126,8 +126,8 @@ final class SeedKeyTest {
 
     assertThat(web.refusal(byKey(request("b", SOUTH)))).doesNotContain(job.value());
     assertThat(web.refusal(byKey(ofCi))).as("with its token").contains("is no seed");
-    assertThat(key.sees(cluster.job(job))).isFalse();
-    assertThat(key.sees(web.image(2, SOUTH))).isFalse();
+    assertThat(key.canSee(cluster.job(job))).isFalse();
+    assertThat(key.canSee(web.image(2, SOUTH))).isFalse();
     assertThat(answer(request("a", SOUTH)).unfinished()).isEmpty();
   }
 
@@ -137,9 +137,9 @@ final class SeedKeyTest {
     cluster.control(seed, Command.Action.CANCEL);
     CopyJobId copy = web.copied("web", FakeRegions.to(SOUTH)).jobId();
 
-    assertThat(key.sees(cluster.job(seed))).isTrue();
-    assertThat(key.sees(cluster.job(copy))).isFalse();
-    assertThat(key.sees(cluster.job(web.image(1, NORTH).jobId()))).isFalse();
+    assertThat(key.canSee(cluster.job(seed))).isTrue();
+    assertThat(key.canSee(cluster.job(copy))).isFalse();
+    assertThat(key.canSee(cluster.job(web.image(1, NORTH).jobId()))).isFalse();
   }
 
   @Test

@@ -79,7 +79,7 @@ final class SeedTest {
     assertThat(seed.version()).isEqualTo(original.version());
     assertThat(seed.build(cluster.state)).isEqualTo(original.build(cluster.state));
     assertThat(web.availableIn(SOUTH)).containsExactly(1);
-    assertThat(HubRouting.copyIn(cluster.state, SOUTH, original.disks(cluster.state).toList()))
+    assertThat(HubRouting.copiesAtHub(cluster.state, SOUTH, original.disks(cluster.state).toList()))
         .isPresent();
   }
 
@@ -89,7 +89,7 @@ final class SeedTest {
     slowCopy();
 
     cluster.control(started(request("a", SOUTH)).jobId(), Command.Action.CANCEL);
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
 
     assertThat(web.availableIn(SOUTH)).containsExactly(1);
   }
@@ -225,6 +225,6 @@ final class SeedTest {
   }
 
   private ImportVersionMatch verdict(ImportRequest request, Predicate<Image> isInScope) {
-    return new ImportVersionMatcher(cluster.state, ACME, request, isInScope).verdict();
+    return new ImportVersionMatcher(cluster.state, ACME, request, isInScope).match();
   }
 }

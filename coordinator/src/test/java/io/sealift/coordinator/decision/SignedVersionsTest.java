@@ -53,8 +53,8 @@ class SignedVersionsTest {
   }
 
   private ImportRequest signed(ImportRequest request, TestPublisher by) {
-    var comparison = new ImportVersionMatcher(cluster.state, ACME, request, any -> true);
-    return request.withSignature(comparison.statement(comparison.verdict()).map(by::sign));
+    var matcher = new ImportVersionMatcher(cluster.state, ACME, request, any -> true);
+    return request.withSignature(matcher.statement(matcher.match()).map(by::sign));
   }
 
   private Command signing(int number, TestPublisher by) {
@@ -227,7 +227,7 @@ class SignedVersionsTest {
     web.stores.restore();
     web.work();
     cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
 
     assertThat(web.version(2).status()).isEqualTo(Status.UNSIGNED);
   }
@@ -251,7 +251,7 @@ class SignedVersionsTest {
     web.stores.restore();
     web.work();
     cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
 
     assertThat(signers(1)).containsExactly(publisher.fingerprint(), thief.fingerprint());
     assertThat(web.latest()).isEqualTo(2);

@@ -272,7 +272,7 @@ final class SimilarImagesTest {
         imported.copiedFrom(
             new SourceSnapshot(SHOP, new SnapshotId("s-mine"), imported.asSource().sealId()));
 
-    assertThat(new DeltaBaseSelector(cluster.state).ofCopy(upload, 0, copied))
+    assertThat(new DeltaBaseSelector(cluster.state).selectForCopy(upload, 0, copied))
         .isEqualTo(Optional.of(diskOf(theirs)).filter(any -> isShared));
     // The ticket of an import would outlive the share.
     assertThat(imported.base()).isEmpty();
@@ -284,12 +284,13 @@ final class SimilarImagesTest {
     Image secret = imported("secret", disk(1, 1, 4));
     TargetCopy upload = named.uploaded(ACME, request("web", disk(1, variant, 4)));
     Snapshot disk = cluster.snapshot(upload);
-    DeltaBaseSelector older = new DeltaBaseSelector(cluster.state);
+    DeltaBaseSelector baseSelector = new DeltaBaseSelector(cluster.state);
 
     assertThat(disk.base()).contains(diskOf(secret));
     // Another key may ask for the ticket than the one that started the import.
     assertThat(
-            older.ofImport(upload, 0, disk, image -> image.version().nameId().equals(TestName.WEB)))
+            baseSelector.selectForImport(
+                upload, 0, disk, image -> image.version().nameId().equals(TestName.WEB)))
         .isEmpty();
   }
 
@@ -318,7 +319,7 @@ final class SimilarImagesTest {
       cluster.state.apply(other.key(), other);
     }
 
-    assertThat(cluster.state.contents().similarIn(ACME, NORTH, wanted)).hasSize(8);
-    assertThat(cluster.state.contents().equalIn(ACME, NORTH, wanted)).hasSize(100);
+    assertThat(cluster.state.similarity().similarIn(ACME, NORTH, wanted)).hasSize(8);
+    assertThat(cluster.state.similarity().equalIn(ACME, NORTH, wanted)).hasSize(100);
   }
 }

@@ -75,7 +75,7 @@ class SingleSitesTest {
             any -> true,
             (from, to) -> Reachability.UNKNOWN,
             Instant.EPOCH)
-        .absence(TestName.WEB.version(number), WEST)
+        .absenceBlocker(TestName.WEB.version(number), WEST)
         .orElseThrow()
         .reason();
   }

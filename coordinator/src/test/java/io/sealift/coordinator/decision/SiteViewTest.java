@@ -69,12 +69,12 @@ class SiteViewTest {
   private final FakeRegions cluster = web.cluster;
   private final SecretSealer sealer = IncrementalStateCheck.SEALER;
   private final LiveAgents agents = new LiveAgents();
-  private final ViewSyncTracker known = agents.views();
+  private final ViewSyncTracker viewSync = agents.views();
   private final Map<String, ViewMessage> topic = new HashMap<>();
   private final List<ViewMessage> sent = new ArrayList<>();
   private final TestStateReader journal = new TestStateReader(cluster.state);
   private final ViewPublisher publisher =
-      new ViewPublisher(journal, cluster.policy.catalog(), sealer, this::send, known);
+      new ViewPublisher(journal, cluster.policy.catalog(), sealer, this::send, viewSync);
 
   SiteViewTest() {
     step();
@@ -148,7 +148,7 @@ class SiteViewTest {
   }
 
   private void reports(String agent) {
-    known.onAgentMessage(
+    viewSync.onAgentMessage(
         new ViewApplied(
             new AgentId(agent),
             SOUTH,
@@ -163,7 +163,7 @@ class SiteViewTest {
   }
 
   private Optional<String> behind() {
-    return known.behind(SOUTH, cluster.now).map(ViewSyncTracker.SiteLag::reason);
+    return viewSync.behind(SOUTH, cluster.now).map(ViewSyncTracker.SiteLag::reason);
   }
 
   @Test
@@ -381,18 +381,18 @@ class SiteViewTest {
     assertThat(behind()).isEmpty();
     web.share(web.image(1, SOUTH), true);
     journal.changes++;
-    assertThat(known.isAwaited(SOUTH, cluster.now)).isFalse();
+    assertThat(viewSync.isAwaited(SOUTH, cluster.now)).isFalse();
 
     step();
-    assertThat(known.isAwaited(SOUTH, cluster.now)).isTrue();
+    assertThat(viewSync.isAwaited(SOUTH, cluster.now)).isTrue();
 
     cluster.now = cluster.now.plusSeconds(60);
     CompletableFuture<Void> applied =
-        known.whenApplied(Set.of(SOUTH), SystemRuntime.INSTANCE).toCompletableFuture();
+        viewSync.whenApplied(Set.of(SOUTH), SystemRuntime.INSTANCE).toCompletableFuture();
     step();
     assertThat(applied).isCompleted();
     assertThat(behind()).contains("it has no contact with the head office");
-    assertThat(known.site(SOUTH, cluster.now).agents()).hasSize(1);
+    assertThat(viewSync.site(SOUTH, cluster.now).agents()).hasSize(1);
 
     agentApplies();
     assertThat(behind()).isEmpty();
@@ -405,7 +405,7 @@ class SiteViewTest {
     agentRuns();
 
     CompletableFuture<Void> applied =
-        known.whenApplied(Set.of(SOUTH), SystemRuntime.INSTANCE).toCompletableFuture();
+        viewSync.whenApplied(Set.of(SOUTH), SystemRuntime.INSTANCE).toCompletableFuture();
     publish();
 
     assertThat(applied).isCompleted();
@@ -416,13 +416,13 @@ class SiteViewTest {
   void aReplacedAgentDoesNotKeepItsSiteBehind() {
     publish();
     secondAgentFallsSilent();
-    agents.left(new QualifiedAgentId(SOUTH, new AgentId("b")));
+    agents.unregister(new QualifiedAgentId(SOUTH, new AgentId("b")));
     web.share(web.image(1, SOUTH), true);
     publish();
     agentApplies();
 
     assertThat(behind()).isEmpty();
-    assertThat(known.site(SOUTH, cluster.now).agents()).hasSize(1);
+    assertThat(viewSync.site(SOUTH, cluster.now).agents()).hasSize(1);
   }
 
   private void secondAgentFallsSilent() {
@@ -439,15 +439,15 @@ class SiteViewTest {
     publish();
     agentApplies();
     assertThat(behind().orElseThrow()).startsWith("its agent b has no contact");
-    assertThat(known.isAwaited(SOUTH, cluster.now)).isFalse();
-    assertThat(known.site(SOUTH, cluster.now).agents()).hasSize(2);
+    assertThat(viewSync.isAwaited(SOUTH, cluster.now)).isFalse();
+    assertThat(viewSync.site(SOUTH, cluster.now).agents()).hasSize(2);
 
     cluster.now = cluster.now.plus(Duration.ofDays(1));
     agentApplies();
     step();
 
     assertThat(behind()).isEmpty();
-    assertThat(known.site(SOUTH, cluster.now).agents()).hasSize(1);
+    assertThat(viewSync.site(SOUTH, cluster.now).agents()).hasSize(1);
   }
 
   @Test
@@ -466,13 +466,13 @@ class SiteViewTest {
   void noHostIsSentToAnAgentFromBeforeARemoval() {
     publish();
     reports("old");
-    agents.removed(SOUTH);
+    agents.markRemoved(SOUTH);
     cluster.now = cluster.now.plusSeconds(1);
-    agents.added(SOUTH, cluster.now);
+    agents.markAdded(SOUTH, cluster.now);
 
     agentApplies();
 
-    assertThat(known.site(SOUTH, cluster.now).agents())
+    assertThat(viewSync.site(SOUTH, cluster.now).agents())
         .extracting(agent -> agent.endpoint().host())
         .containsExactly("a.example");
   }

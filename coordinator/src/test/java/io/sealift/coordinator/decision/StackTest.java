@@ -121,7 +121,7 @@ class StackTest {
 
     cluster.pass(Duration.ofMinutes(14));
     assertThat(stack(stack.stackId()).map(RosStack::isDeleted)).contains(true);
-    assertThat(EngineClock.after(cluster.state, Instant.EPOCH, 0).at(0, true))
+    assertThat(EngineClock.resume(cluster.state, Instant.EPOCH, 0).at(0, true))
         .as("a new owner does not show the stack for longer")
         .isEqualTo(cluster.now.minus(Duration.ofMinutes(14)));
     cluster.pass(Duration.ofMinutes(2));
@@ -319,7 +319,7 @@ class StackTest {
 
   @Test
   void manyStacksExpireInLimitedStepsWithoutAPause() {
-    for (int i = 0; i <= EnginePolicy.STACKS_AT_ONCE; i++) {
+    for (int i = 0; i <= EnginePolicy.STACK_BATCH_SIZE; i++) {
       RosStack stack = created(request("stack-" + i, to(SOUTH)));
       cluster.done(ACME, new DeleteStack(NORTH.value(), stack.stackId(), KeptImages.ALL));
     }

@@ -223,7 +223,7 @@ class StoreTest {
 
     assertThat(cluster.state.find(image.key())).isEmpty();
     assertThat(cluster.state.snapshot(image.snapshots().get(0))).isEmpty();
-    assertThat(cluster.state.garbage().count(NORTH)).isZero();
+    assertThat(cluster.state.pendingDeletions().count(NORTH)).isZero();
   }
 
   /** A rebuild may have found one disk of the image, but not yet the others. */
@@ -236,7 +236,7 @@ class StoreTest {
         ACME, new DeleteImage(Optional.empty(), image.imageId().value(), SnapshotRetention.DELETE));
 
     assertThat(cluster.state.snapshot(image.snapshots().get(0))).isPresent();
-    assertThat(cluster.state.garbage().count(NORTH)).isZero();
+    assertThat(cluster.state.pendingDeletions().count(NORTH)).isZero();
   }
 
   @Test
@@ -250,6 +250,6 @@ class StoreTest {
     cluster.done(ACME, new DeleteSnapshot(snapshot.snapshotId().value()));
 
     assertThat(cluster.state.find(snapshot.key())).isEmpty();
-    assertThat(cluster.state.garbage().count(NORTH)).isZero();
+    assertThat(cluster.state.pendingDeletions().count(NORTH)).isZero();
   }
 }

@@ -18,7 +18,7 @@ class TaskLivenessTest {
   @Test
   void aPassChecksEachImportOnceAndForgetsOnlyTheEndedOnes() {
     NavigableSet<TargetId> uploading = new TreeSet<>();
-    for (int i = 0; i < 2 * TaskLiveness.UPLOADS_AT_ONCE + 10; i++) {
+    for (int i = 0; i < 2 * TaskLiveness.UPLOAD_BATCH_SIZE + 10; i++) {
       uploading.add(new TargetId(new CopyJobId("j-" + (10_000 + i)), FakeRegions.SOUTH));
     }
     List<TargetId> all = List.copyOf(uploading);

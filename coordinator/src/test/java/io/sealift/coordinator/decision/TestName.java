@@ -137,7 +137,7 @@ final class TestName {
   void recover(RegionId region) {
     down.remove(region);
     slow.remove(region);
-    pass(ReplicationReconciler.PAUSE);
+    pass(ReplicationReconciler.POLL_INTERVAL);
   }
 
   ImportRequest request(
@@ -322,7 +322,7 @@ final class TestName {
 
   /** Returns why the rule does not copy a version now. */
   String waitingReason(int number, RegionId region) {
-    ReplicationPlanner copies =
+    ReplicationPlanner planner =
         new ReplicationPlanner(
             versions,
             versions.rule().orElseThrow(),
@@ -331,8 +331,11 @@ final class TestName {
             (source, target) -> Reachability.UNKNOWN,
             cluster.now);
     ReplicationPlanner.Blocked blocked =
-        (ReplicationPlanner.Blocked) copies.status(WEB.version(number), region);
-    return blocked.remedy().map(remedy -> remedy.after(blocked.reason())).orElse(blocked.reason());
+        (ReplicationPlanner.Blocked) planner.status(WEB.version(number), region);
+    return blocked
+        .remedy()
+        .map(remedy -> remedy.appendTo(blocked.reason()))
+        .orElse(blocked.reason());
   }
 
   /**

@@ -218,9 +218,9 @@ final class TestStores {
   }
 
   void repair(Image image, int disk) {
-    Snapshot broken = cluster.state.snapshot(image.snapshots().get(disk)).orElseThrow();
+    Snapshot damaged = cluster.state.snapshot(image.snapshots().get(disk)).orElseThrow();
     new SnapshotHealthUpdater(cluster.context(new BatchChanges(cluster.state, cluster.now)))
-        .markDamaged(broken, "a flipped bit");
+        .markDamaged(damaged, "a flipped bit");
     cluster.now = cluster.now.plusSeconds(1);
     cluster.done(
         image.account(), new SnapshotRepairCommand.RepairImage(image.imageId(), Optional.empty()));
@@ -238,9 +238,10 @@ final class TestStores {
 
   void restore() {
     replaceJournal(backup);
-    PostRestoreRecords mark = new PostRestoreRecords();
-    backup.forEach((key, entity) -> mark.read(key, Optional.of(entity)));
-    mark.records(new Account.StoredAccessKey("ak-new", "sealed", true), cluster.now)
+    PostRestoreRecords records = new PostRestoreRecords();
+    backup.forEach((key, entity) -> records.read(key, Optional.of(entity)));
+    records
+        .records(new Account.StoredAccessKey("ak-new", "sealed", true), cluster.now)
         .forEach((key, entity) -> cluster.state.apply(key, entity.orElse(null)));
   }
 }

@@ -38,7 +38,7 @@ class UnprobedLinksTest {
     web.cluster
         .decider()
         .roster()
-        .probed(new AgentMessage.LinksProbed(TestStores.AGENT, by, List.of(probe)));
+        .recordProbes(new AgentMessage.LinksProbed(TestStores.AGENT, by, List.of(probe)));
   }
 
   private RegionId source() {

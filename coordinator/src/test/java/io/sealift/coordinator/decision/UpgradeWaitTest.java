@@ -28,7 +28,7 @@ class UpgradeWaitTest {
     }
     refuseAndWait(59);
     assertThat(cluster.tasks).isEmpty();
-    assertThat(cluster.target(job, SOUTH).state().isEnd()).isFalse();
+    assertThat(cluster.target(job, SOUTH).state().isTerminal()).isFalse();
 
     cluster.joined(SOUTH);
     cluster.pass(Duration.ofMillis(1));

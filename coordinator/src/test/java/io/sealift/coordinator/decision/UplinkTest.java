@@ -111,7 +111,7 @@ class UplinkTest {
     set(SOUTH, "'via':'west-1'");
     startRelease(TestRule.to(SOUTH, WEST).optional(WEST));
 
-    assertThat(cluster.state.work().dispatchedSegments(WEST)).isOne();
+    assertThat(cluster.state.openWork().dispatchedSegments(WEST)).isOne();
     assertThat(inBackground()).isEmpty();
   }
 
@@ -123,7 +123,7 @@ class UplinkTest {
     web.recover(SOUTH);
     web.pass(Duration.ofDays(2));
 
-    assertThat(cluster.state.work().tasksOf(copyTo(SOUTH).id())).isEmpty();
+    assertThat(cluster.state.openWork().tasksOf(copyTo(SOUTH).id())).isEmpty();
     assertThat(copyTo(SOUTH).failedAttempts()).isZero();
     assertThat(web.waitingReason(copyTo(SOUTH)))
         .isEqualTo("region north-1 sends nothing until Sun 00:00 UTC");
@@ -135,7 +135,7 @@ class UplinkTest {
   void aSourceThatStaysOffBlocksTheRelease() {
     startRelease(TestRule.to(SOUTH));
     set(NORTH, "'maxSendBytesPerSecond':0");
-    var copies =
+    var planner =
         new ReplicationPlanner(
             web.versions,
             web.versions.rule().orElseThrow(),
@@ -144,7 +144,7 @@ class UplinkTest {
             (source, target) -> Reachability.OPEN,
             cluster.now);
 
-    assertThat(copies.releaseBlocker(TestName.WEB.version(1), SOUTH).orElseThrow().reason())
+    assertThat(planner.releaseBlocker(TestName.WEB.version(1), SOUTH).orElseThrow().reason())
         .isEqualTo("region north-1 sends nothing until its send limit is changed");
   }
 
@@ -170,8 +170,8 @@ class UplinkTest {
       web.stores.perform(cluster.take(TaskMessage.PrepareTarget.class));
     }
 
-    assertThat(cluster.state.work().dispatchedSegments(SOUTH)).isEqualTo(3);
+    assertThat(cluster.state.openWork().dispatchedSegments(SOUTH)).isEqualTo(3);
     set(NORTH, "'sendUnlimited':true");
-    assertThat(cluster.state.work().dispatchedSegments(SOUTH)).isEqualTo(5);
+    assertThat(cluster.state.openWork().dispatchedSegments(SOUTH)).isEqualTo(5);
   }
 }

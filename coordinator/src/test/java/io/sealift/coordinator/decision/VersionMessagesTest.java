@@ -15,10 +15,10 @@ class VersionMessagesTest {
 
   @Test
   void aChatHearsOfARollback() {
-    Webhook hook =
+    Webhook webhook =
         new Webhook(
             "wh-1", "https://chat", "", List.of(), List.of(), Optional.empty(), Optional.empty());
-    web.cluster.state.apply(hook.key(), hook);
+    web.cluster.state.apply(webhook.key(), webhook);
     web.imports(2);
 
     web.run(new ImageVersionCommand.ChangeVersion("web:2", VersionAction.WITHDRAW, false));
@@ -35,10 +35,10 @@ class VersionMessagesTest {
   void aChatHearsOfAReadyVersionOnlyIfItNeedsAnApproval() {
     web.imported();
     web.set(TestRule.to(FakeRegions.SOUTH));
-    Webhook hook =
+    Webhook webhook =
         new Webhook(
             "wh-1", "https://chat", "", List.of(), List.of(), Optional.empty(), Optional.empty());
-    web.cluster.state.apply(hook.key(), hook);
+    web.cluster.state.apply(webhook.key(), webhook);
 
     web.imported();
     web.set(TestRule.to().pilots(FakeRegions.SOUTH));

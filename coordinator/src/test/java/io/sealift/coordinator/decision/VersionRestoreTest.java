@@ -63,7 +63,7 @@ class VersionRestoreTest {
   private void confirm() {
     cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
     int atOnce = web.latest();
-    web.pass(ReplicationReconciler.PAUSE);
+    web.pass(ReplicationReconciler.POLL_INTERVAL);
     assertThat(atOnce).as("the latest that sites get first").isEqualTo(web.latest());
   }
 

@@ -194,7 +194,7 @@ class VersionsTest {
             cluster.refusal(BOLD, new Command.SubmitCopy(web.copy("web", FakeRegions.to(SOUTH)))))
         .startsWith("NOT_FOUND");
     assertThat(reference(BOLD, "acme/web").in(NORTH)).isEqualTo(shared);
-    assertThat(reference(BOLD, "acme/web").numbers()).isEqualTo("web:1");
+    assertThat(reference(BOLD, "acme/web").describeVersions()).isEqualTo("web:1");
   }
 
   @Test
@@ -323,7 +323,8 @@ class VersionsTest {
     Image second = web.imported();
 
     web.run(VersionAction.ROLLBACK, "web:2");
-    assertThat(ImageStatusResolver.listed(cluster.state, second)).isEqualTo(ImageStatus.DEPRECATED);
+    assertThat(ImageStatusResolver.ecsStatus(cluster.state, second))
+        .isEqualTo(ImageStatus.DEPRECATED);
     assertThat(deprecated()).containsExactly(second);
 
     web.run(modify(second, empty(), Optional.of("Available"), empty()));

@@ -31,7 +31,7 @@ class AgentAddressPublisherTest {
   private AgentAddressPublisher publisher = new AgentAddressPublisher(this::send);
   private Instant now = Instant.parse("2026-03-01T12:00:00Z");
 
-  private final PeerPublisher sites = new PeerPublisher((region, message) -> true);
+  private final PeerPublisher peerPublisher = new PeerPublisher((region, message) -> true);
 
   private PeerPlan plan() {
     RegionId north = new RegionId("north");
@@ -46,7 +46,7 @@ class AgentAddressPublisherTest {
   void takeOver() {
     publisher = new AgentAddressPublisher(this::send);
     topic.forEach(publisher::handle);
-    publisher.caughtUp();
+    publisher.onCaughtUp();
   }
 
   private AgentRegistered register(String id, RegionId region, int freeSlots) {
@@ -57,7 +57,7 @@ class AgentAddressPublisherTest {
 
   private void stepAfter(long seconds) throws InterruptedException {
     now = now.plusSeconds(seconds);
-    publisher.step(agents, this::plan, sites, true, now);
+    publisher.step(agents, this::plan, peerPublisher, true, now);
   }
 
   private List<String> sent() throws MessageFormatException {
@@ -91,7 +91,7 @@ class AgentAddressPublisherTest {
   void aStandbySendsNothing() throws Exception {
     register("shop-1", SHOP, 4);
 
-    publisher.step(agents, this::plan, sites, false, now);
+    publisher.step(agents, this::plan, peerPublisher, false, now);
 
     assertThat(topic).isEmpty();
   }
@@ -110,7 +110,7 @@ class AgentAddressPublisherTest {
   void aNewOwnerRemovesAnAgentThatItHasNotHeardOnlyAfterAWhile() throws Exception {
     AgentRegistered agent = register("shop-1", SHOP, 4);
     stepAfter(0);
-    agents.left(agent.name());
+    agents.unregister(agent.qualifiedId());
     takeOver();
 
     stepAfter(0);
@@ -125,7 +125,7 @@ class AgentAddressPublisherTest {
     for (int turn = 0; turn < 5_000; turn++) {
       AgentRegistered invented = register("shop-" + turn, SHOP, 4);
       stepAfter(0);
-      agents.left(invented.name());
+      agents.unregister(invented.qualifiedId());
     }
     register("north-1", new RegionId("north"), 4);
     stepAfter(0);

@@ -63,7 +63,7 @@ class AgentClockTest {
             registration,
             new RecordHeaders(),
             Optional.empty());
-    inputs.decision(record, new BatchChanges(new ClusterState(), NOW), NOW).work().run();
+    inputs.decision(record, new BatchChanges(new ClusterState(), NOW), NOW).action().run();
     return decider.roster().slots(SOUTH, NOW);
   }
 

@@ -15,7 +15,7 @@ class ArchiveOffsetIndexTest {
     }
 
     assertThat(index.find("j-1")).isEmpty();
-    assertThat(index.omission().orElseThrow()).contains("newest 20000");
+    assertThat(index.truncationNotice().orElseThrow()).contains("newest 20000");
     assertThat(index.newestFirst(ArchiveOffsetIndex.MAX_RULE_JOBS - 1, 5)).containsExactly(2L, 0L);
   }
 
@@ -27,6 +27,6 @@ class ArchiveOffsetIndexTest {
 
     assertThat(index.newestFirst(0, 5)).containsExactly(3L, 2L);
     assertThat(index.find("j-a")).contains(3L);
-    assertThat(index.omission()).isEmpty();
+    assertThat(index.truncationNotice()).isEmpty();
   }
 }

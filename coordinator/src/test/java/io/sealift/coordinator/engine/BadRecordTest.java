@@ -132,7 +132,7 @@ class BadRecordTest {
   void aBadRecordChangesNothingAndIsSetAside(String topic, String what, byte @Nullable [] value) {
     BatchChanges changes = new BatchChanges(state, NOW);
 
-    inputs.decision(new ConsumerRecord<>(topic, 0, 7, "a key", value), changes, NOW).work().run();
+    inputs.decision(new ConsumerRecord<>(topic, 0, 7, "a key", value), changes, NOW).action().run();
 
     assertThat(changes.records()).isEmpty();
     assertThat(changes.tasks()).isEmpty();
@@ -157,7 +157,7 @@ class BadRecordTest {
     BatchChanges changes = new BatchChanges(state, NOW);
     inputs
         .decision(new ConsumerRecord<>(topic, 0, 7, "a key", text.getBytes(UTF_8)), changes, NOW)
-        .work()
+        .action()
         .run();
     return changes;
   }

@@ -118,7 +118,7 @@ final class BadRequestRecordTest {
 
   private BatchChanges decided(ConsumerRecord<String, byte[]> record) {
     BatchChanges changes = new BatchChanges(state, NOW);
-    inputs.decision(record, changes, NOW).work().run();
+    inputs.decision(record, changes, NOW).action().run();
     assertThat(changes.records()).isEmpty();
     assertThat(changes.tasks()).isEmpty();
     assertThat(changes.events())
@@ -211,8 +211,8 @@ final class BadRequestRecordTest {
     decided(good());
     assertThat(audits.records()).isEmpty();
 
-    inputs.appended();
-    inputs.appended();
+    inputs.onAppended();
+    inputs.onAppended();
 
     assertThat(audits.records())
         .singleElement()
@@ -233,7 +233,7 @@ final class BadRequestRecordTest {
   void aWrongSignatureIsRecordedAsDenied() {
     decided(signed("ak-alice", NOW.toString(), "other"));
 
-    inputs.appended();
+    inputs.onAppended();
 
     assertThat(audits.records())
         .singleElement()
@@ -304,7 +304,7 @@ final class BadRequestRecordTest {
     BatchChanges changes = new BatchChanges(state, NOW);
     inputs
         .decision(signed(keyId, "{\"version\":1,\"cancel\":\"j-1\"}".getBytes(UTF_8)), changes, NOW)
-        .work()
+        .action()
         .run();
     assertThat(changes.events()).hasSize(1);
     return changes.events().get(0);

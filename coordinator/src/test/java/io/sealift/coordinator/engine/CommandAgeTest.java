@@ -73,7 +73,7 @@ class CommandAgeTest {
             headers,
             Optional.empty());
     BatchChanges changes = new BatchChanges(new ClusterState(), NOW);
-    inputs.decision(record, changes, NOW).work().run();
+    inputs.decision(record, changes, NOW).action().run();
     assertThat(inputs.deadLetters()).isEmpty();
     return !changes.isEmpty();
   }

@@ -36,7 +36,7 @@ class EngineMetricsTest {
     changes.putIfChanged(target.withState(new TargetState.Creating(ASKED.plusSeconds(8))));
     changes.putIfChanged(target.withState(new TargetState.Available(ASKED.plusSeconds(30), 0)));
 
-    metrics.decided(changes, Duration.ofMillis(3));
+    metrics.recordBatch(changes, Duration.ofMillis(3));
 
     assertThat(
             registry

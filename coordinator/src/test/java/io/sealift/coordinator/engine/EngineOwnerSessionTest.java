@@ -122,7 +122,7 @@ class EngineOwnerSessionTest {
         (known, headers, value, now) -> {
           throw new IllegalStateException("nobody has thought of this");
         };
-    OutboxMessageFactory effects =
+    OutboxMessageFactory outbox =
         new OutboxMessageFactory(
             new UserEventRouter(new ProgressAggregator()::of, new RandomIdSource(), true),
             new TicketSigner("tk-1", SystemRuntime.INSTANCE.monotonic()),
@@ -154,7 +154,7 @@ class EngineOwnerSessionTest {
             new RecordedAudits(Clock.systemUTC()).audits(),
             Clock.systemUTC(),
             metrics),
-        effects,
+        outbox,
         metrics,
         SystemRuntime.INSTANCE);
   }
@@ -279,7 +279,7 @@ class EngineOwnerSessionTest {
         journal.state.apply(entity.key(), entity);
       }
     }
-    ownership.recreated(new TopicPartition(Topics.DIRECTIVES, 0));
+    ownership.onTopicRecreated(new TopicPartition(Topics.DIRECTIVES, 0));
     command("c-1", "first");
     assertThat(directives()).isZero();
 
@@ -303,7 +303,7 @@ class EngineOwnerSessionTest {
     step();
     assertThat(directives()).isOne();
 
-    ownership.recreated(new TopicPartition(Topics.DIRECTIVES, 0));
+    ownership.onTopicRecreated(new TopicPartition(Topics.DIRECTIVES, 0));
     step();
     assertThat(journal.messages)
         .filteredOn(
@@ -370,7 +370,8 @@ class EngineOwnerSessionTest {
   }
 
   private void aSiteShowsAnUnknownTerm() {
-    var position = new JournalPosition(JournalRevision.journal(journal.state), "successor", 99);
+    var position =
+        new JournalPosition(JournalRevision.journalEpoch(journal.state), "successor", 99);
     var signed =
         new SignedJournalPosition(
             position, TestSigner.SIGNER.sign(SignedJournalPosition.PURPOSE, position.text()));

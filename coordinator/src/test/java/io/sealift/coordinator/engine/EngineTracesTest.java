@@ -56,7 +56,7 @@ class EngineTracesTest {
           + "\"targets\":[{\"region\":\"south\"}]}";
 
   private final ClusterState state = TestRegions.state(new RegionId("south"));
-  private final OutboxMessageFactory effects =
+  private final OutboxMessageFactory outbox =
       new OutboxMessageFactory(
           new UserEventRouter(new ProgressAggregator()::of, new RandomIdSource(), true),
           new TicketSigner("tk-1", SystemRuntime.INSTANCE.monotonic()),
@@ -113,13 +113,13 @@ class EngineTracesTest {
 
   private BatchChanges decided(ConsumerRecord<String, byte[]> record) {
     BatchChanges changes = new BatchChanges(state, NOW);
-    inputs.decision(record, changes, NOW).work().run();
+    inputs.decision(record, changes, NOW).action().run();
     return changes;
   }
 
   /** The trace of the one task that is published. */
   private Optional<TraceParent> published(BatchChanges changes) {
-    List<ProducerRecord<String, byte[]>> tasks = effects.tasks(changes);
+    List<ProducerRecord<String, byte[]>> tasks = outbox.tasks(changes);
     assertThat(tasks).hasSize(1);
     return TraceParent.parse(TraceHeader.text(tasks.get(0).headers()));
   }
@@ -205,7 +205,7 @@ class EngineTracesTest {
               assertThat(trace.traceId()).isEqualTo(GIVEN.traceId());
               assertThat(trace.spanId()).isNotEqualTo(GIVEN.spanId());
             });
-    inputs.appended();
+    inputs.onAppended();
     assertThat(audits.records().get(0).at("/what/traceId").asText()).isEqualTo(GIVEN.traceId());
   }
 

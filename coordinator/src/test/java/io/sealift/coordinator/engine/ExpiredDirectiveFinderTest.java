@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 
 class ExpiredDirectiveFinderTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
-  private final ExpiredDirectiveFinder leftovers =
+  private final ExpiredDirectiveFinder expiredDirectives =
       new ExpiredDirectiveFinder("ticket-key/own", new ManualRuntime(() -> NOW));
 
   private void record(String key, Duration age, byte @Nullable [] value) {
-    leftovers.handle(
+    expiredDirectives.handle(
         new ConsumerRecord<>(
             Topics.DIRECTIVES,
             0,
@@ -48,13 +48,13 @@ class ExpiredDirectiveFinderTest {
       announced("own");
       announced("other");
     }
-    assertThat(leftovers.find()).isEmpty();
+    assertThat(expiredDirectives.find()).isEmpty();
 
     announced("own");
 
-    assertThat(leftovers.find()).containsExactly("ticket-key/forged");
+    assertThat(expiredDirectives.find()).containsExactly("ticket-key/forged");
     record("ticket-key/forged", Duration.ZERO, null);
-    assertThat(leftovers.find()).isEmpty();
+    assertThat(expiredDirectives.find()).isEmpty();
   }
 
   @Test
@@ -62,17 +62,17 @@ class ExpiredDirectiveFinderTest {
     announced("own");
     record("ticket-key/other", Duration.ofDays(2), new byte[1]);
 
-    assertThat(leftovers.find()).isEmpty();
+    assertThat(expiredDirectives.find()).isEmpty();
   }
 
   @Test
   void aWithdrawnRightIsFoundWhenNoTicketRestsOnItAnyMore() {
-    leftovers.readingFrom(Map.of(new TopicPartition(Topics.DIRECTIVES, 0), 8L));
+    expiredDirectives.onReadStarted(Map.of(new TopicPartition(Topics.DIRECTIVES, 0), 8L));
     record("withdrawn/image/m-1", Duration.ofMinutes(61), new byte[1]);
     record("withdrawn/image/m-2", Duration.ofMinutes(59), new byte[1]);
     record("j-1", Duration.ofDays(2), new byte[1]);
     record("store/north", Duration.ofDays(2), new byte[1]);
 
-    assertThat(leftovers.find()).containsExactly("withdrawn/image/m-1");
+    assertThat(expiredDirectives.find()).containsExactly("withdrawn/image/m-1");
   }
 }

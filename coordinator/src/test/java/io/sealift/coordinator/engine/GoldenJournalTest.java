@@ -71,7 +71,7 @@ class GoldenJournalTest {
   }
 
   private static List<String> subtypes(Class<?> named) {
-    return StrictJson.typesOf(named).map(StrictJson::nameOf).toList();
+    return StrictJson.subtypesOf(named).map(StrictJson::nameOf).toList();
   }
 
   // A new type gets its first file by running this test once; from then on the file is the law.

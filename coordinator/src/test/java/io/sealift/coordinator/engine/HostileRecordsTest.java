@@ -52,7 +52,7 @@ class HostileRecordsTest {
 
   private BatchChanges decide(String topic, byte[] value, Instant at) {
     BatchChanges changes = new BatchChanges(state, at);
-    inputs.decision(new ConsumerRecord<>(topic, 0, 7, "a key", value), changes, at).work().run();
+    inputs.decision(new ConsumerRecord<>(topic, 0, 7, "a key", value), changes, at).action().run();
     return changes;
   }
 

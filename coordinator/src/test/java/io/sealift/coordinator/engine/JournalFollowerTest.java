@@ -32,9 +32,9 @@ class JournalFollowerTest {
 
   private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
 
-  private final ClusterStateReplica view = new ClusterStateReplica();
+  private final ClusterStateReplica replica = new ClusterStateReplica();
   private final List<Entity> seen = new ArrayList<>();
-  private final JournalFollower follower = new JournalFollower(view, seen::add);
+  private final JournalFollower follower = new JournalFollower(replica, seen::add);
   private long offset;
 
   private void read(int generation, String key, byte @Nullable [] value) {
@@ -44,7 +44,7 @@ class JournalFollowerTest {
 
   /** The marker that ends a transaction takes one offset. */
   private void commit() {
-    follower.handledBefore(JOURNAL, ++offset);
+    follower.onPositionAdvanced(JOURNAL, ++offset);
   }
 
   private ConsumerRecord<String, byte[]> record(
@@ -62,7 +62,7 @@ class JournalFollowerTest {
   }
 
   private Optional<Entity> shown() {
-    return view.read(state -> state.find(GARBAGE.key()));
+    return replica.read(state -> state.find(GARBAGE.key()));
   }
 
   @Test
@@ -75,7 +75,7 @@ class JournalFollowerTest {
   @Test
   void theViewShowsTheEntitiesThatTheEngineAppended() throws Exception {
     follower.state().apply(GARBAGE.key(), GARBAGE);
-    follower.appended(offset, offset, Map.of(GARBAGE.key(), Optional.of(GARBAGE)));
+    follower.recordAppended(offset, offset, Map.of(GARBAGE.key(), Optional.of(GARBAGE)));
     assertThat(shown()).isEmpty();
 
     read(1, GARBAGE);
@@ -91,7 +91,7 @@ class JournalFollowerTest {
 
     assertThat(shown()).isEmpty();
     assertThat(follower.state().find(GARBAGE.key())).isEmpty();
-    assertThat(follower.ignored()).containsExactly(GARBAGE.key());
+    assertThat(follower.fencedKeys()).containsExactly(GARBAGE.key());
   }
 
   @Test
@@ -116,13 +116,13 @@ class JournalFollowerTest {
         new PendingSnapshotDeletion(GARBAGE.region(), new SnapshotId("s-2"), false);
 
     follower.handle(record(1, GARBAGE.key(), JournalCodec.encode(GARBAGE)));
-    follower.handledBefore(JOURNAL, offset);
+    follower.onPositionAdvanced(JOURNAL, offset);
     assertThat(shown()).isEmpty();
     follower.handle(record(1, second.key(), JournalCodec.encode(second)));
     assertThat(seen).isEmpty();
     commit();
 
-    assertThat(view.read(ClusterState::entities).values()).containsExactly(GARBAGE, second);
+    assertThat(replica.read(ClusterState::entities).values()).containsExactly(GARBAGE, second);
     assertThat(seen).containsExactly(GARBAGE, second);
   }
 
@@ -148,9 +148,9 @@ class JournalFollowerTest {
   void anUnfinishedTransactionDoesNotOutliveItsTombstone() {
     follower.handle(record(1, GARBAGE.key(), JournalCodec.encode(GARBAGE)));
 
-    follower.readingAgain();
-    follower.handledBefore(JOURNAL, 10);
-    follower.reachedEnd();
+    follower.onReadRestarted();
+    follower.onPositionAdvanced(JOURNAL, 10);
+    follower.onEndReached();
 
     assertThat(shown()).isEmpty();
   }
@@ -164,17 +164,17 @@ class JournalFollowerTest {
     read(1, GARBAGE);
     read(1, kept);
 
-    follower.readingAgain();
+    follower.onReadRestarted();
     offset = 2;
     read(1, kept);
     offset = 10;
     read(1, added);
-    assertThat(view.outdated()).isPresent();
-    follower.reachedEnd();
+    assertThat(replica.outdated()).isPresent();
+    follower.onEndReached();
 
     assertThat(follower.state().entities().values()).containsExactly(kept, added);
-    assertThat(view.read(ClusterState::entities).values()).containsExactly(kept, added);
-    assertThat(view.outdated()).isEmpty();
+    assertThat(replica.read(ClusterState::entities).values()).containsExactly(kept, added);
+    assertThat(replica.outdated()).isEmpty();
   }
 
   @Test
@@ -182,7 +182,7 @@ class JournalFollowerTest {
     read(1, GARBAGE);
     read(1, GARBAGE.key(), null);
 
-    follower.readingAgain();
+    follower.onReadRestarted();
     offset = 0;
     read(1, GARBAGE);
 
@@ -213,11 +213,11 @@ class JournalFollowerTest {
     read(1, GARBAGE.key(), StrictJson.bytes(Map.of("version", 1, "needsRelease", "99.0.0")));
 
     assertThat(shown()).contains(GARBAGE);
-    assertThat(view.outdated().orElseThrow()).contains("needs Sealift 99.0.0");
+    assertThat(replica.outdated().orElseThrow()).contains("needs Sealift 99.0.0");
     assertThatThrownBy(follower::state).hasMessageContaining("needs Sealift 99.0.0");
 
     read(1, GARBAGE);
-    assertThat(view.outdated()).isEmpty();
+    assertThat(replica.outdated()).isEmpty();
     assertThat(follower.state().find(GARBAGE.key())).contains(GARBAGE);
   }
 }

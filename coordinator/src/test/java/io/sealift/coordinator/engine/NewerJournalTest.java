@@ -35,7 +35,7 @@ class NewerJournalTest {
   void aNewFieldIsPassedOverByWhoShowsAndRefusedByWhoDecides() throws Exception {
     byte[] record = bytes(newer());
 
-    assertThat(JournalCodec.decodeToShow(record)).contains(entity);
+    assertThat(JournalCodec.decodeLeniently(record)).contains(entity);
     assertThatExceptionOfType(MessageFormatException.class)
         .isThrownBy(() -> JournalCodec.decode(record))
         .withMessage("needs a newer Sealift than " + ProgramRelease.CURRENT.version());
@@ -45,7 +45,7 @@ class NewerJournalTest {
   void anEntityOfANewKindIsNotShown() throws Exception {
     byte[] record = bytes(newer().put("type", "kind-of-the-next-release"));
 
-    assertThat(JournalCodec.decodeToShow(record)).isEmpty();
+    assertThat(JournalCodec.decodeLeniently(record)).isEmpty();
     assertThatExceptionOfType(MessageFormatException.class)
         .isThrownBy(() -> JournalCodec.decode(record));
   }
@@ -59,7 +59,7 @@ class NewerJournalTest {
               .matcher(known);
       while (word.find()) {
         String next = known.substring(0, word.start()) + "NEXT" + known.substring(word.end());
-        assertThatCode(() -> JournalCodec.decodeToShow(next.getBytes(StandardCharsets.UTF_8)))
+        assertThatCode(() -> JournalCodec.decodeLeniently(next.getBytes(StandardCharsets.UTF_8)))
             .as(next)
             .doesNotThrowAnyException();
       }

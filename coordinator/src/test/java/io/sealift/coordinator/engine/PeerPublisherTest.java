@@ -31,14 +31,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PeerPublisherTest {
   private static final RegionId OFFICE = new RegionId("zurich");
 
-  private final ClusterStateReplica view = new ClusterStateReplica();
+  private final ClusterStateReplica replica = new ClusterStateReplica();
   private final LiveAgents agents = new LiveAgents();
   private final Map<RegionId, Set<RegionId>> used = new HashMap<>();
   private final List<String> broadcast = new ArrayList<>();
   private final Map<RegionId, List<ViewMessage>> received = new HashMap<>();
   private final AgentAddressPublisher publisher =
       new AgentAddressPublisher((key, value) -> broadcast.add(key));
-  private final PeerPublisher sites = new PeerPublisher((to, message) -> at(to).add(message));
+  private final PeerPublisher peerPublisher =
+      new PeerPublisher((to, message) -> at(to).add(message));
   private Instant now = Instant.parse("2026-03-01T12:00:00Z");
 
   private static RegionId shop(int number) {
@@ -50,7 +51,7 @@ class PeerPublisherTest {
   }
 
   private void put(Entity entity) {
-    view.apply(entity.key(), entity);
+    replica.apply(entity.key(), entity);
   }
 
   private AgentRegistered agent(RegionId region) {
@@ -62,8 +63,8 @@ class PeerPublisherTest {
     for (int i = 0; i < shops; i++) {
       put(new Region(shop(i), 1, Region.Status.ADDED, Optional.empty()));
     }
-    view.regions().forEach(region -> agents.recordRegistration(agent(region), now));
-    publisher.caughtUp();
+    replica.regions().forEach(region -> agents.recordRegistration(agent(region), now));
+    publisher.onCaughtUp();
     step(true);
   }
 
@@ -71,7 +72,11 @@ class PeerPublisherTest {
     received.clear();
     broadcast.clear();
     publisher.step(
-        agents, () -> view.read(state -> PeerPlan.of(state, used)), sites, isInCharge, now);
+        agents,
+        () -> replica.read(state -> PeerPlan.of(state, used)),
+        peerPublisher,
+        isInCharge,
+        now);
   }
 
   @ParameterizedTest
@@ -84,21 +89,21 @@ class PeerPublisherTest {
         .hasSize(2)
         .endsWith(new ViewMessage.PeerList(List.of(OFFICE), List.of(), List.of(shop(1))));
     assertThat(at(OFFICE)).hasSize(shops + 1);
-    List<LinkJson> links = view.read(state -> RegionJsonMapper.links(state, agents, now));
+    List<LinkJson> links = replica.read(state -> RegionJsonMapper.links(state, agents, now));
     assertThat(links).hasSize(2 * shops);
   }
 
   @Test
   void aRestartOfABranchReachesNoOtherBranchButAnnouncesTheTime() throws Exception {
     start(30);
-    assertThat(publisher.takeNews()).isTrue();
+    assertThat(publisher.takeChanges()).isTrue();
     agents.recordRegistration(agent(shop(1)).withSigningPublicKey("new"), now);
     step(true);
 
     assertThat(broadcast).isEmpty();
     assertThat(received).containsOnlyKeys(OFFICE, shop(1));
     assertThat(at(OFFICE)).hasSize(1);
-    assertThat(publisher.takeNews()).isTrue();
+    assertThat(publisher.takeChanges()).isTrue();
   }
 
   @Test
@@ -142,7 +147,7 @@ class PeerPublisherTest {
     assertThat(received).containsOnlyKeys(shop(1));
 
     now = now.plusSeconds(3601);
-    view.regions().forEach(region -> agents.recordRegistration(agent(region), now));
+    replica.regions().forEach(region -> agents.recordRegistration(agent(region), now));
     step(true);
     assertThat(broadcast).containsExactlyInAnyOrder("address/shop-1/a", "address/shop-2/a");
     assertThat(at(shop(1))).map(ViewMessage::key).contains("peer/shop-2");
@@ -157,7 +162,7 @@ class PeerPublisherTest {
       step(true);
       all.addAll(at(OFFICE));
     }
-    agents.replaced(shop(1), now.plusSeconds(1));
+    agents.markReplaced(shop(1), now.plusSeconds(1));
     step(true);
     all.addAll(at(OFFICE));
 
@@ -172,7 +177,7 @@ class PeerPublisherTest {
     step(true);
     assertThat(received).isEmpty();
 
-    sites.recreated(Topics.views(shop(1)));
+    peerPublisher.onTopicRecreated(Topics.views(shop(1)));
     step(true);
     assertThat(received).containsOnlyKeys(shop(1));
 

@@ -56,10 +56,10 @@ class ClusterGaugesTest {
   private static final AccountId ALICE = new AccountId("alice");
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-  private final ClusterStateReplica view = TestRegions.view(EAST, WEST);
+  private final ClusterStateReplica replica = TestRegions.view(EAST, WEST);
   private final LiveAgents agents = new LiveAgents();
   private final ProgressAggregator progress = new ProgressAggregator();
-  private final ClusterGauges gauges = new ClusterGauges(view, agents, progress, registry);
+  private final ClusterGauges gauges = new ClusterGauges(replica, agents, progress, registry);
 
   private double value(String name, String... tags) {
     return registry.get(name).tags(tags).gauge().value();
@@ -86,16 +86,16 @@ class ClusterGaugesTest {
 
   @Test
   void theNextDeletionOfARegionsKeysIsSeenUntilItIsTakenBack() {
-    view.apply("key/key-1", key("key-1", KeyState.PENDING_DELETION, NOW.plusSeconds(7000)));
-    view.apply("key/key-2", key("key-2", KeyState.PENDING_DELETION, NOW.plusSeconds(500)));
+    replica.apply("key/key-1", key("key-1", KeyState.PENDING_DELETION, NOW.plusSeconds(7000)));
+    replica.apply("key/key-2", key("key-2", KeyState.PENDING_DELETION, NOW.plusSeconds(500)));
 
     gauges.refresh(NOW, List.of(), List.of());
     assertThat(value(MetricNames.KEY_DELETION, "region", "east")).isEqualTo(500);
     assertThat(value(MetricNames.KEYS, "region", "east", "state", "pending-deletion")).isEqualTo(2);
     assertThat(gauge(MetricNames.KEY_DELETION, "region", "west")).isEmpty();
 
-    view.apply("key/key-1", null);
-    view.apply("key/key-2", null);
+    replica.apply("key/key-1", null);
+    replica.apply("key/key-2", null);
     gauges.refresh(NOW, List.of(), List.of());
     assertThat(gauge(MetricNames.KEY_DELETION, "region", "east")).isEmpty();
   }
@@ -103,7 +103,7 @@ class ClusterGaugesTest {
   @Test
   void aRunningTargetThatDoesNotMoveIsSeenToStall() {
     TargetCopy target = target("j-1", false, new TargetState.Creating(NOW));
-    view.apply(target.key(), target);
+    replica.apply(target.key(), target);
 
     gauges.refresh(NOW, List.of(), List.of());
     gauges.refresh(NOW.plusSeconds(90), List.of(), List.of());
@@ -113,13 +113,13 @@ class ClusterGaugesTest {
     assertThat(value(TargetMetricNames.SEALED, "position", "1")).isZero();
 
     TargetCopy later = target.withState(new TargetState.Committing(NOW.plusSeconds(100)));
-    view.apply(later.key(), later);
+    replica.apply(later.key(), later);
     gauges.refresh(NOW.plusSeconds(120), List.of(), List.of());
     assertThat(value(TargetMetricNames.STALLED, "position", "1")).isZero();
     assertThat(value(TargetMetricNames.RUNNING, "position", "1")).isEqualTo(20);
 
     TargetCopy ended = target.withState(new TargetState.Available(NOW.plusSeconds(130), 0));
-    view.apply(ended.key(), ended);
+    replica.apply(ended.key(), ended);
     gauges.refresh(NOW.plusSeconds(130), List.of(), List.of());
     assertThat(gauge(TargetMetricNames.STALLED, "position", "1")).isEmpty();
   }
@@ -127,12 +127,12 @@ class ClusterGaugesTest {
   @Test
   void theBytesThatTheRegionReceivedAreLessThanTheFinishedOnes() {
     TargetCopy target = target("j-1", false, new TargetState.Creating(NOW));
-    view.apply(target.key(), target);
+    replica.apply(target.key(), target);
     AttemptId attempt = new AttemptId("a-1");
     SealedSegment segment =
         new SealedSegment(
             new SnapshotId("s-1"), new SegmentReceipt(0, attempt, 1, 100, 4096, "0".repeat(64)), 7);
-    view.apply(segment.key(), segment);
+    replica.apply(segment.key(), segment);
 
     gauges.refresh(NOW, List.of(), List.of());
 
@@ -143,7 +143,7 @@ class ClusterGaugesTest {
   @Test
   void whereTheTimeOfARunningTargetGoesIsSeenUntilItEnds() {
     TargetCopy target = target("j-1", false, new TargetState.Creating(NOW));
-    view.apply(target.key(), target);
+    replica.apply(target.key(), target);
     TargetHistory history =
         new TargetHistory(
             target.jobId(),
@@ -152,7 +152,7 @@ class ClusterGaugesTest {
                 new TargetState.Waiting(NOW.minusSeconds(40)),
                 new TargetState.Preflight(NOW.minusSeconds(10)),
                 target.state()));
-    view.apply(history.key(), history);
+    replica.apply(history.key(), history);
     progress.accept(sealed(new StageTimes(0, 0, 0, 0, 1500, 0, 0, 0, 250, 0)), NOW);
 
     gauges.refresh(NOW, List.of(), List.of());
@@ -162,7 +162,7 @@ class ClusterGaugesTest {
     assertThat(registry.get(TargetMetricNames.STAGE).gauges()).hasSize(11);
 
     TargetCopy ended = target.withState(new TargetState.Available(NOW, 0));
-    view.apply(ended.key(), ended);
+    replica.apply(ended.key(), ended);
     gauges.refresh(NOW, List.of(), List.of());
     assertThat(gauge(TargetMetricNames.STAGE, "position", "1")).isEmpty();
   }
@@ -170,7 +170,7 @@ class ClusterGaugesTest {
   @Test
   void anImportThatWaitsForItsUserDoesNotStall() {
     TargetCopy target = target("j-2", true, new TargetState.Creating(NOW));
-    view.apply(target.key(), target);
+    replica.apply(target.key(), target);
 
     gauges.refresh(NOW.plus(Duration.ofHours(2)), List.of(), List.of());
 
@@ -199,8 +199,8 @@ class ClusterGaugesTest {
             Optional.empty(),
             Optional.empty());
     TargetCopy target = target("j-3", false, new TargetState.Creating(NOW));
-    view.apply(job.key(), job);
-    view.apply(target.key(), target);
+    replica.apply(job.key(), job);
+    replica.apply(target.key(), target);
 
     gauges.refresh(NOW, List.of(), List.of());
 
@@ -211,7 +211,7 @@ class ClusterGaugesTest {
   void ofVeryManyTargetsThoseThatRunTheLongestAreShown() {
     for (int i = 0; i < 250; i++) {
       TargetCopy target = target("j-n" + i, false, new TargetState.Creating(NOW.plusSeconds(i)));
-      view.apply(target.key(), target);
+      replica.apply(target.key(), target);
     }
 
     gauges.refresh(NOW.plusSeconds(300), List.of(), List.of());
@@ -226,10 +226,10 @@ class ClusterGaugesTest {
     Set<Object> series = new HashSet<>();
     for (int i = 0; i < 20; i++) {
       TargetCopy target = target("j-n" + i, false, new TargetState.Creating(NOW));
-      view.apply(target.key(), target);
+      replica.apply(target.key(), target);
       gauges.refresh(NOW, List.of(), List.of());
       series.add(registry.get(TargetMetricNames.SIZE).gauge().getId());
-      view.apply(target.key(), null);
+      replica.apply(target.key(), null);
     }
 
     assertThat(series).hasSize(1);
@@ -302,7 +302,7 @@ class ClusterGaugesTest {
       traffic = traffic.plus(10, NOW.minus(Duration.ofDays(days)));
     }
     traffic = traffic.plus(1, Instant.EPOCH).plus(1, NOW.plus(Duration.ofDays(999)));
-    view.apply(traffic.key(), traffic);
+    replica.apply(traffic.key(), traffic);
 
     gauges.refresh(NOW, List.of(), List.of());
 

@@ -53,15 +53,15 @@ class RuleGaugesTest {
           Optional.empty());
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-  private final ClusterStateReplica view = TestRegions.view(EAST, WEST);
+  private final ClusterStateReplica replica = TestRegions.view(EAST, WEST);
   private final ClusterGauges gauges =
-      new ClusterGauges(view, new LiveAgents(), new ProgressAggregator(), registry);
+      new ClusterGauges(replica, new LiveAgents(), new ProgressAggregator(), registry);
 
   private ImageNameId rule(String name, Optional<ReplicationRule> rule) {
     ImageNameRecord named =
         new ImageNameRecord(
             new ImageNameId(new AccountId("alice"), name), 0, rule, List.of(), Optional.empty());
-    view.apply(named.key(), named);
+    replica.apply(named.key(), named);
     return named.id();
   }
 
@@ -80,7 +80,7 @@ class RuleGaugesTest {
             Optional.empty(),
             NOW.minusSeconds(ageSeconds),
             version);
-    view.apply(image.key(), image);
+    replica.apply(image.key(), image);
   }
 
   private List<Double> behindAndLag(RegionId region) {
@@ -122,15 +122,15 @@ class RuleGaugesTest {
 
   @Test
   void manyRulesAreCountedOverSeveralRefreshes() {
-    for (int i = 0; i < IncrementalRuleScanner.AT_ONCE; i++) {
+    for (int i = 0; i < IncrementalRuleScanner.MAX_BATCH_VERSIONS; i++) {
       image(rule("web" + i, Optional.of(KEEP_TWO)).version(1), EAST, 60);
     }
 
     gauges.refresh(NOW, List.of(), List.of());
-    assertThat(behindAndLag(WEST).get(0)).isLessThan(IncrementalRuleScanner.AT_ONCE);
+    assertThat(behindAndLag(WEST).get(0)).isLessThan(IncrementalRuleScanner.MAX_BATCH_VERSIONS);
 
     gauges.refresh(NOW, List.of(), List.of());
-    assertThat(behindAndLag(WEST).get(0)).isEqualTo(IncrementalRuleScanner.AT_ONCE);
+    assertThat(behindAndLag(WEST).get(0)).isEqualTo(IncrementalRuleScanner.MAX_BATCH_VERSIONS);
     assertThat(missing()).as("the named cases").hasSize(200);
   }
 
@@ -162,8 +162,10 @@ class RuleGaugesTest {
     image(web.version(1), EAST, 900);
     image(web.version(2), EAST, 600);
     ImageNameRecord rolledBack =
-        view.read(state -> ImageNameRecord.of(state, web)).afterDecision(NOW.minusSeconds(60), 3);
-    view.apply(rolledBack.key(), rolledBack);
+        replica
+            .read(state -> ImageNameRecord.of(state, web))
+            .afterDecision(NOW.minusSeconds(60), 3);
+    replica.apply(rolledBack.key(), rolledBack);
     host(web, "old", "one", 1);
     host(web, "old", "two", 1);
     host(web, "current", "one", 2);
@@ -195,7 +197,7 @@ class RuleGaugesTest {
             image.account(),
             StrictJson.mapper().convertValue(report, HostReportApi.HostReport.class),
             NOW);
-    view.apply(host.key(), host);
+    replica.apply(host.key(), host);
   }
 
   @Test
@@ -207,16 +209,20 @@ class RuleGaugesTest {
       Instant contact = NOW.minusSeconds(region.equals(WEST) ? 100 : 30);
       RegionAbsence absence =
           new RegionAbsence(region, contact, Optional.of(contact), 0, Optional.empty());
-      view.apply(absence.key(), absence);
+      replica.apply(absence.key(), absence);
     }
     assertThat(missing()).isEmpty();
 
     Version withdrawn =
-        view.read(state -> Version.of(state, web.version(2))).withStatus(Version.Status.WITHDRAWN);
+        replica
+            .read(state -> Version.of(state, web.version(2)))
+            .withStatus(Version.Status.WITHDRAWN);
     ImageNameRecord rolledBack =
-        view.read(state -> ImageNameRecord.of(state, web)).afterDecision(NOW.minusSeconds(60), 2);
-    view.apply(withdrawn.key(), withdrawn);
-    view.apply(rolledBack.key(), rolledBack);
+        replica
+            .read(state -> ImageNameRecord.of(state, web))
+            .afterDecision(NOW.minusSeconds(60), 2);
+    replica.apply(withdrawn.key(), withdrawn);
+    replica.apply(rolledBack.key(), rolledBack);
 
     assertThat(missing()).containsExactly("west//web 60");
   }
@@ -236,10 +242,11 @@ class RuleGaugesTest {
       image(web.version(2), region, 600);
     }
     Version ready =
-        view.read(state -> Version.of(state, web.version(2)))
+        replica
+            .read(state -> Version.of(state, web.version(2)))
             .withStatus(Version.Status.READY)
             .withReadyAt(Optional.of(NOW.minusSeconds(60)));
-    view.apply(ready.key(), ready);
+    replica.apply(ready.key(), ready);
     host(web, "pilot", "one", 2);
 
     assertThat(missing()).isEmpty();

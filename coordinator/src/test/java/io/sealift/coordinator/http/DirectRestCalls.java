@@ -48,7 +48,7 @@ public final class DirectRestCalls {
     this.routes =
         api.routes(
             SessionCookie.IN_THE_CLEAR,
-            (region, trial, trace) ->
+            (region, request, trace) ->
                 CompletableFuture.completedFuture(Optional.of(FailureCode.NO_AGENT)));
   }
 
@@ -98,7 +98,7 @@ public final class DirectRestCalls {
       RestRequestDispatcher.EndpointSpec spec,
       Map<String, String> path) {
     if (spec.access() == RestAuthenticator.Access.OPEN) {
-      return CompletableFuture.completedFuture(CallerIdentity.NOBODY);
+      return CompletableFuture.completedFuture(CallerIdentity.ANONYMOUS);
     }
     Instant now = services.runtime().instant();
     var authenticator = api.services().authenticator();
@@ -144,9 +144,9 @@ public final class DirectRestCalls {
                 MultiMap.caseInsensitiveMultiMap().add("host", "localhost")));
     var exchange =
         new HttpExchange(
-            stub(Context.class, Map.of()), request, api.services().ids().next(), traces.begin());
+            stub(Context.class, Map.of()), request, api.services().ids().next(), traces.newTrace());
     var audit =
-        services.audits().begin(route.spec().action(), exchange.requestId(), Optional.empty());
+        services.auditLogger().begin(route.spec().action(), exchange.requestId(), Optional.empty());
     Map<String, String> own = new HashMap<>(query);
     own.keySet().retainAll(route.spec().query());
     var call =

@@ -24,18 +24,18 @@ public final class BackupProblems {
   /** Returns the warnings, too. */
   public static List<Problem> all(ClusterBackupService backups) {
     List<ProblemFinding> found = new ArrayList<>();
-    BackupChecks.check(backups.status(), List.of(), backups.hasNoOtherPlace(), found);
+    BackupChecks.check(backups.status(), List.of(), backups.lacksOffMachineStorage(), found);
     return found.stream()
-        .map(finding -> finding.since(Instant.EPOCH).seenBy(CallerIdentity.NOBODY, List.of()))
+        .map(finding -> finding.since(Instant.EPOCH).seenBy(CallerIdentity.ANONYMOUS, List.of()))
         .toList();
   }
 
   /** Returns the warnings about a heap and a backup of these sizes, in bytes. */
-  public static List<Problem> ofCapacity(ImageVersions named, long maxHeap, long backup) {
+  public static List<Problem> ofCapacity(ImageVersions versions, long maxHeap, long backup) {
     List<ProblemFinding> found = new ArrayList<>();
     CapacityChecks checks = new CapacityChecks(maxHeap);
-    checks.measure(named, Instant.EPOCH);
-    checks.check(named.state(), List.of(), backup, found);
-    return RootCauseAnalysis.fold(found, Set.of(), CallerIdentity.NOBODY);
+    checks.measure(versions, Instant.EPOCH);
+    checks.check(versions.state(), List.of(), backup, found);
+    return RootCauseAnalysis.groupByRootCause(found, Set.of(), CallerIdentity.ANONYMOUS);
   }
 }

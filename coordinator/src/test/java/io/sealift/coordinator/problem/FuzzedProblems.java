@@ -19,17 +19,17 @@ public final class FuzzedProblems {
       ClusterState state, RegionReader regions, CatalogPolicy policy, Instant now) {
     List<ProblemFinding> found = new ArrayList<>();
     ImageChecks images = new ImageChecks(state, (source, target) -> false);
-    List<RegionJson> all = regions.withoutTargets(state, now);
+    List<RegionJson> all = regions.regionsWithoutTargets(state, now);
     for (RegionJson region : all) {
       new RegionChecks(state, region, false, found).run(regions.agents(), now);
       images.checkRegion(region, found);
     }
-    images.faultySources(found);
+    images.checkFaultySources(found);
     new HostChecks().check(state, found);
-    ClusterChecks.links(state, regions, now, found);
-    ClusterChecks.clocks(state, regions.agents(), now, Instant.now(), found);
+    ClusterChecks.checkLinks(state, regions, now, found);
+    ClusterChecks.checkClocks(state, regions.agents(), now, Instant.now(), found);
 
     found.forEach(finding -> finding.since(now));
-    return RootCauseAnalysis.fold(found, Set.of(), CallerIdentity.NOBODY);
+    return RootCauseAnalysis.groupByRootCause(found, Set.of(), CallerIdentity.ANONYMOUS);
   }
 }

@@ -47,11 +47,11 @@ final class WebhookClientTest {
     return client.create("http://" + address, Optional.empty());
   }
 
-  private JsonNode post(Webhook hook, int count, String version) {
+  private JsonNode post(Webhook webhook, int count, String version) {
     var event =
         new Event(
             EventType.VERSION_RELEASED, Instant.EPOCH, Optional.empty(), Optional.of(version));
-    assertThat(client.post(hook, Collections.nCopies(count, event)).join()).isEmpty();
+    assertThat(client.post(webhook, Collections.nCopies(count, event)).join()).isEmpty();
     return receiver.messages.get(0);
   }
 
@@ -82,10 +82,10 @@ final class WebhookClientTest {
     "open.larksuite.com/open-apis/bot/v2/hook/x, FEISHU, /content/text"
   })
   void eachChatGetsTheTextWhereItReadsIt(String address, WebhookFormat format, String field) {
-    Webhook hook = hook(address);
-    JsonNode message = post(hook, 1, "web:7");
+    Webhook webhook = hook(address);
+    JsonNode message = post(webhook, 1, "web:7");
 
-    assertThat(hook.format()).contains(format);
+    assertThat(webhook.format()).contains(format);
     assertThat(message.at(field).asText()).isEqualTo("Sealift has released web:7.");
     assertThat(message.has("events")).isEqualTo(format == WebhookFormat.JSON);
   }

@@ -84,7 +84,7 @@ final class FeedsTest {
   void whatWasInTheTopicBeforeIsAsOldAsItSays() {
     AgentRegistrationListener consumer =
         new AgentRegistrationListener(agents, () -> now, () -> now);
-    consumer.readingFrom(Map.of(new TopicPartition(AGENTS, 0), 1L));
+    consumer.onReadStarted(Map.of(new TopicPartition(AGENTS, 0), 1L));
 
     consumer.handle(record(AGENTS, "east-1", agent(), NOW.minusSeconds(60)));
     assertThat(agents.aliveIn(EAST, now)).isEmpty();

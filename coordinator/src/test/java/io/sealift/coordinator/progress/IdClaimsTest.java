@@ -32,7 +32,7 @@ class IdClaimsTest {
 
   private Optional<ClaimAnswered> claim(String machine, Optional<Endpoint> heldAt) {
     now = now.plusSeconds(1);
-    return agents.answer(
+    return agents.answerClaim(
         new IdClaimed(ID, EAST, machine, new Endpoint("10.0.0.8", 7102), heldAt), now);
   }
 
@@ -51,7 +51,7 @@ class IdClaimsTest {
   @Test
   void theSuccessorOfAStoppedAgentGetsItsIdAtOnce() {
     register();
-    agents.left(new QualifiedAgentId(EAST, ID));
+    agents.unregister(new QualifiedAgentId(EAST, ID));
 
     assertThat(claim("moved", NEW)).contains(grant("moved"));
   }

@@ -48,7 +48,7 @@ final class LiveAgentsTest {
   void aMachineThatWasReplacedWhileTheClockWasAheadCountsAfterTheCorrection() {
     Instant ahead = NOW.plus(Duration.ofDays(1));
     agents.recordRegistration(agent("old", EAST, 1), ahead.minusSeconds(60));
-    agents.replaced(EAST, ahead);
+    agents.markReplaced(EAST, ahead);
 
     agents.dueRollCalls(new ClusterState(), NOW);
     agents.recordRegistration(agent("new", EAST, 1), NOW.plusSeconds(1));
@@ -61,9 +61,9 @@ final class LiveAgentsTest {
 
   @Test
   void aCorrectedClockAdmitsARegionThatWasAddedAgainButNoRemovedOne() {
-    agents.removed(EAST);
-    agents.removed(WEST);
-    agents.added(EAST, NOW.plus(Duration.ofDays(1)));
+    agents.markRemoved(EAST);
+    agents.markRemoved(WEST);
+    agents.markAdded(EAST, NOW.plus(Duration.ofDays(1)));
 
     agents.dueRollCalls(new ClusterState(), NOW);
     agents.recordRegistration(agent("east-1", EAST, 1), NOW.plusSeconds(1));
@@ -75,7 +75,7 @@ final class LiveAgentsTest {
   @Test
   void anAgentThatLeftIsGone() {
     agents.recordRegistration(agent("east-1", EAST, 1), NOW);
-    agents.left(new QualifiedAgentId(EAST, new AgentId("east-1")));
+    agents.unregister(new QualifiedAgentId(EAST, new AgentId("east-1")));
     assertThat(agents.all()).isEmpty();
     assertThat(agents.isAlive(new QualifiedAgentId(EAST, new AgentId("east-1")), NOW)).isFalse();
   }
@@ -85,7 +85,7 @@ final class LiveAgentsTest {
     agents.recordRegistration(agent("agent-1", EAST, 1), NOW);
     agents.recordRegistration(agent("agent-1", WEST, 2), NOW);
     assertThat(agents.all()).extracting(AgentRegistered::region).containsExactly(EAST, WEST);
-    agents.left(new QualifiedAgentId(WEST, new AgentId("agent-1")));
+    agents.unregister(new QualifiedAgentId(WEST, new AgentId("agent-1")));
     assertThat(agents.aliveIn(EAST, NOW)).hasSize(1);
     assertThat(agents.aliveIn(WEST, NOW)).isEmpty();
   }
@@ -108,7 +108,7 @@ final class LiveAgentsTest {
     RegionId region = new RegionId("far");
     AgentRegistered only = TestAgents.agent("far-1", region, 1, 1, Instant.EPOCH);
     agents.recordRegistration(only, Instant.EPOCH);
-    agents.left(only.name());
+    agents.unregister(only.qualifiedId());
 
     assertThat(agents.isAway(region, Instant.EPOCH.plusSeconds(60))).isFalse();
     assertThat(agents.isAway(region, Instant.EPOCH.plusSeconds(61))).isTrue();

@@ -326,6 +326,6 @@ final class ProgressAggregatorTest extends OneTarget {
 
     assertThat(progress(NOW.plusSeconds(120)).bytesPerSecond()).isEmpty();
     TargetId id = target(new TargetState.Creating(NOW), false).id();
-    assertThat(aggregator.trace(id).rates().bytes().subList(1, 81)).containsOnly(rate);
+    assertThat(aggregator.statistics(id).rates().bytes().subList(1, 81)).containsOnly(rate);
   }
 }

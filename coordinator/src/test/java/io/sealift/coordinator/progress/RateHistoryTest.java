@@ -51,7 +51,7 @@ class RateHistoryTest {
     history.add(BEGIN, 1);
     history.add(Long.MAX_VALUE / 4, 2);
 
-    assertThat(history.rates().bytes()).hasSizeLessThanOrEqualTo(RateHistory.MOST_STEPS);
+    assertThat(history.rates().bytes()).hasSizeLessThanOrEqualTo(RateHistory.MAX_STEPS);
     assertThat(sum(history.rates())).isEqualTo(3);
   }
 }

@@ -31,7 +31,7 @@ class RollCallsTest {
   }
 
   private Optional<ClaimAnswered> claim(int second) {
-    return agents.answer(
+    return agents.answerClaim(
         new IdClaimed(BUSY.agentId(), EAST, "other", BUSY.controlEndpoint(), Optional.empty()),
         at(second));
   }

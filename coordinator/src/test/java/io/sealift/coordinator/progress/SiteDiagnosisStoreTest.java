@@ -49,7 +49,7 @@ class SiteDiagnosisStoreTest {
             });
 
     assertThat(next.diagnoses().zone(SOUTH)).contains("Asia/Tokyo");
-    next.follow(Region.configured(SOUTH).removed(), NOW);
+    next.applyRegionRecord(Region.configured(SOUTH).removed(), NOW);
     saving.close();
     assertThat(next.diagnoses().of(SOUTH, NOW).agents()).isEmpty();
     assertThat(work).isEmptyDirectory();

@@ -42,10 +42,10 @@ final class TargetStatisticsTest extends OneTarget {
     say(sealed(0, "a-1", NOW.plusSeconds(3)));
     say(sealed(0, "a-2", NOW.plusSeconds(3)));
     TargetId id = new TargetId(JOB, EAST);
-    TargetStatistics trace = aggregator.trace(id);
+    TargetStatistics statistics = aggregator.statistics(id);
 
-    assertThat(trace.times()).isEqualTo(TIMES.plus(TIMES));
-    assertThat(trace.rates())
+    assertThat(statistics.times()).isEqualTo(TIMES.plus(TIMES));
+    assertThat(statistics.rates())
         .isEqualTo(
             new TargetStatistics.Rates(
                 NOW.getEpochSecond(),
@@ -54,11 +54,11 @@ final class TargetStatisticsTest extends OneTarget {
 
     put(target(new TargetState.Available(NOW, 0), false));
     aggregator.sweep(state, NOW.plusSeconds(4));
-    assertThat(aggregator.trace(id)).isEqualTo(trace);
+    assertThat(aggregator.statistics(id)).isEqualTo(statistics);
     say(sealed(1, "a-3", NOW.plusSeconds(5)));
     aggregator.sweep(state, NOW.plusSeconds(6));
-    assertThat(aggregator.trace(id)).isEqualTo(trace);
-    assertThat(aggregator.trace(new TargetId(new CopyJobId("j-2"), EAST)))
+    assertThat(aggregator.statistics(id)).isEqualTo(statistics);
+    assertThat(aggregator.statistics(new TargetId(new CopyJobId("j-2"), EAST)))
         .isEqualTo(TargetStatistics.NONE);
   }
 

@@ -134,7 +134,7 @@ class PageCostTest {
 
     assertThat(bytesOf(page)).isLessThan(2 * amongFew);
     assertThat(page.get().total()).isEqualTo(total);
-    return page.get().shown();
+    return page.get().items();
   }
 
   @Test
@@ -193,7 +193,7 @@ class PageCostTest {
     TestStateReader reader = new TestStateReader(state);
     reader.betweenReads = () -> state.apply(CopyJob.KIND + "j-3", null);
 
-    assertThat(jobs.jobs(reader, ALICE, byVersion(empty()), NOON).shown())
+    assertThat(jobs.jobs(reader, ALICE, byVersion(empty()), NOON).items())
         .extracting(job -> job.jobId().value())
         .containsExactly("j-2", "j-0");
   }

@@ -40,22 +40,24 @@ final class QueuePositionsTest {
     for (int i = 0; i < 40; i++) {
       addJob(state, random, i);
     }
-    QueuePositions places = QueuePositions.of(state);
+    QueuePositions positions = QueuePositions.of(state);
     for (RegionId region : REGIONS) {
       List<TargetCopy> queue =
-          state.work().openTargets().stream()
+          state.openWork().openTargets().stream()
               .filter(target -> target.region().equals(region))
               .filter(target -> target.state() instanceof TargetState.Waiting)
               .sorted(order(state))
               .toList();
       for (int i = 0; i < queue.size(); i++) {
-        assertThat(places.of(queue.get(i).id())).as("seed " + seed).contains(i + 1);
+        assertThat(positions.of(queue.get(i).id())).as("seed " + seed).contains(i + 1);
       }
     }
     long shown =
-        state.work().openTargets().stream().filter(t -> places.of(t.id()).isPresent()).count();
+        state.openWork().openTargets().stream()
+            .filter(t -> positions.of(t.id()).isPresent())
+            .count();
     long waiting =
-        state.work().openTargets().stream()
+        state.openWork().openTargets().stream()
             .filter(t -> t.state() instanceof TargetState.Waiting)
             .count();
     assertThat(shown).isEqualTo(waiting);

@@ -28,7 +28,7 @@ public final class TestStateReader implements ViewPublisher.StateSource {
   }
 
   @Override
-  public long changes() {
+  public long changeCount() {
     return changes;
   }
 

@@ -24,7 +24,7 @@ class ProbeTableTest {
   private final ProbeTable table = new ProbeTable();
 
   private void register(String region, Optional<TunnelAccess> tunnel) {
-    table.registered(
+    table.recordRegistration(
         TestAgents.agent("a-1", new RegionId(region), 1, 1, Instant.EPOCH).withTunnel(tunnel));
   }
 
@@ -68,7 +68,7 @@ class ProbeTableTest {
             new RegionId(prober),
             result.equals("none") ? List.of() : List.of(probe)));
 
-    assertThat(table.expected(new RegionId(source), new RegionId(target), (by, any) -> true))
+    assertThat(table.predict(new RegionId(source), new RegionId(target), (by, any) -> true))
         .isEqualTo(expected);
   }
 
@@ -77,13 +77,15 @@ class ProbeTableTest {
     RegionId office = new RegionId("office");
     RegionId liar = new RegionId("liar");
     for (RegionId region : List.of(office, liar)) {
-      table.registered(
+      table.recordRegistration(
           TestPolicies.defaults(Set.of(office))
-              .believed(
+              .withoutUntrustedClaim(
                   TestAgents.agent("agent", region, 1, 1, Instant.EPOCH)
                       .withTunnel(Optional.of(new TunnelAccess(true)))));
     }
-    assertThat(table.ofSource(office, true, (by, probe) -> true)).isEqualTo(Reachability.OPEN);
-    assertThat(table.ofSource(liar, true, (by, probe) -> true)).isEqualTo(Reachability.RELAYED);
+    assertThat(table.predictForSource(office, true, (by, probe) -> true))
+        .isEqualTo(Reachability.OPEN);
+    assertThat(table.predictForSource(liar, true, (by, probe) -> true))
+        .isEqualTo(Reachability.RELAYED);
   }
 }

@@ -17,13 +17,13 @@ class RequestFieldValidatorTest {
   void noTextSteersATerminalOrAPage(String hostile) {
     assertThatThrownBy(() -> RequestFieldValidator.description("description", Optional.of(hostile)))
         .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("description: " + TextSanitizer.REFUSAL);
+        .hasMessageContaining("description: " + TextSanitizer.UNSAFE_TEXT_MESSAGE);
     assertThatThrownBy(() -> RequestFieldValidator.newTags("tags", Map.of(hostile, "1")))
         .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("tags key: " + TextSanitizer.REFUSAL);
+        .hasMessageContaining("tags key: " + TextSanitizer.UNSAFE_TEXT_MESSAGE);
     assertThatThrownBy(() -> RequestFieldValidator.newTags("tags", Map.of("k", hostile)))
         .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("tags value: " + TextSanitizer.REFUSAL);
+        .hasMessageContaining("tags value: " + TextSanitizer.UNSAFE_TEXT_MESSAGE);
     assertThatThrownBy(() -> RequestFieldValidator.name("name", hostile))
         .isInstanceOf(RefusedException.class);
   }

@@ -36,7 +36,7 @@ public final class IncrementalStateCheck {
 
   public IncrementalStateCheck(ClusterState state) {
     this.state = state;
-    state.observe(invalidator::changed);
+    state.setObserver(invalidator::onChange);
   }
 
   private static SecretSealer sealer() {
@@ -61,14 +61,16 @@ public final class IncrementalStateCheck {
           .isEqualTo(updated(new IncrementalView(projector, state, region), new HashMap<>()));
     }
     for (ImageNameId name : state.names().withRules()) {
-      ImageVersions named = new ImageVersions(state, name);
+      ImageVersions versions = new ImageVersions(state, name);
       assertThat(
               work(
-                  RetainedVersions.withoutSettled(named),
-                  UnsettledVersions.of(named).newestFirst()))
+                  RetainedVersions.withoutSettled(versions),
+                  UnsettledVersions.of(versions).newestFirst()))
           .as("the work for %s", name)
           .isEqualTo(
-              work(RetainedVersions.of(named, named.rule().orElseThrow()), named.newestFirst()));
+              work(
+                  RetainedVersions.of(versions, versions.rule().orElseThrow()),
+                  versions.newestFirst()));
     }
   }
 
@@ -80,22 +82,22 @@ public final class IncrementalStateCheck {
     return known;
   }
 
-  private List<Object> work(RetainedVersions kept, Stream<Version> versions) {
-    ImageVersions named = kept.named();
+  private List<Object> work(RetainedVersions retained, Stream<Version> versions) {
+    ImageVersions imageVersions = retained.versions();
     List<Object> work = new ArrayList<>();
     for (RegionId region : state.regions()) {
       work.add(
-          kept.wanted().stream()
-              .filter(id -> kept.wants(id, region))
+          retained.wanted().stream()
+              .filter(id -> retained.wants(id, region))
               .filter(
                   id ->
-                      !named.lacking(id, List.of(region)).isEmpty()
+                      !imageVersions.regionsLacking(id, List.of(region)).isEmpty()
                           || Version.of(state, id).copyTo(region).isPresent())
               .toList());
     }
     versions
-        .flatMap(version -> named.images(version.id()))
-        .filter(image -> image.isBeingCreated() || kept.isExpired(image))
+        .flatMap(version -> imageVersions.images(version.id()))
+        .filter(image -> image.isBeingCreated() || retained.isExpired(image))
         .forEach(work::add);
     return work;
   }

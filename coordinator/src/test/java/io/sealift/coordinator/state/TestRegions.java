@@ -22,9 +22,9 @@ public final class TestRegions {
   }
 
   public static ClusterStateReplica view(RegionId... regions) {
-    ClusterStateReplica view = new ClusterStateReplica();
-    state(regions).entities().forEach(view::apply);
-    return view;
+    ClusterStateReplica replica = new ClusterStateReplica();
+    state(regions).entities().forEach(replica::apply);
+    return replica;
   }
 
   /** Returns the command that changes these fields, which are JSON with single quotes. */

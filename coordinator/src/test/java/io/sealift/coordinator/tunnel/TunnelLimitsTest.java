@@ -20,7 +20,10 @@ class TunnelLimitsTest {
 
   private static TunnelGrant grant(CallerKind kind, String caller) {
     return new TunnelGrant(
-        kind, caller, new TunnelGrant.Listener(List.of(LoopbackSockets.at(1))), () -> true);
+        kind,
+        caller,
+        new TunnelGrant.Listener(List.of(LoopbackSockets.loopbackAddress(1))),
+        () -> true);
   }
 
   private List<Runnable> takeAll(TunnelGrant grant) {
@@ -34,9 +37,10 @@ class TunnelLimitsTest {
   void aSiteAtItsLimitKeepsKafkaAndLeavesRoomForOthers() {
     TunnelGrant shop = grant(CallerKind.SITE, "shop");
     List<Runnable> taken = takeAll(shop);
-    assertThat(taken).hasSize(TunnelLimits.PER_CALLER);
+    assertThat(taken).hasSize(TunnelLimits.MAX_TUNNELS_PER_CALLER);
     assertThat(limits.acquire(shop, true)).isPresent();
-    assertThat(takeAll(grant(CallerKind.SITE, "other"))).hasSize(TunnelLimits.PER_CALLER);
+    assertThat(takeAll(grant(CallerKind.SITE, "other")))
+        .hasSize(TunnelLimits.MAX_TUNNELS_PER_CALLER);
     taken.get(0).run();
     assertThat(takeAll(shop)).hasSize(1);
   }
@@ -44,13 +48,14 @@ class TunnelLimitsTest {
   @Test
   void usersCannotCrowdOutSites() {
     IntStream.range(0, 30).forEach(number -> takeAll(grant(CallerKind.USER, "ak-" + number)));
-    assertThat(takeAll(grant(CallerKind.SITE, "shop"))).hasSize(TunnelLimits.PER_CALLER);
+    assertThat(takeAll(grant(CallerKind.SITE, "shop")))
+        .hasSize(TunnelLimits.MAX_TUNNELS_PER_CALLER);
   }
 
   @ParameterizedTest
   @CsvSource({
-    "false, " + TunnelLimits.CALLS_PER_MINUTE,
-    "true, " + TunnelLimits.PROBE_CALLS_PER_HOUR
+    "false, " + TunnelLimits.MAX_CALLS_PER_MINUTE,
+    "true, " + TunnelLimits.MAX_PROBE_CALLS_PER_HOUR
   })
   void aSiteCannotMakeAnotherDialBackWithoutEnd(boolean isProbe, int calls) {
     var call =

@@ -37,9 +37,9 @@ public final class AttemptContext implements StopSignal {
       BooleanSupplier stopping,
       EpochFence fence) {
     /** Returns a copy of these dependencies that attaches its reports to the given trace. */
-    public Dependencies in(TraceParent trace) {
+    public Dependencies withTrace(TraceParent trace) {
       return new Dependencies(
-          runtime, agentId, directives, tickets, reporter.in(trace), stopping, fence);
+          runtime, agentId, directives, tickets, reporter.withTrace(trace), stopping, fence);
     }
   }
 
@@ -65,7 +65,7 @@ public final class AttemptContext implements StopSignal {
       TaskHeader head,
       AttemptId attempt,
       StopPolicy policy) {
-    this.dependencies = dependencies.in(trace);
+    this.dependencies = dependencies.withTrace(trace);
     this.trace = trace;
     this.head = head;
     this.attempt = attempt;
@@ -135,9 +135,9 @@ public final class AttemptContext implements StopSignal {
    *
    * @throws ReportFailedException if Kafka did not acknowledge the report
    */
-  public void publish(AttemptReport part) throws ReportFailedException {
+  public void publish(AttemptReport report) throws ReportFailedException {
     markAlive();
-    dependencies.reporter().publish(part);
+    dependencies.reporter().publish(report);
     markAlive();
     afterReport.run();
   }
@@ -162,54 +162,55 @@ public final class AttemptContext implements StopSignal {
     }
     dependencies.fence().requireCurrent(head);
     if (policy != StopPolicy.NEVER) {
-      dependencies.directives().requireUnderstood(head.jobId());
-      TargetDirective.State wanted = dependencies.directives().of(head.jobId()).state();
-      if (wanted == TargetDirective.State.CANCELLED) {
+      dependencies.directives().requireReadable(head.jobId());
+      TargetDirective.State targetState = dependencies.directives().of(head.jobId()).state();
+      if (targetState == TargetDirective.State.CANCELLED) {
         throw new FailureException(FailureCode.CANCELLED, "the target was cancelled");
       }
-      if (wanted == TargetDirective.State.PAUSED && policy == StopPolicy.CANCEL_OR_PAUSE) {
+      if (targetState == TargetDirective.State.PAUSED && policy == StopPolicy.CANCEL_OR_PAUSE) {
         throw new FailureException(FailureCode.PAUSED, "the target was paused");
       }
     }
   }
 
   /** Returns this attempt's entry for the agent's periodic progress report. */
-  RunningAttempt progress(TaskHeader newest) {
-    return new RunningAttempt(newest, attempt, bytesDone);
+  RunningAttempt progress(TaskHeader newestHeader) {
+    return new RunningAttempt(newestHeader, attempt, bytesDone);
   }
 
   /**
    * Returns whether the attempt has called {@link #markAlive} since the last call of this method,
    * and resets that flag.
    */
-  boolean wasAlive() {
-    boolean was = isAlive;
-    if (was) {
+  boolean getAndClearAlive() {
+    boolean wasAlive = isAlive;
+    if (wasAlive) {
       isAlive = false;
     }
-    return was;
+    return wasAlive;
   }
 
   /**
    * Reports the hung attempt as failed, from another thread. If the attempt's thread ever
    * continues, its next {@link #check} throws.
    */
-  void giveUp(TaskHeader newest, String reason) {
+  void giveUp(TaskHeader newestHeader, String reason) {
     isGivenUp = true;
     dependencies
         .reporter()
         .sendBestEffort(
-            new AttemptFailed(newest, attempt, agentId(), hangCode(), new UntrustedText(reason)));
+            new AttemptFailed(
+                newestHeader, attempt, agentId(), hangCode(), new UntrustedText(reason)));
   }
 
   @Override
-  public boolean isGivenUp() {
+  public boolean isAbandoned() {
     return isGivenUp;
   }
 
   @Override
-  public void uploading(boolean isNow) {
-    isUploading = isNow;
+  public void setUploading(boolean uploading) {
+    isUploading = uploading;
   }
 
   /**

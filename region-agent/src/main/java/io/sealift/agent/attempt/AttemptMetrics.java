@@ -18,7 +18,8 @@ import java.util.Map;
 /** Counters and timers of attempts. Safe for use by many threads. */
 public final class AttemptMetrics {
   private final MeterRegistry meters;
-  private final Map<StageTimer.Stage, Counter> stages = new EnumMap<>(StageTimer.Stage.class);
+  private final Map<StageTimer.Stage, Counter> stageCounters =
+      new EnumMap<>(StageTimer.Stage.class);
 
   public AttemptMetrics(MeterRegistry meters) {
     this.meters = meters;
@@ -34,13 +35,13 @@ public final class AttemptMetrics {
       List.of("done", "failed").forEach(outcome -> durations(StrictJson.nameOf(kind), outcome));
     }
     for (StageTimer.Stage stage : StageTimer.Stage.values()) {
-      Counter.Builder time = Counter.builder(MetricNames.STAGE_TIME).baseUnit("seconds");
-      stages.put(stage, time.tag("stage", stage.tag()).register(meters));
+      Counter.Builder builder = Counter.builder(MetricNames.STAGE_TIME).baseUnit("seconds");
+      stageCounters.put(stage, builder.tag("stage", stage.tag()).register(meters));
     }
   }
 
   public StageTimer startTimer(Time time) {
-    return new StageTimer(time, stages);
+    return new StageTimer(time, stageCounters);
   }
 
   public Timer durations(String kind, String outcome) {
@@ -56,8 +57,8 @@ public final class AttemptMetrics {
   }
 
   /** Counts repeated tasks that cost no work, by the state of their first attempt. */
-  public Counter duplicates(String first) {
-    return meters.counter(SiteMetricNames.DUPLICATE_TASKS, "first", first);
+  public Counter duplicates(String firstAttemptState) {
+    return meters.counter(SiteMetricNames.DUPLICATE_TASKS, "first", firstAttemptState);
   }
 
   public Counter readRequests() {
@@ -68,9 +69,9 @@ public final class AttemptMetrics {
     return meters.counter(MetricNames.SEGMENTS, "outcome", outcome);
   }
 
-  public void imported(SegmentReceipt receipt, SnapshotGeometry geometry) {
+  public void recordImported(SegmentReceipt receipt, SnapshotGeometry geometry) {
     segments("sealed").increment();
-    written("sealed", receipt, geometry);
+    recordWritten("sealed", receipt, geometry);
   }
 
   /**
@@ -80,7 +81,7 @@ public final class AttemptMetrics {
    * @param path the tag value for the other blocks, which says how they arrived, such as {@code
    *     copied}
    */
-  public void written(String path, SegmentReceipt receipt, SnapshotGeometry geometry) {
+  public void recordWritten(String path, SegmentReceipt receipt, SnapshotGeometry geometry) {
     bytes(path).increment((double) receipt.plainBytes());
     bytes("zero")
         .increment((double) (geometry.segmentLength(receipt.segment()) - receipt.plainBytes()));

@@ -14,12 +14,12 @@ public final class BlockBufferPool {
   /** One attempt's buffers. Closing returns them. Confined to one thread. */
   public final class Lease implements AutoCloseable {
     private final ByteBuffer direct;
-    private final byte[] cipher;
+    private final byte[] ciphertext;
     private final VerifiedBlockBuffer block;
 
     private Lease(int blockBytes) {
       this.direct = ByteBuffer.allocateDirect(blockBytes);
-      this.cipher = new byte[blockBytes];
+      this.ciphertext = new byte[blockBytes];
       this.block = new VerifiedBlockBuffer(blockBytes);
     }
 
@@ -29,8 +29,8 @@ public final class BlockBufferPool {
     }
 
     /** The heap buffer for ciphertext that is to be decrypted. */
-    public byte[] cipher() {
-      return cipher;
+    public byte[] ciphertext() {
+      return ciphertext;
     }
 
     public VerifiedBlockBuffer block() {
@@ -40,32 +40,32 @@ public final class BlockBufferPool {
     @Override
     public void close() {
       block.close();
-      giveBack(this);
+      release(this);
     }
   }
 
-  private final int maxKept;
-  private final Deque<Lease> kept = new ArrayDeque<>();
+  private final int maxIdle;
+  private final Deque<Lease> idle = new ArrayDeque<>();
 
-  /** Keeps at most {@code maxKept} unused sets of buffers. */
-  public BlockBufferPool(int maxKept) {
-    this.maxKept = maxKept;
+  /** Keeps at most {@code maxIdle} unused sets of buffers. */
+  public BlockBufferPool(int maxIdle) {
+    this.maxIdle = maxIdle;
   }
 
   /** Borrows buffers that each hold at least one block of this size. */
   public synchronized Lease borrow(int blockBytes) {
-    for (Lease loan : kept) {
-      if (loan.cipher.length >= blockBytes) {
-        kept.remove(loan);
-        return loan;
+    for (Lease lease : idle) {
+      if (lease.ciphertext.length >= blockBytes) {
+        idle.remove(lease);
+        return lease;
       }
     }
     return new Lease(blockBytes);
   }
 
-  private synchronized void giveBack(Lease loan) {
-    if (kept.size() < maxKept) {
-      kept.push(loan);
+  private synchronized void release(Lease lease) {
+    if (idle.size() < maxIdle) {
+      idle.push(lease);
     }
   }
 }

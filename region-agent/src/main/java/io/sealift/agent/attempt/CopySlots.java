@@ -22,27 +22,27 @@ import java.util.stream.Stream;
  */
 public final class CopySlots {
   private final Time time;
-  private final int count;
-  private final int mostBeside;
+  private final int capacity;
+  private final int maxExempt;
   private final Predicate<CopyJobId> isLimited;
   private final List<Holder> holders = new ArrayList<>();
-  private final Queue<Thread> waiting = new ArrayDeque<>();
+  private final Queue<Thread> waiters = new ArrayDeque<>();
 
-  private record Holder(CopyJobId job, StopSignal attempt) {}
+  private record Holder(CopyJobId job, StopSignal stop) {}
 
   /**
    * Creates one or more slots.
    *
-   * @param mostBeside how many rate-limited attempts may run without using a slot
+   * @param maxExempt how many rate-limited attempts may run without using a slot
    * @param isLimited whether a job has a rate limit now; must not block
    */
-  public CopySlots(Time time, int count, int mostBeside, Predicate<CopyJobId> isLimited) {
+  public CopySlots(Time time, int capacity, int maxExempt, Predicate<CopyJobId> isLimited) {
     this.time = time;
-    if (count < 1) {
-      throw new IllegalArgumentException("copy slots must be at least 1: " + count);
+    if (capacity < 1) {
+      throw new IllegalArgumentException("copy slots must be at least 1: " + capacity);
     }
-    this.count = count;
-    this.mostBeside = mostBeside;
+    this.capacity = capacity;
+    this.maxExempt = maxExempt;
     this.isLimited = isLimited;
   }
 
@@ -51,12 +51,12 @@ public final class CopySlots {
    * without a slot, but count as soon as the rate limit is removed.
    */
   public synchronized int free() {
-    long beside = working().filter(isLimited).limit(mostBeside).count();
-    return count + (int) beside - held();
+    long exempt = activeJobs().filter(isLimited).limit(maxExempt).count();
+    return capacity + (int) exempt - held();
   }
 
-  private Stream<CopyJobId> working() {
-    return holders.stream().filter(holder -> !holder.attempt().isGivenUp()).map(Holder::job);
+  private Stream<CopyJobId> activeJobs() {
+    return holders.stream().filter(holder -> !holder.stop().isAbandoned()).map(Holder::job);
   }
 
   /**
@@ -64,7 +64,7 @@ public final class CopySlots {
    * hung attempts do not count.
    */
   public synchronized int held() {
-    return (int) working().count();
+    return (int) activeJobs().count();
   }
 
   /** Returns whether a slot is free. If none is, first waits this long for an attempt to end. */
@@ -78,8 +78,8 @@ public final class CopySlots {
   /**
    * Takes a slot without waiting, after {@link #awaitFree}. The caller must {@link #release} it.
    */
-  public synchronized void take(CopyJobId job, StopSignal attempt) {
-    holders.add(new Holder(job, attempt));
+  public synchronized void take(CopyJobId job, StopSignal stop) {
+    holders.add(new Holder(job, stop));
   }
 
   /**
@@ -90,24 +90,24 @@ public final class CopySlots {
    */
   public synchronized void acquire(CopyJobId job, StopSignal stop) throws FailureException {
     Thread self = Thread.currentThread();
-    waiting.add(self);
+    waiters.add(self);
     try {
-      while (free() <= 0 || !self.equals(waiting.peek())) {
+      while (free() <= 0 || !self.equals(waiters.peek())) {
         stop.check();
-        time.waitOn(this, StopSignal.CHECK);
+        time.waitOn(this, StopSignal.CHECK_INTERVAL);
       }
       take(job, stop);
     } catch (InterruptedException e) {
       throw InterruptibleWaits.agentStopping(e);
     } finally {
-      waiting.remove(self);
+      waiters.remove(self);
       notifyAll();
     }
   }
 
   /** Frees the slot that was taken with the same arguments. */
-  public synchronized void release(CopyJobId job, StopSignal attempt) {
-    holders.remove(new Holder(job, attempt));
+  public synchronized void release(CopyJobId job, StopSignal stop) {
+    holders.remove(new Holder(job, stop));
     notifyAll();
   }
 }

@@ -39,8 +39,8 @@ public final class EpochFence {
    * @throws FailureException with {@code AGENT_STOPPING}, which is no failure of the task. If the
    *     present journal still has the task, it publishes it again with its own epoch
    */
-  void requireCurrent(TaskHeader task) throws FailureException {
-    if (task.isBefore(epoch)) {
+  void requireCurrent(TaskHeader header) throws FailureException {
+    if (header.isBefore(epoch)) {
       throw new FailureException(
           FailureCode.AGENT_STOPPING, "the head office was restored after it issued this work");
     }

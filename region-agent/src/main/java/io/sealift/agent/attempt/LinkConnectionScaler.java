@@ -20,7 +20,7 @@ public final class LinkConnectionScaler {
    * The maximum number of connections to one source region. An attempt may always open its first
    * connection, even beyond this limit.
    */
-  public static final int MAX = 32;
+  public static final int MAX_CONNECTIONS = 32;
 
   /**
    * The minimum TCP window to aim for on each connection. It is slightly above TCP's initial window
@@ -32,31 +32,31 @@ public final class LinkConnectionScaler {
    * The round-trip time above which a link needs several connections. On faster links, one
    * connection delivers data as fast as an attempt can process it.
    */
-  private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long HIGH_LATENCY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /** How many round trips one measurement of the rate takes. */
-  private static final int ROUND_TRIPS = 4;
+  private static final int ROUND_TRIPS_PER_MEASUREMENT = 4;
 
-  private final Semaphore further;
+  private final Semaphore extraConnectionPermits;
 
   /** The attempts that could use one more connection, each mapped to its job. Oldest first. */
-  private final Map<AttemptId, CopyJobId> eager = new LinkedHashMap<>();
+  private final Map<AttemptId, CopyJobId> unsaturatedAttempts = new LinkedHashMap<>();
 
-  private int used;
-  private int needed = 1;
+  private int openConnections;
+  private int neededConnections = 1;
   private long roundTripNanos = Long.MAX_VALUE;
-  private long shortestNanos = Long.MAX_VALUE;
-  private long sinceNanos;
-  private long bytes;
+  private long minRoundTripNanos = Long.MAX_VALUE;
+  private long measurementStartNanos;
+  private long measuredBytes;
 
   /**
    * Creates the scaler for one link, with no connections open.
    *
-   * @param further one permit for each connection beyond an attempt's first one. All links of an
-   *     agent share them, because each connection needs memory
+   * @param extraConnectionPermits one permit for each connection beyond an attempt's first one. All
+   *     links of an agent share them, because each connection needs memory
    */
-  public LinkConnectionScaler(Semaphore further) {
-    this.further = further;
+  public LinkConnectionScaler(Semaphore extraConnectionPermits) {
+    this.extraConnectionPermits = extraConnectionPermits;
   }
 
   /**
@@ -64,28 +64,28 @@ public final class LinkConnectionScaler {
    * True until the first measurement.
    */
   public synchronized boolean hasHighLatency() {
-    return roundTripNanos >= LONG_NANOS;
+    return roundTripNanos >= HIGH_LATENCY_NANOS;
   }
 
-  public synchronized int used() {
-    return used;
+  public synchronized int openConnections() {
+    return openConnections;
   }
 
   /**
    * Registers an attempt that starts to download, and counts its first connection, which no limit
-   * applies to. {@code nanos} is the current time.
+   * applies to. {@code nowNanos} is the current time.
    */
-  public synchronized void begin(CopyJobId job, AttemptId attempt, long nanos) {
-    if (used == 0) {
-      measureFrom(nanos);
+  public synchronized void begin(CopyJobId job, AttemptId attempt, long nowNanos) {
+    if (openConnections == 0) {
+      startMeasurement(nowNanos);
     }
-    used++;
-    eager.put(attempt, job);
+    openConnections++;
+    unsaturatedAttempts.put(attempt, job);
   }
 
   public synchronized void end(AttemptId attempt) {
-    used--;
-    eager.remove(attempt);
+    openConnections--;
+    unsaturatedAttempts.remove(attempt);
   }
 
   /**
@@ -93,7 +93,7 @@ public final class LinkConnectionScaler {
    * attempts.
    */
   public synchronized void markSaturated(AttemptId attempt) {
-    eager.remove(attempt);
+    unsaturatedAttempts.remove(attempt);
   }
 
   /**
@@ -101,50 +101,53 @@ public final class LinkConnectionScaler {
    * Only a job's oldest attempt gets extra connections. With equal shares, all its attempts would
    * end together, and the link would be idle until the next ones start.
    */
-  public synchronized boolean add(AttemptId attempt) {
-    CopyJobId job = eager.get(attempt);
+  public synchronized boolean tryAddConnection(AttemptId attempt) {
+    CopyJobId job = unsaturatedAttempts.get(attempt);
     boolean isOldest =
-        eager.entrySet().stream()
-            .filter(each -> each.getValue().equals(job))
+        unsaturatedAttempts.entrySet().stream()
+            .filter(entry -> entry.getValue().equals(job))
             .findFirst()
             .filter(oldest -> oldest.getKey().equals(attempt))
             .isPresent();
-    if (!isOldest || used >= needed || !further.tryAcquire()) {
+    if (!isOldest || openConnections >= neededConnections || !extraConnectionPermits.tryAcquire()) {
       return false;
     }
-    used++;
+    openConnections++;
     return true;
   }
 
-  /** Releases a connection that {@link #add} has granted. */
-  public synchronized void remove() {
-    used--;
-    further.release();
+  /** Releases a connection that {@link #tryAddConnection} has granted. */
+  public synchronized void removeConnection() {
+    openConnections--;
+    extraConnectionPermits.release();
   }
 
   /**
-   * Records that {@code count} bytes arrived at the time {@code nanos}, and updates the number of
-   * connections that the link needs.
+   * Records that {@code byteCount} bytes arrived at the time {@code nowNanos}, and updates the
+   * number of connections that the link needs.
    *
    * @param tripNanos the round-trip time of the connection that delivered the bytes
    */
-  public synchronized void arrived(long count, long tripNanos, long nanos) {
-    bytes += count;
-    shortestNanos = Math.min(shortestNanos, tripNanos);
+  public synchronized void recordBytesReceived(long byteCount, long tripNanos, long nowNanos) {
+    measuredBytes += byteCount;
+    minRoundTripNanos = Math.min(minRoundTripNanos, tripNanos);
     if (roundTripNanos == Long.MAX_VALUE) {
       roundTripNanos = tripNanos;
     }
-    long elapsed = nanos - sinceNanos;
-    if (elapsed >= ROUND_TRIPS * roundTripNanos) {
-      roundTripNanos = Math.min(roundTripNanos, shortestNanos);
-      double perRoundTrip = (double) bytes / elapsed * roundTripNanos;
-      needed = hasHighLatency() ? (int) Math.min(MAX, 2 + perRoundTrip / WINDOW_BYTES) : 1;
-      measureFrom(nanos);
+    long elapsed = nowNanos - measurementStartNanos;
+    if (elapsed >= ROUND_TRIPS_PER_MEASUREMENT * roundTripNanos) {
+      roundTripNanos = Math.min(roundTripNanos, minRoundTripNanos);
+      double bytesPerRoundTrip = (double) measuredBytes / elapsed * roundTripNanos;
+      neededConnections =
+          hasHighLatency()
+              ? (int) Math.min(MAX_CONNECTIONS, 2 + bytesPerRoundTrip / WINDOW_BYTES)
+              : 1;
+      startMeasurement(nowNanos);
     }
   }
 
-  private void measureFrom(long nanos) {
-    sinceNanos = nanos;
-    bytes = 0;
+  private void startMeasurement(long nowNanos) {
+    measurementStartNanos = nowNanos;
+    measuredBytes = 0;
   }
 }

@@ -16,7 +16,7 @@ public interface Reporter {
   void publish(ReportMessage message) throws ReportFailedException;
 
   /** Returns a reporter that adds its messages to this trace. */
-  default Reporter in(TraceParent trace) {
+  default Reporter withTrace(TraceParent trace) {
     return this;
   }
 }

@@ -38,7 +38,7 @@ public final class RunningAttempts {
    * The maximum number of hung attempts per task. It allows one retry, because the first attempt
    * may have hung while reading the delta base, which a retry does not use.
    */
-  private static final int MOST_STUCK_AT_TASK = 2;
+  private static final int MAX_STUCK_PER_TASK = 2;
 
   private static final class Attempt {
     final AttemptContext context;
@@ -47,10 +47,10 @@ public final class RunningAttempts {
     final Thread thread = Thread.currentThread();
 
     /** How long the attempt has shown no activity. Only the watchdog thread uses it. */
-    Duration silence = Duration.ZERO;
+    Duration idleTime = Duration.ZERO;
 
     /** The newest dispatch of the task that has arrived while this attempt ran. */
-    volatile Optional<TaskMessage> repeat = Optional.empty();
+    volatile Optional<TaskMessage> newerDispatch = Optional.empty();
 
     Attempt(AttemptContext context, Optional<SnapshotId> base, Runnable freeSlot) {
       this.context = context;
@@ -60,25 +60,25 @@ public final class RunningAttempts {
 
     /** Returns the task's newest header, because the engine ignores failures under older ones. */
     TaskHeader head() {
-      return repeat.map(TaskMessage::head).orElse(context.head());
+      return newerDispatch.map(TaskMessage::head).orElse(context.head());
     }
   }
 
   private final Map<AttemptContext, Attempt> attempts = new ConcurrentHashMap<>();
 
   public RunningAttempts(MeterRegistry meters) {
-    meters.gauge(MetricNames.ATTEMPTS_RUNNING, this, all -> (double) all.running().count());
-    meters.gauge(MetricNames.ATTEMPTS_STUCK, this, all -> (double) all.stuck().count());
+    meters.gauge(MetricNames.ATTEMPTS_RUNNING, this, self -> (double) self.running().count());
+    meters.gauge(MetricNames.ATTEMPTS_STUCK, this, self -> (double) self.stuck().count());
   }
 
   private Stream<Attempt> running() {
     return attempts.values().stream()
-        .filter(attempt -> !attempt.context.isGivenUp())
+        .filter(attempt -> !attempt.context.isAbandoned())
         .sorted(Comparator.comparing(attempt -> attempt.context.attempt().value()));
   }
 
   private Stream<Attempt> stuck() {
-    return attempts.values().stream().filter(attempt -> attempt.context.isGivenUp());
+    return attempts.values().stream().filter(attempt -> attempt.context.isAbandoned());
   }
 
   /**
@@ -87,59 +87,66 @@ public final class RunningAttempts {
    * @param base the snapshot of an older version from which the attempt reuses data
    * @param freeSlot frees the attempt's slot; called if {@link #watch} finds that the attempt hangs
    */
-  public void started(AttemptContext attempt, Optional<SnapshotId> base, Runnable freeSlot) {
+  public void register(AttemptContext attempt, Optional<SnapshotId> base, Runnable freeSlot) {
     attempts.put(attempt, new Attempt(attempt, base, freeSlot));
   }
 
   /**
-   * Like {@link #started}, unless another attempt works on the task and does not hang. Then returns
-   * false, and that attempt stands in for this dispatch too.
+   * Like {@link #register}, unless another attempt works on the task and does not hang. Then
+   * returns false, and that attempt stands in for this dispatch too.
    */
   public synchronized boolean tryStart(
       AttemptContext attempt, TaskMessage task, Runnable freeSlot) {
-    Optional<Attempt> other =
-        running().filter(each -> each.head().taskId().equals(task.head().taskId())).findAny();
-    if (other.isEmpty()) {
-      started(
+    Optional<Attempt> existing =
+        running()
+            .filter(candidate -> candidate.head().taskId().equals(task.head().taskId()))
+            .findAny();
+    if (existing.isEmpty()) {
+      register(
           attempt,
           task instanceof TaskMessage.CopySegment copy ? copy.base() : Optional.empty(),
           freeSlot);
-    } else if (task.head().dispatch() > other.get().head().dispatch()) {
-      other.get().repeat = Optional.of(task);
+    } else if (task.head().dispatch() > existing.get().head().dispatch()) {
+      existing.get().newerDispatch = Optional.of(task);
     }
-    return other.isEmpty();
+    return existing.isEmpty();
   }
 
   /**
    * Removes the attempt. Returns the newer dispatch for which it stood in, unless the attempt hung.
    * The caller must run that task if the attempt had no success.
    */
-  public synchronized Optional<TaskMessage> ended(AttemptContext attempt) {
+  public synchronized Optional<TaskMessage> unregister(AttemptContext attempt) {
     return Optional.ofNullable(attempts.remove(attempt))
-        .filter(last -> !attempt.isGivenUp())
-        .flatMap(last -> last.repeat);
+        .filter(removed -> !attempt.isAbandoned())
+        .flatMap(removed -> removed.newerDispatch);
   }
 
   /**
    * Returns a progress message for all running attempts, excluding hung ones. Empty if there is no
    * attempt to report.
    */
-  public Optional<AttemptsRunning> message(AgentId agentId, RegionId region) {
+  public Optional<AttemptsRunning> progressMessage(AgentId agentId, RegionId region) {
     AttemptsRunning message =
         new AttemptsRunning(
-            agentId, region, running().map(each -> each.context.progress(each.head())).toList());
+            agentId,
+            region,
+            running().map(candidate -> candidate.context.progress(candidate.head())).toList());
     return message.attempts().isEmpty() ? Optional.empty() : Optional.of(message);
   }
 
   /**
-   * Abandons attempts that have been inactive for {@code limit}. Each call counts as one {@link
-   * #WATCH_INTERVAL}. No clock is used, so suspending the process does not make attempts look hung.
+   * Abandons attempts that have been inactive for {@code stallTimeout}. Each call counts as one
+   * {@link #WATCH_INTERVAL}. No clock is used, so suspending the process does not make attempts
+   * look hung.
    */
-  public void watch(Duration limit) {
+  public void watch(Duration stallTimeout) {
     for (Attempt attempt : running().toList()) {
-      attempt.silence =
-          attempt.context.wasAlive() ? Duration.ZERO : attempt.silence.plus(WATCH_INTERVAL);
-      if (attempt.silence.compareTo(limit) >= 0) {
+      attempt.idleTime =
+          attempt.context.getAndClearAlive()
+              ? Duration.ZERO
+              : attempt.idleTime.plus(WATCH_INTERVAL);
+      if (attempt.idleTime.compareTo(stallTimeout) >= 0) {
         giveUp(attempt);
       }
     }
@@ -147,40 +154,42 @@ public final class RunningAttempts {
 
   private static void giveUp(Attempt attempt) {
     AttemptContext context = attempt.context;
-    Throwable place = new Throwable("the attempt's thread waits here");
-    place.setStackTrace(attempt.thread.getStackTrace());
+    Throwable stackTrace = new Throwable("the attempt's thread waits here");
+    stackTrace.setStackTrace(attempt.thread.getStackTrace());
     LOGGER
         .atError()
         .addKeyValue("taskId", context.head().taskId())
         .addKeyValue("jobId", context.head().jobId())
         .addKeyValue("attempt", context.attempt())
-        .setCause(place)
+        .setCause(stackTrace)
         .log("attempt hangs, giving it up");
     context.giveUp(
         attempt.head(),
         "agent %s made no progress for %d s: a read or write does not return"
-            .formatted(context.agentId(), attempt.silence.toSeconds()));
+            .formatted(context.agentId(), attempt.idleTime.toSeconds()));
     attempt.freeSlot.run();
   }
 
-  /** Returns the lowest epoch for which an attempt still works, and at most {@code present}. */
-  public long lowestEpoch(long present) {
+  /**
+   * Returns the lowest epoch for which an attempt still works, and at most {@code currentEpoch}.
+   */
+  public long lowestEpoch(long currentEpoch) {
     return running()
         .flatMap(attempt -> attempt.context.head().epoch().stream())
-        .reduce(present, Math::min);
+        .reduce(currentEpoch, Math::min);
   }
 
-  private long stuckAt(TaskId task) {
+  private long stuckCount(TaskId task) {
     return stuck().filter(attempt -> attempt.context.head().taskId().equals(task)).count();
   }
 
   /** Whether an earlier attempt to run this task is still hung. */
-  public boolean hangsAt(TaskId task) {
-    return stuckAt(task) > 0;
+  public boolean hasStuckAttemptFor(TaskId task) {
+    return stuckCount(task) > 0;
   }
 
   /** Whether any hung attempt uses this snapshot as its delta base. */
-  public boolean hangsIn(SnapshotId base) {
+  public boolean hasStuckAttemptOnBase(SnapshotId base) {
     return stuck()
         .filter(attempt -> attempt.context.hangCode() == FailureCode.STALLED)
         .anyMatch(attempt -> attempt.base.equals(Optional.of(base)));
@@ -192,12 +201,12 @@ public final class RunningAttempts {
    *
    * @throws FailureException with {@code STALLED} if two attempts at the task still hang
    */
-  public void requireRetryUseful(AttemptContext next) throws FailureException {
-    if (stuckAt(next.head().taskId()) >= MOST_STUCK_AT_TASK) {
+  public void requireRetryUseful(AttemptContext attempt) throws FailureException {
+    if (stuckCount(attempt.head().taskId()) >= MAX_STUCK_PER_TASK) {
       throw new FailureException(
           FailureCode.STALLED,
           "agent %s still hangs in earlier attempts: a read or write does not return"
-              .formatted(next.agentId()));
+              .formatted(attempt.agentId()));
     }
   }
 }

@@ -35,14 +35,14 @@ public final class StageTimer {
   }
 
   private final Time time;
-  private final Map<Stage, Counter> seconds;
-  private final Map<Stage, Long> nanos = new EnumMap<>(Stage.class);
-  private long lapNanos;
+  private final Map<Stage, Counter> secondsCounters;
+  private final Map<Stage, Long> nanosByStage = new EnumMap<>(Stage.class);
+  private long lastLapNanos;
 
-  StageTimer(Time time, Map<Stage, Counter> seconds) {
+  StageTimer(Time time, Map<Stage, Counter> secondsCounters) {
     this.time = time;
-    this.lapNanos = time.nanoTime();
-    this.seconds = seconds;
+    this.lastLapNanos = time.nanoTime();
+    this.secondsCounters = secondsCounters;
   }
 
   /** A timer for work other than a copy. Its times go into no metric. */
@@ -53,12 +53,12 @@ public final class StageTimer {
   /** Adds the time since the last lap to this stage. */
   public synchronized void lap(Stage stage) {
     long now = time.nanoTime();
-    nanos.merge(stage, now - lapNanos, Long::sum);
-    Counter counter = seconds.get(stage);
+    nanosByStage.merge(stage, now - lastLapNanos, Long::sum);
+    Counter counter = secondsCounters.get(stage);
     if (counter != null) {
-      counter.increment((now - lapNanos) / NANOS_PER_SECOND);
+      counter.increment((now - lastLapNanos) / NANOS_PER_SECOND);
     }
-    lapNanos = now;
+    lastLapNanos = now;
   }
 
   public synchronized StageTimes times() {
@@ -76,7 +76,7 @@ public final class StageTimer {
   }
 
   private long millis(Stage stage) {
-    return TimeUnit.NANOSECONDS.toMillis(nanos.getOrDefault(stage, 0L));
+    return TimeUnit.NANOSECONDS.toMillis(nanosByStage.getOrDefault(stage, 0L));
   }
 
   /** The clock that measures the stages. */

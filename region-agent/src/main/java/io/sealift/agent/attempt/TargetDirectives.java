@@ -27,7 +27,7 @@ public final class TargetDirectives {
   private final Map<CopyJobId, TargetDirective> directives = new ConcurrentHashMap<>();
   private final Map<CopyJobId, RateLimiter> rateLimiters = new ConcurrentHashMap<>();
 
-  private final Map<String, String> unusable = new ConcurrentHashMap<>();
+  private final Map<String, String> unreadableDirectives = new ConcurrentHashMap<>();
   private final String regionKey;
   private final RegionRateLimiter regionLimit;
   private final SendRateLimiter sendLimit;
@@ -47,29 +47,29 @@ public final class TargetDirectives {
   /**
    * Applies the newest directives for a job. They take effect in running attempts within 100 ms.
    */
-  public void apply(JobDirectives newest) {
-    unusable.remove(newest.key());
-    TargetDirective directive = newest.targets().getOrDefault(region, TargetDirective.RUN);
+  public void apply(JobDirectives jobDirectives) {
+    unreadableDirectives.remove(jobDirectives.key());
+    TargetDirective directive = jobDirectives.targets().getOrDefault(region, TargetDirective.RUN);
     if (directive.equals(TargetDirective.RUN)) {
-      directives.remove(newest.jobId());
+      directives.remove(jobDirectives.jobId());
     } else {
-      directives.put(newest.jobId(), directive);
+      directives.put(jobDirectives.jobId(), directive);
     }
     rateLimiters.computeIfPresent(
-        newest.jobId(),
+        jobDirectives.jobId(),
         (job, rateLimiter) -> {
-          rateLimiter.limit(directive.maxBytesPerSecond());
+          rateLimiter.setLimit(directive.maxBytesPerSecond());
           return rateLimiter;
         });
   }
 
   /** Applies a directive, if it is about this region. */
-  public void apply(DirectiveMessage.RegionDirective newest) {
-    if (newest.region().equals(region)) {
-      regionLimit.set(newest.bytesPerSecond());
-      sendLimit.set(newest.sendBytesPerSecond());
-      hub = newest.via();
-      unusable.remove(regionKey);
+  public void apply(DirectiveMessage.RegionDirective directive) {
+    if (directive.region().equals(region)) {
+      regionLimit.setLimit(directive.bytesPerSecond());
+      sendLimit.setLimit(directive.sendBytesPerSecond());
+      hub = directive.via();
+      unreadableDirectives.remove(regionKey);
     }
   }
 
@@ -78,27 +78,28 @@ public final class TargetDirectives {
    * a rate limit. Called when the directive with this Kafka record key needs a newer Sealift
    * release.
    */
-  public void hold(String key, NewerReleaseException why) {
-    unusable.put(key, String.valueOf(why.getMessage()));
+  public void markNeedsUpgrade(String key, NewerReleaseException cause) {
+    unreadableDirectives.put(key, String.valueOf(cause.getMessage()));
   }
 
   /**
-   * Unblocks the copies that were stopped by {@link #hold}. Called when the unreadable directive
-   * with this Kafka record key is removed.
+   * Unblocks the copies that were stopped by {@link #markNeedsUpgrade}. Called when the unreadable
+   * directive with this Kafka record key is removed.
    */
-  public void release(String key) {
-    unusable.remove(key);
+  public void clearNeedsUpgrade(String key) {
+    unreadableDirectives.remove(key);
   }
 
   /**
    * Returns a status message that explains why the agent has not learned yet which store belongs to
    * its region.
    */
-  public String whyNoStore() {
-    @Nullable String needs = unusable.get(DirectiveMessage.StoreAccepted.KIND + region);
-    return needs == null
+  public String noStoreReason() {
+    @Nullable String upgradeMessage =
+        unreadableDirectives.get(DirectiveMessage.StoreAccepted.KEY_PREFIX + region);
+    return upgradeMessage == null
         ? "no coordinator has accepted the store yet"
-        : "for the directive about its store, region %s %s".formatted(region, needs);
+        : "for the directive about its store, region %s %s".formatted(region, upgradeMessage);
   }
 
   /**
@@ -107,11 +108,13 @@ public final class TargetDirectives {
    * @throws FailureException with {@code NEEDS_UPGRADE} if one of them needs a newer Sealift
    *     release
    */
-  public void requireUnderstood(CopyJobId job) throws FailureException {
-    @Nullable String needs = unusable.getOrDefault(job.value(), unusable.get(regionKey));
-    if (needs != null) {
+  public void requireReadable(CopyJobId job) throws FailureException {
+    @Nullable String upgradeMessage =
+        unreadableDirectives.getOrDefault(job.value(), unreadableDirectives.get(regionKey));
+    if (upgradeMessage != null) {
       throw new FailureException(
-          FailureCode.NEEDS_UPGRADE, "for a directive, region %s %s".formatted(region, needs));
+          FailureCode.NEEDS_UPGRADE,
+          "for a directive, region %s %s".formatted(region, upgradeMessage));
     }
   }
 
@@ -131,12 +134,12 @@ public final class TargetDirectives {
     return hub;
   }
 
-  public boolean fetchesFrom(RegionId other) {
-    return !other.equals(region) && hub.orElse(other).equals(other);
+  public boolean fetchesFrom(RegionId source) {
+    return !source.equals(region) && hub.orElse(source).equals(source);
   }
 
   /** Forgets a job after its directives were removed from the topic. */
-  public void forget(CopyJobId job) {
+  public void remove(CopyJobId job) {
     directives.remove(job);
     rateLimiters.remove(job);
   }

@@ -7,9 +7,9 @@ import io.sealift.protocol.message.AgentMessage;
  * uses the memory of another one. The limits hold for blocks of 512 KiB, which all new images have.
  *
  * @param heapBytes the largest size of the heap
- * @param wantedSlots the number of slots in the settings
+ * @param configuredSlots the number of slots in the settings
  */
-public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
+public record TransferMemoryBudget(long heapBytes, int configuredSlots) {
   /** The default block size: 512 KiB. */
   public static final int BLOCK_BYTES = 512 << 10;
 
@@ -30,56 +30,57 @@ public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
    * The heap that one upload or download needs: as much as an attempt with two connections.
    * Received bytes are queued off-heap, so they do not count.
    */
-  static final int USER_BYTES = ATTEMPT_BYTES + 2 * CONNECTION_BYTES;
+  static final int USER_TRANSFER_BYTES = ATTEMPT_BYTES + 2 * CONNECTION_BYTES;
 
   /**
    * The number of attempts that may run without occupying a slot. It covers the rate-limited
    * attempts, plus one for prefetching or for a high-latency link.
    */
-  private static final int BESIDE_SLOTS = AgentMessage.LIMITED_BESIDE_SLOTS + 1;
+  private static final int EXTRA_ATTEMPTS = AgentMessage.EXTRA_RATE_LIMITED_ATTEMPTS + 1;
 
   private static final int MAX_USER_TRANSFERS = 48;
 
   /** Bytes of heap for copies from other agents. */
-  long copies() {
+  long copyBytes() {
     return heapBytes / 4;
   }
 
   /** Bytes of heap for relaying files from an S3 store to other agents. */
-  public long relays() {
+  public long relayBytes() {
     return heapBytes * 3 / 32;
   }
 
   /** Bytes of heap for users' uploads and downloads. */
-  long users() {
+  long userTransferBytes() {
     return heapBytes * 3 / 16;
   }
 
   /** Bytes of heap for indexing the pages of base versions while creating patches. */
-  public long pageIndexes() {
+  public long pageIndexBytes() {
     return heapBytes * 3 / 16;
   }
 
   /** Bytes of heap for the patch windows that are being made or applied. */
-  public long units() {
+  public long patchWindowBytes() {
     return heapBytes * 5 / 32;
   }
 
   /** The most bytes that interrupted downloads keep, while no other work needs that heap. */
-  public long partialReads() {
+  public long partialReadBytes() {
     return heapBytes / 16;
   }
 
   /** Returns the maximum number of concurrent user uploads and downloads. */
-  public int userTransfers() {
-    return (int) Math.max(1, Math.min(MAX_USER_TRANSFERS, users() / USER_BYTES));
+  public int maxUserTransfers() {
+    return (int)
+        Math.max(1, Math.min(MAX_USER_TRANSFERS, userTransferBytes() / USER_TRANSFER_BYTES));
   }
 
   /**
    * Returns how many random-access reads from image servers may run at once. They have a separate
    * limit, so that a VM does not wait for a slow export.
    */
-  public int reads() {
+  public int maxReads() {
     return (int) Math.max(1, Math.min(MAX_USER_TRANSFERS, heapBytes / 16 / ATTEMPT_BYTES));
   }
 
@@ -88,18 +89,20 @@ public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
    * allows for the serial garbage collector, which reports about 3 % less heap than {@code -Xmx}.
    */
   public int slots() {
-    long attempts = copies() * 15 / 16 / (ATTEMPT_BYTES + CONNECTION_BYTES);
-    return (int) Math.max(1, Math.min(wantedSlots, attempts - BESIDE_SLOTS));
+    long attempts = copyBytes() * 15 / 16 / (ATTEMPT_BYTES + CONNECTION_BYTES);
+    return (int) Math.max(1, Math.min(configuredSlots, attempts - EXTRA_ATTEMPTS));
   }
 
   /** The most attempts that run at once. */
-  public int attempts() {
-    return slots() + BESIDE_SLOTS;
+  public int maxAttempts() {
+    return slots() + EXTRA_ATTEMPTS;
   }
 
   /** How many connections high-latency links may open in addition to each attempt's first one. */
-  public int furtherConnections() {
-    long left = copies() - (long) attempts() * (ATTEMPT_BYTES + CONNECTION_BYTES);
-    return (int) Math.max(0, Math.min(LinkConnectionScaler.MAX, left / CONNECTION_BYTES));
+  public int maxExtraConnections() {
+    long remainingBytes = copyBytes() - (long) maxAttempts() * (ATTEMPT_BYTES + CONNECTION_BYTES);
+    return (int)
+        Math.max(
+            0, Math.min(LinkConnectionScaler.MAX_CONNECTIONS, remainingBytes / CONNECTION_BYTES));
   }
 }

@@ -18,16 +18,17 @@ import java.util.Optional;
 final class HeadOfficeBackupReceiver {
   private final BackupDirectory directory;
   private final InstantSource clock;
-  private final InstantSource certain;
-  private Optional<AgentMessage.HeldBackup> newest = Optional.empty();
-  private Optional<String> receiving = Optional.empty();
+  private final InstantSource lowerBoundClock;
+  private Optional<AgentMessage.HeldBackup> newestBackup = Optional.empty();
+  private Optional<String> receivingId = Optional.empty();
   private byte[] file = new byte[0];
-  private int received;
+  private int receivedBytes;
 
-  HeadOfficeBackupReceiver(BackupDirectory directory, InstantSource clock, InstantSource certain) {
+  HeadOfficeBackupReceiver(
+      BackupDirectory directory, InstantSource clock, InstantSource lowerBoundClock) {
     this.directory = directory;
     this.clock = clock;
-    this.certain = certain;
+    this.lowerBoundClock = lowerBoundClock;
   }
 
   /**
@@ -36,69 +37,70 @@ final class HeadOfficeBackupReceiver {
    */
   void receive(ViewMessage.BackupPiece piece) {
     Optional<String> id = Optional.of(piece.backupId());
-    if (piece.offset() == 0 && !id.equals(receiving)) {
-      expect(id, piece.size());
+    if (piece.offset() == 0 && !id.equals(receivingId)) {
+      startReceiving(id, piece.size());
     }
     byte[] data = Base64.getDecoder().decode(piece.data());
-    if (id.equals(receiving)
-        && piece.offset() == received
-        && data.length <= file.length - received) {
-      System.arraycopy(data, 0, file, received, data.length);
-      received += data.length;
+    if (id.equals(receivingId)
+        && piece.offset() == receivedBytes
+        && data.length <= file.length - receivedBytes) {
+      System.arraycopy(data, 0, file, receivedBytes, data.length);
+      receivedBytes += data.length;
     }
   }
 
-  private void expect(Optional<String> id, int size) {
-    receiving = id;
+  private void startReceiving(Optional<String> id, int size) {
+    receivingId = id;
     file = new byte[size];
-    received = 0;
+    receivedBytes = 0;
   }
 
   /**
    * Writes the received backup to disk once it is complete. If the write fails, the backup stays in
    * memory for the next call, so it need not be sent again.
    *
-   * @param pinned the recovery key that this site trusts; a backup for another key is refused
-   * @param look whether to rescan the directory for the newest stored backup, even if none was just
-   *     written
+   * @param pinnedKey the recovery key that this site trusts; a backup for another key is refused
+   * @param rescan whether to rescan the directory for the newest stored backup, even if none was
+   *     just written
    */
-  void update(Optional<PublicRecoveryKey> pinned, boolean look) throws IOException {
-    boolean isComplete = receiving.isPresent() && received == file.length;
+  void update(Optional<PublicRecoveryKey> pinnedKey, boolean rescan) throws IOException {
+    boolean isComplete = receivingId.isPresent() && receivedBytes == file.length;
     if (isComplete) {
       SealedBackup backup = SealedBackup.read("the received file", file);
-      if (!isOfHeadOffice(backup, pinned)) {
+      if (!isSignedByHeadOffice(backup, pinnedKey)) {
         throw new IOException("it does not belong to the pinned recovery key");
       }
       directory.pruneAround(
-          certain.instant(), List.of(), () -> directory.add(backup, clock.instant()));
-      expect(Optional.empty(), 0);
+          lowerBoundClock.instant(), List.of(), () -> directory.add(backup, clock.instant()));
+      startReceiving(Optional.empty(), 0);
     }
-    if (isComplete || look) {
-      newest =
+    if (isComplete || rescan) {
+      newestBackup =
           directory.list().stream()
               .map(BackupDirectory.StoredBackup::backup)
-              .filter(backup -> isOfHeadOffice(backup, pinned))
+              .filter(backup -> isSignedByHeadOffice(backup, pinnedKey))
               .findFirst()
               .map(
                   backup ->
                       new AgentMessage.HeldBackup(backup.label().state(), backup.label().at()));
-      directory.prune(certain.instant());
+      directory.prune(lowerBoundClock.instant());
     }
   }
 
-  private static boolean isOfHeadOffice(SealedBackup backup, Optional<PublicRecoveryKey> pinned) {
-    return pinned.filter(key -> key.headOffice().equals(backup.signer())).isPresent();
+  private static boolean isSignedByHeadOffice(
+      SealedBackup backup, Optional<PublicRecoveryKey> pinnedKey) {
+    return pinnedKey.filter(key -> key.headOffice().equals(backup.signer())).isPresent();
   }
 
-  Optional<AgentMessage.HeldBackup> newest() {
-    return newest;
+  Optional<AgentMessage.HeldBackup> newestBackup() {
+    return newestBackup;
   }
 
-  Optional<String> receiving() {
-    return receiving;
+  Optional<String> receivingId() {
+    return receivingId;
   }
 
   int receivedBytes() {
-    return received;
+    return receivedBytes;
   }
 }

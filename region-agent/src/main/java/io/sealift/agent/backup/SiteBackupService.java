@@ -32,52 +32,53 @@ import org.jspecify.annotations.Nullable;
  * own thread; any thread may call {@link #onMessage}.
  */
 public final class SiteBackupService implements AutoCloseable {
-  private static final Duration PERIOD = Duration.ofSeconds(2);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
   /**
    * The number of periodic checks after which the backup status is reported again, even if
    * unchanged.
    */
-  private static final int QUIET_CHECKS = 30;
+  private static final int CHECKS_BETWEEN_REPORTS = 30;
 
   private final RoleRuntime runtime;
   private final QualifiedAgentId agent;
   private final RegionKeyRing ring;
-  private final PinnedRecoveryKey pin;
-  private final HeadOfficeBackupReceiver held;
+  private final PinnedRecoveryKey pinnedKey;
+  private final HeadOfficeBackupReceiver receiver;
   private final Consumer<AgentMessage> reporter;
 
   private final Worker timer;
 
   // Only the newest pending message of each kind is kept, so a flood of messages cannot fill the
   // memory.
-  private final AtomicReference<Optional<RecoveryKeys>> wanted =
+  private final AtomicReference<Optional<RecoveryKeys>> pendingRequest =
       new AtomicReference<>(Optional.empty());
-  private final AtomicReference<Optional<ViewMessage.BackupPiece>> piece =
+  private final AtomicReference<Optional<ViewMessage.BackupPiece>> pendingPiece =
       new AtomicReference<>(Optional.empty());
 
   private Optional<String> saveFailure = Optional.empty();
-  private @Nullable BackupsChecked reported;
-  private long checks;
+  private @Nullable BackupsChecked lastReport;
+  private long checkCount;
 
   /**
-   * Creates the service without starting it. The {@code certain} clock is used to expire old
-   * backups, so it must never run ahead of the real time.
+   * Creates the service without starting it. The {@code lowerBoundClock} clock is used to expire
+   * old backups, so it must never run ahead of the real time.
    */
   public SiteBackupService(
       QualifiedAgentId agent,
       RegionKeyRing ring,
-      PinnedRecoveryKey pin,
+      PinnedRecoveryKey pinnedKey,
       Consumer<AgentMessage> reporter,
       RoleRuntime runtime,
-      InstantSource certain) {
+      InstantSource lowerBoundClock) {
     this.runtime = runtime;
     this.timer = runtime.worker("backups");
     this.agent = agent;
     this.ring = ring;
-    this.pin = pin;
-    this.held =
-        new HeadOfficeBackupReceiver(new BackupDirectory(pin.directory()), runtime, certain);
+    this.pinnedKey = pinnedKey;
+    this.receiver =
+        new HeadOfficeBackupReceiver(
+            new BackupDirectory(pinnedKey.directory()), runtime, lowerBoundClock);
     this.reporter = reporter;
   }
 
@@ -86,9 +87,9 @@ public final class SiteBackupService implements AutoCloseable {
    * records of the topic.
    */
   public void start() {
-    wanted.set(Optional.empty());
-    piece.set(Optional.empty());
-    timer.repeat(Duration.ZERO, PERIOD, this::check);
+    pendingRequest.set(Optional.empty());
+    pendingPiece.set(Optional.empty());
+    timer.repeat(Duration.ZERO, CHECK_INTERVAL, this::check);
   }
 
   /**
@@ -97,25 +98,29 @@ public final class SiteBackupService implements AutoCloseable {
    */
   public void onMessage(ViewMessage message) {
     if (message instanceof ViewMessage.BackupWanted request) {
-      wanted.set(Optional.of(request.recoveryKeys()));
-    } else if (message instanceof ViewMessage.BackupPiece next) {
-      piece.set(Optional.of(next));
+      pendingRequest.set(Optional.of(request.recoveryKeys()));
+    } else if (message instanceof ViewMessage.BackupPiece piece) {
+      pendingPiece.set(Optional.of(piece));
     }
   }
 
   void check() {
-    boolean isRepetition = checks++ % QUIET_CHECKS == 0;
-    Optional<KeyRingBackupCopy> copy = copy();
+    boolean isPeriodicReport = checkCount++ % CHECKS_BETWEEN_REPORTS == 0;
+    Optional<KeyRingBackupCopy> copy = copyKeyRing();
     // Answer a backup request only if the key ring exists. If its disk is not mounted, the pinned
     // recovery key would wrongly seem to be missing.
     Optional<KeyRingSaved> saved =
-        copy.flatMap(own -> wanted.getAndSet(Optional.empty()).flatMap(keys -> save(own, keys)));
+        copy.flatMap(
+            ringCopy ->
+                pendingRequest
+                    .getAndSet(Optional.empty())
+                    .flatMap(keys -> backUpKeyRing(ringCopy, keys)));
     Optional<PublicRecoveryKey> pinned = Optional.empty();
     Optional<String> failure = saveFailure;
     try {
-      pinned = pin.read();
-      piece.getAndSet(Optional.empty()).ifPresent(held::receive);
-      held.update(pinned, isRepetition);
+      pinned = pinnedKey.read();
+      pendingPiece.getAndSet(Optional.empty()).ifPresent(receiver::receive);
+      receiver.update(pinned, isPeriodicReport);
     } catch (IOException e) {
       failure =
           failure.or(
@@ -127,20 +132,20 @@ public final class SiteBackupService implements AutoCloseable {
             agent.region(),
             runtime.bootId(),
             pinned.map(PublicRecoveryKey::fingerprint),
-            copy.map(KeyRingBackupCopy::state),
-            held.newest(),
-            held.receiving(),
-            held.receivedBytes(),
+            copy.map(KeyRingBackupCopy::fileHash),
+            receiver.newestBackup(),
+            receiver.receivingId(),
+            receiver.receivedBytes(),
             failure.map(UntrustedText::new));
-    if (isRepetition || saved.isPresent() || !report.equals(reported)) {
+    if (isPeriodicReport || saved.isPresent() || !report.equals(lastReport)) {
       reporter.accept(report);
-      reported = report;
+      lastReport = report;
     }
     // Send the backup last: a coordinator accepts it only if it matches the report sent above.
     saved.ifPresent(reporter);
   }
 
-  private Optional<KeyRingBackupCopy> copy() {
+  private Optional<KeyRingBackupCopy> copyKeyRing() {
     try {
       return ring.copy();
     } catch (KmsException e) {
@@ -149,10 +154,10 @@ public final class SiteBackupService implements AutoCloseable {
     }
   }
 
-  private Optional<KeyRingSaved> save(KeyRingBackupCopy copy, RecoveryKeys keys) {
+  private Optional<KeyRingSaved> backUpKeyRing(KeyRingBackupCopy copy, RecoveryKeys keys) {
     saveFailure = Optional.empty();
     try {
-      if (!pin.follow(keys)) {
+      if (!pinnedKey.follow(keys)) {
         return Optional.empty();
       }
       byte[] file = copy.sealTo(keys.current(), runtime.instant().truncatedTo(ChronoUnit.SECONDS));

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Creates and checks the certificates that agents present to each other as clients. */
 public final class ClientCertificates {
   private static final int KEY_BITS = 256;
-  private static final Duration VALID = Duration.ofDays(3650);
+  private static final Duration VALIDITY = Duration.ofDays(3650);
 
   private ClientCertificates() {}
 
@@ -28,7 +28,7 @@ public final class ClientCertificates {
    * matter.
    */
   public static TlsCertificate create(AgentId agentId, InstantSource clock) {
-    return CertificateAuthority.selfSigned(agentId.value(), clock.instant(), VALID);
+    return CertificateAuthority.selfSigned(agentId.value(), clock.instant(), VALIDITY);
   }
 
   /**
@@ -51,8 +51,9 @@ public final class ClientCertificates {
   /** SHA-256 of the client's certificate in this session, in hexadecimal digits. */
   public static Optional<String> sha256(@Nullable SSLSession session) {
     try {
-      return session != null && session.getPeerCertificates()[0] instanceof X509Certificate shown
-          ? Optional.of(LeafCertificateChecker.sha256(shown))
+      return session != null
+              && session.getPeerCertificates()[0] instanceof X509Certificate certificate
+          ? Optional.of(LeafCertificateChecker.sha256(certificate))
           : Optional.empty();
     } catch (SSLPeerUnverifiedException e) {
       return Optional.empty();

@@ -25,18 +25,18 @@ import java.util.stream.Stream;
  * limit them. One thread calls {@link #step}; any thread may call the rest.
  */
 public final class DiagnosisSender {
-  private static final Duration LOOK = Duration.ofMinutes(1);
-  private static final int UNASKED_LOG_CHARACTERS = 4_000;
+  private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
+  private static final int UNSOLICITED_LOG_CHARACTERS = 4_000;
 
   /** The estimated number of bytes that the handshakes of one network check transfer. */
-  private static final int NETWORK_BYTES = 24 << 10;
+  private static final int NETWORK_CHECK_BYTES = 24 << 10;
 
   /**
    * The callbacks through which the sender runs the agent's health checks and delivers their
    * results.
    */
   public interface DiagnosedAgent {
-    boolean isCutOff();
+    boolean isDisconnected();
 
     /** Runs the local health checks, which cause no network traffic. */
     List<CheckResult> checkMachine() throws InterruptedException;
@@ -47,29 +47,29 @@ public final class DiagnosisSender {
     boolean deliver(SiteDiagnosed report) throws InterruptedException;
   }
 
-  private final QualifiedAgentId name;
+  private final QualifiedAgentId agentId;
   private final DiagnosedAgent agent;
-  private final DiagnosticStateStore notebook;
-  private final SiteTokenBucket asked = SiteTokenBucket.ofLogs();
-  private final SiteTokenBucket unasked = SiteTokenBucket.ofChecks();
-  private volatile long wanted;
-  private long tried;
-  private Instant nextLook = Instant.MIN;
+  private final DiagnosticStateStore stateStore;
+  private final SiteTokenBucket requestedBudget = SiteTokenBucket.ofLogs();
+  private final SiteTokenBucket unsolicitedBudget = SiteTokenBucket.ofChecks();
+  private volatile long latestRequest;
+  private long lastTriedRequest;
+  private Instant nextCheckAt = Instant.MIN;
   private Optional<List<String>> reportedFailures = Optional.empty();
-  private Optional<Instant> cutOffSince = Optional.empty();
-  private Optional<UntrustedText> cause = Optional.empty();
+  private Optional<Instant> disconnectedSince = Optional.empty();
+  private Optional<UntrustedText> outageCause = Optional.empty();
 
   /**
    * Creates a sender that reports in its first {@link #step}, so that the head office has a result
    * before anybody asks.
    */
   public DiagnosisSender(
-      QualifiedAgentId name, DiagnosedAgent agent, DiagnosticStateStore notebook) {
-    this.name = name;
+      QualifiedAgentId agentId, DiagnosedAgent agent, DiagnosticStateStore stateStore) {
+    this.agentId = agentId;
     this.agent = agent;
-    this.notebook = notebook;
-    this.tried = notebook.current().answered();
-    this.wanted = tried;
+    this.stateStore = stateStore;
+    this.lastTriedRequest = stateStore.current().answered();
+    this.latestRequest = lastTriedRequest;
   }
 
   /**
@@ -78,91 +78,103 @@ public final class DiagnosisSender {
    */
   public void onMessage(ViewMessage message) {
     if (message instanceof ViewMessage.DiagnosisWanted request) {
-      wanted = request.request();
+      latestRequest = request.request();
     }
   }
 
   /**
-   * Runs the checks and reports that are due. {@code steady} is the current time of a monotonic
-   * clock.
+   * Runs the checks and reports that are due. {@code monotonicNow} is the current time of a
+   * monotonic clock.
    */
-  public void step(Instant steady) throws InterruptedException {
-    boolean isCutOff = agent.isCutOff();
-    long request = wanted;
-    if (isCutOff == cutOffSince.isPresent() && request == tried && steady.isBefore(nextLook)) {
+  public void step(Instant monotonicNow) throws InterruptedException {
+    boolean isDisconnected = agent.isDisconnected();
+    long request = latestRequest;
+    if (isDisconnected == disconnectedSince.isPresent()
+        && request == lastTriedRequest
+        && monotonicNow.isBefore(nextCheckAt)) {
       return;
     }
-    tried = request;
-    nextLook = steady.plus(LOOK);
-    if (isCutOff && cutOffSince.isEmpty()) {
-      cutOffSince = Optional.of(notebook.now());
+    lastTriedRequest = request;
+    nextCheckAt = monotonicNow.plus(CHECK_INTERVAL);
+    if (isDisconnected && disconnectedSince.isEmpty()) {
+      disconnectedSince = Optional.of(stateStore.now());
       reportedFailures = Optional.empty();
-      cause = pay(unasked, NETWORK_BYTES, steady) ? findCause() : Optional.empty();
+      outageCause =
+          tryConsume(unsolicitedBudget, NETWORK_CHECK_BYTES, monotonicNow)
+              ? findCause()
+              : Optional.empty();
     }
     // Ignore a short outage without a known cause, because the broker may just have been busy.
-    if (cutOffSince.isPresent()) {
-      Instant since = cutOffSince.get();
-      if (cause.isPresent() || !since.plus(LOOK).isAfter(notebook.now())) {
-        notebook.change(
-            notes ->
-                notes.away(
+    if (disconnectedSince.isPresent()) {
+      Instant since = disconnectedSince.get();
+      if (outageCause.isPresent() || !since.plus(CHECK_INTERVAL).isAfter(stateStore.now())) {
+        stateStore.update(
+            state ->
+                state.withOfflinePeriod(
                     new OfflinePeriod(
-                        OfflinePeriod.Cause.LINK_DOWN, since, notebook.now(), cause)));
+                        OfflinePeriod.Cause.LINK_DOWN, since, stateStore.now(), outageCause)));
       }
     }
-    if (!isCutOff) {
-      cutOffSince = Optional.empty();
-      reportIfDue(request, steady);
+    if (!isDisconnected) {
+      disconnectedSince = Optional.empty();
+      reportIfDue(request, monotonicNow);
     }
   }
 
   private Optional<UntrustedText> findCause() throws InterruptedException {
-    Stream<CheckResult> own =
+    Stream<CheckResult> machineResults =
         agent.checkMachine().stream()
             .filter(result -> Set.of("certificate", "clock").contains(result.check()));
-    return Stream.concat(agent.checkNetwork().stream(), own)
+    return Stream.concat(agent.checkNetwork().stream(), machineResults)
         .filter(CheckResult::hasFailed)
         .findFirst()
-        .map(result -> notebook.redaction().redact(result).text());
+        .map(result -> stateStore.redactor().redact(result).text());
   }
 
-  private void reportIfDue(long request, Instant steady) throws InterruptedException {
+  private void reportIfDue(long request, Instant monotonicNow) throws InterruptedException {
     List<CheckResult> checks = new ArrayList<>(agent.checkMachine());
     var failures =
         Optional.of(
             checks.stream().filter(CheckResult::hasFailed).map(CheckResult::check).toList());
-    boolean isAsked = request != notebook.current().answered() && pay(asked, 0, steady);
-    if (!isAsked && (failures.equals(reportedFailures) || !pay(unasked, 0, steady))) {
+    boolean isRequested =
+        request != stateStore.current().answered() && tryConsume(requestedBudget, 0, monotonicNow);
+    if (!isRequested
+        && (failures.equals(reportedFailures) || !tryConsume(unsolicitedBudget, 0, monotonicNow))) {
       return;
     }
     checks.addAll(agent.checkNetwork());
     SiteDiagnosed report =
-        report(
-            request, checks, isAsked ? SiteDiagnosed.MAX_LOG_CHARACTERS : UNASKED_LOG_CHARACTERS);
-    if (pay(isAsked ? asked : unasked, NETWORK_BYTES + StrictJson.bytes(report).length, steady)
+        buildReport(
+            request,
+            checks,
+            isRequested ? SiteDiagnosed.MAX_LOG_CHARACTERS : UNSOLICITED_LOG_CHARACTERS);
+    if (tryConsume(
+            isRequested ? requestedBudget : unsolicitedBudget,
+            NETWORK_CHECK_BYTES + StrictJson.bytes(report).length,
+            monotonicNow)
         && agent.deliver(report)) {
       reportedFailures = failures;
-      notebook.change(notes -> notes.withAnswered(request).withReportedFailure(Optional.empty()));
+      stateStore.update(state -> state.withAnswered(request).withReportedFailure(Optional.empty()));
     }
   }
 
-  private boolean pay(SiteTokenBucket budget, int bytes, Instant steady) {
-    return budget.take(name.region().value(), bytes, steady.toEpochMilli());
+  private boolean tryConsume(SiteTokenBucket bucket, int bytes, Instant monotonicNow) {
+    return bucket.tryAcquire(agentId.region().value(), bytes, monotonicNow.toEpochMilli());
   }
 
-  private SiteDiagnosed report(long request, List<CheckResult> checks, int logCharacters) {
-    DiagnosticState notes = notebook.current();
-    SecretRedactor redaction = notebook.redaction();
+  private SiteDiagnosed buildReport(long request, List<CheckResult> checks, int logCharacters) {
+    DiagnosticState state = stateStore.current();
+    SecretRedactor redactor = stateStore.redactor();
     return new SiteDiagnosed(
-        name.agentId(),
-        name.region(),
+        agentId.agentId(),
+        agentId.region(),
         request,
         CheckRunner.withoutConsequences(checks).stream()
             .limit(SiteDiagnosed.MAX_CHECKS)
-            .map(redaction::redact)
+            .map(redactor::redact)
             .toList(),
-        notes.absences(),
-        DiagnosticState.tail(notes.log(), logCharacters),
+        state.absences(),
+        DiagnosticState.tail(state.log(), logCharacters),
         ReadableTime.machineZone());
   }
 
@@ -170,13 +182,14 @@ public final class DiagnosisSender {
    * Reports a fatal error to the head office before the agent exits, because the head office cannot
    * request a diagnosis afterwards.
    */
-  public void failed(String reason) throws InterruptedException {
-    Optional<UntrustedText> failure = Optional.of(notebook.redaction().quote(reason));
-    notebook.change(notes -> notes.withFailure(failure));
-    if (!failure.equals(notebook.current().reportedFailure())
-        && !agent.isCutOff()
-        && agent.deliver(report(wanted, agent.checkMachine(), UNASKED_LOG_CHARACTERS))) {
-      notebook.change(notes -> notes.withReportedFailure(failure));
+  public void reportFatalError(String reason) throws InterruptedException {
+    Optional<UntrustedText> failure = Optional.of(stateStore.redactor().quote(reason));
+    stateStore.update(state -> state.withFailure(failure));
+    if (!failure.equals(stateStore.current().reportedFailure())
+        && !agent.isDisconnected()
+        && agent.deliver(
+            buildReport(latestRequest, agent.checkMachine(), UNSOLICITED_LOG_CHARACTERS))) {
+      stateStore.update(state -> state.withReportedFailure(failure));
     }
   }
 }

@@ -44,9 +44,9 @@ public record DiagnosticState(
     return StateFile.of(file, DiagnosticState.class).readOrEmpty();
   }
 
-  static DiagnosticState first(String ownBoot, Instant now) {
+  static DiagnosticState initial(String currentBootId, Instant now) {
     return new DiagnosticState(
-        ownBoot,
+        currentBootId,
         ProcessHandle.current().pid(),
         now,
         false,
@@ -65,22 +65,23 @@ public record DiagnosticState(
    * @param isWritable whether the state file can be written. If not, the last process might have
    *     failed to record how it ended, so the downtime's cause is {@code UNKNOWN}
    */
-  DiagnosticState restarted(String ownBoot, Instant now, boolean isWritable) {
-    return first(ownBoot, now)
+  DiagnosticState restarted(String currentBootId, Instant now, boolean isWritable) {
+    return initial(currentBootId, now)
         .withReportedFailure(reportedFailure)
         .withAnswered(answered)
         .withSources(sources)
         .withAbsences(absences)
         .withLog(log)
-        .away(
-            new OfflinePeriod(isWritable ? cause(ownBoot) : Cause.UNKNOWN, aliveAt, now, failure));
+        .withOfflinePeriod(
+            new OfflinePeriod(
+                isWritable ? downtimeCause(currentBootId) : Cause.UNKNOWN, aliveAt, now, failure));
   }
 
-  private Cause cause(String ownBoot) {
+  private Cause downtimeCause(String currentBootId) {
     if (failure.isPresent()) {
       return Cause.FAILED;
     }
-    if (bootId.equals(ownBoot)) {
+    if (bootId.equals(currentBootId)) {
       return hasEnded ? Cause.STOPPED : Cause.CRASHED;
     }
     return hasEnded ? Cause.SHUT_DOWN : Cause.POWER_LOST;
@@ -90,40 +91,40 @@ public record DiagnosticState(
    * Returns this state with a period of downtime added, or merged into the last period if it
    * continues that one. Consecutive failed starts form one period.
    */
-  DiagnosticState away(OfflinePeriod period) {
-    Deque<OfflinePeriod> all = new ArrayDeque<>(absences);
-    OfflinePeriod last = all.peekLast();
+  DiagnosticState withOfflinePeriod(OfflinePeriod period) {
+    Deque<OfflinePeriod> periods = new ArrayDeque<>(absences);
+    OfflinePeriod last = periods.peekLast();
     boolean continues =
         last != null
             && last.cause() == period.cause()
             && (last.from().equals(period.from())
                 || (last.cause() == Cause.FAILED
                     && last.until().plusSeconds(60).isAfter(period.from())));
-    Instant from = continues ? all.removeLast().from() : period.from();
-    all.add(new OfflinePeriod(period.cause(), from, period.until(), period.detail()));
+    Instant from = continues ? periods.removeLast().from() : period.from();
+    periods.add(new OfflinePeriod(period.cause(), from, period.until(), period.detail()));
     return withAbsences(
-        all.stream()
-            .skip(Math.max(0, all.size() - AgentMessage.SiteDiagnosed.MAX_ABSENCES))
+        periods.stream()
+            .skip(Math.max(0, periods.size() - AgentMessage.SiteDiagnosed.MAX_ABSENCES))
             .toList());
   }
 
   /** Whether another process still writes this state's file. */
-  boolean belongsToOther(String ownBoot) {
+  boolean isOwnedByOtherProcess(String currentBootId) {
     return !hasEnded
-        && bootId.equals(ownBoot)
+        && bootId.equals(currentBootId)
         && pid != ProcessHandle.current().pid()
         && ProcessHandle.of(pid).isPresent();
   }
 
   /** Returns the newest log lines that together have at most this many characters. */
-  static List<UntrustedText> tail(List<UntrustedText> lines, int characters) {
+  static List<UntrustedText> tail(List<UntrustedText> lines, int maxCharacters) {
     int first = lines.size();
-    int left = characters;
+    int remainingCharacters = maxCharacters;
     while (first > 0
         && lines.size() - first < AgentMessage.SiteDiagnosed.MAX_LINES
-        && lines.get(first - 1).text().length() <= left) {
+        && lines.get(first - 1).text().length() <= remainingCharacters) {
       first--;
-      left -= lines.get(first).text().length();
+      remainingCharacters -= lines.get(first).text().length();
     }
     return List.copyOf(lines.subList(first, lines.size()));
   }

@@ -24,84 +24,86 @@ import java.util.stream.Stream;
  * Thread-safe.
  */
 public final class DiagnosticStateStore {
-  private static final Duration ALIVE = Duration.ofMinutes(1);
+  private static final Duration ALIVE_INTERVAL = Duration.ofMinutes(1);
 
   private final Optional<Path> file;
   private final RecentLogBuffer log;
-  private final Supplier<SecretRedactor> secrets;
+  private final Supplier<SecretRedactor> redactorSupplier;
   private final RoleRuntime runtime;
   private final List<UntrustedText> earlierLog;
-  private List<String> lines = List.of();
-  private DiagnosticState notes;
-  private Optional<DiagnosticState> saved = Optional.empty();
+  private List<String> lastLines = List.of();
+  private DiagnosticState state;
+  private Optional<DiagnosticState> lastSaved = Optional.empty();
 
   /** Loads the state that the previous process saved, and writes nothing yet. */
   public DiagnosticStateStore(
       Optional<Path> file,
       RecentLogBuffer log,
-      Supplier<SecretRedactor> secrets,
+      Supplier<SecretRedactor> redactorSupplier,
       RoleRuntime runtime) {
     this.file = file;
     this.log = log;
-    this.secrets = secrets;
+    this.redactorSupplier = redactorSupplier;
     this.runtime = runtime;
     boolean isWritable =
-        file.map(Directories::of)
-            .filter(place -> Files.isWritable(place) && place.toFile().getUsableSpace() > 0)
+        file.map(Directories::parentOf)
+            .filter(
+                directory -> Files.isWritable(directory) && directory.toFile().getUsableSpace() > 0)
             .isPresent();
     Instant now = now();
-    this.notes =
+    this.state =
         file.flatMap(DiagnosticState::read)
-            .map(last -> last.restarted(runtime.bootId(), now, isWritable))
-            .orElseGet(() -> DiagnosticState.first(runtime.bootId(), now));
-    this.earlierLog = notes.log();
+            .map(savedState -> savedState.restarted(runtime.bootId(), now, isWritable))
+            .orElseGet(() -> DiagnosticState.initial(runtime.bootId(), now));
+    this.earlierLog = state.log();
   }
 
   Instant now() {
     return runtime.instant().truncatedTo(ChronoUnit.SECONDS);
   }
 
-  SecretRedactor redaction() {
-    return secrets.get();
+  SecretRedactor redactor() {
+    return redactorSupplier.get();
   }
 
   /**
    * Whether another running process owns the file, as when an agent is started by hand while its
    * service runs.
    */
-  public boolean belongsToOther() {
+  public boolean isOwnedByOtherProcess() {
     return file.flatMap(DiagnosticState::read)
-        .filter(last -> last.belongsToOther(runtime.bootId()))
+        .filter(savedState -> savedState.isOwnedByOtherProcess(runtime.bootId()))
         .isPresent();
   }
 
-  public synchronized void change(UnaryOperator<DiagnosticState> change) {
-    notes = change.apply(notes);
+  public synchronized void update(UnaryOperator<DiagnosticState> change) {
+    state = change.apply(state);
   }
 
   /** Returns the diagnostic state with the newest lines of the log. */
   public synchronized DiagnosticState current() {
-    List<String> newest = log.lines();
-    if (!newest.equals(lines)) {
-      lines = newest;
-      List<UntrustedText> all =
-          Stream.concat(earlierLog.stream(), newest.stream().map(redaction()::quote)).toList();
-      notes =
-          notes.withLog(DiagnosticState.tail(all, AgentMessage.SiteDiagnosed.MAX_LOG_CHARACTERS));
+    List<String> currentLines = log.lines();
+    if (!currentLines.equals(lastLines)) {
+      lastLines = currentLines;
+      List<UntrustedText> combinedLog =
+          Stream.concat(earlierLog.stream(), currentLines.stream().map(redactor()::quote)).toList();
+      state =
+          state.withLog(
+              DiagnosticState.tail(combinedLog, AgentMessage.SiteDiagnosed.MAX_LOG_CHARACTERS));
     }
-    return notes;
+    return state;
   }
 
   /** Saves the diagnostic state if it has changed, and otherwise once a minute. */
   public synchronized void save() {
-    boolean isRecent = Duration.between(notes.aliveAt(), now()).abs().compareTo(ALIVE) < 0;
-    if (file.isEmpty() || (isRecent && saved.equals(Optional.of(current())))) {
+    boolean isRecent = Duration.between(state.aliveAt(), now()).abs().compareTo(ALIVE_INTERVAL) < 0;
+    if (file.isEmpty() || (isRecent && lastSaved.equals(Optional.of(current())))) {
       return;
     }
-    notes = current().withAliveAt(now());
-    saved = Optional.of(notes);
+    state = current().withAliveAt(now());
+    lastSaved = Optional.of(state);
     try {
-      StateFile.of(file.get(), DiagnosticState.class).write(notes);
+      StateFile.of(file.get(), DiagnosticState.class).write(state);
     } catch (IOException e) {
       // Ignored: the disk check reports the cause, and the log in memory still reaches the head
       // office.

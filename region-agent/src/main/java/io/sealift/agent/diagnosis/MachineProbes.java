@@ -7,7 +7,7 @@ import java.util.List;
 
 /** The doctor's checks that examine the agent's machine and its network. */
 public interface MachineProbes {
-  void startMachineChecks(CheckRunner list, Instant now);
+  void startMachineChecks(CheckRunner checks, Instant now);
 
-  void startNetworkChecks(CheckRunner list, List<NetworkChecks.AgentAddress> sources);
+  void startNetworkChecks(CheckRunner checks, List<NetworkChecks.AgentAddress> sources);
 }

@@ -30,14 +30,14 @@ public record CipherSelfTest(String engineName, double bytesPerSecond) {
 
   static CipherSelfTest run(AeadEngine engine) {
     try (AeadCipher cipher = engine.create(new byte[AeadCipher.KEY_LENGTH])) {
-      TestRun rounds = new TestRun(cipher);
-      rounds.requireSound();
+      TestRun testRun = new TestRun(cipher);
+      testRun.verifyCipher();
       if (engine == AeadEngine.JDK) {
-        warmUp(rounds);
+        warmUp(testRun);
       }
-      rounds.seal(MEASURED_BLOCKS / 4);
+      testRun.seal(MEASURED_BLOCKS / 4);
       long start = System.nanoTime();
-      rounds.seal(MEASURED_BLOCKS);
+      testRun.seal(MEASURED_BLOCKS);
       double seconds = (System.nanoTime() - start) / 1e9;
       return new CipherSelfTest(engine.label(), MEASURED_BLOCKS * (double) BLOCK_BYTES / seconds);
     }
@@ -47,14 +47,14 @@ public record CipherSelfTest(String engineName, double bytesPerSecond) {
    * Warms up the cipher with many small messages, because a few large ones do not trigger JIT
    * compilation. Stops once full-size blocks are processed quickly, or after 5 s.
    */
-  private static void warmUp(TestRun rounds) {
+  private static void warmUp(TestRun testRun) {
     long start = System.nanoTime();
-    boolean fast = false;
-    while (!fast && System.nanoTime() - start < WARM_UP_NANOS) {
-      rounds.sealAndOpen(WARM_UP_ROUNDS, WARM_UP_BYTES);
+    boolean isFast = false;
+    while (!isFast && System.nanoTime() - start < WARM_UP_NANOS) {
+      testRun.sealAndOpen(WARM_UP_ROUNDS, WARM_UP_BYTES);
       long blockStart = System.nanoTime();
-      rounds.sealAndOpen(1, BLOCK_BYTES);
-      fast = System.nanoTime() - blockStart < FAST_BLOCK_NANOS;
+      testRun.sealAndOpen(1, BLOCK_BYTES);
+      isFast = System.nanoTime() - blockStart < FAST_BLOCK_NANOS;
     }
   }
 
@@ -64,22 +64,22 @@ public record CipherSelfTest(String engineName, double bytesPerSecond) {
    */
   private static final class TestRun {
     private final AeadCipher cipher;
-    private final byte[] plain = new byte[BLOCK_BYTES];
+    private final byte[] plaintext = new byte[BLOCK_BYTES];
     private final byte[] sealed = new byte[BLOCK_BYTES];
     private final byte[] opened = new byte[BLOCK_BYTES];
     private final byte[] tag = new byte[AeadCipher.TAG_LENGTH];
     private final byte[] nonce = new byte[AeadCipher.NONCE_LENGTH];
     private final byte[] associatedData = new byte[SegmentFormat.HEADER_LENGTH];
-    private long count;
+    private long nonceCounter;
 
     TestRun(AeadCipher cipher) {
       this.cipher = cipher;
-      Arrays.fill(plain, (byte) 0x5A);
+      Arrays.fill(plaintext, (byte) 0x5A);
     }
 
-    void requireSound() {
+    void verifyCipher() {
       sealOne(BLOCK_BYTES);
-      boolean opens = openOne(BLOCK_BYTES) && Arrays.equals(plain, opened);
+      boolean opens = openOne(BLOCK_BYTES) && Arrays.equals(plaintext, opened);
       sealed[BLOCK_BYTES / 2] ^= 1;
       if (!opens || openOne(BLOCK_BYTES)) {
         throw new IllegalStateException("cipher self-test failed");
@@ -102,12 +102,12 @@ public record CipherSelfTest(String engineName, double bytesPerSecond) {
     }
 
     private void sealOne(int length) {
-      count++;
+      nonceCounter++;
       for (int i = 0; i < Long.BYTES; i++) {
-        nonce[nonce.length - 1 - i] = (byte) (count >>> (Byte.SIZE * i));
+        nonce[nonce.length - 1 - i] = (byte) (nonceCounter >>> (Byte.SIZE * i));
       }
       cipher.begin(nonce, associatedData);
-      cipher.seal(plain, 0, length, sealed, 0);
+      cipher.seal(plaintext, 0, length, sealed, 0);
       cipher.copyTag(tag, 0);
     }
 

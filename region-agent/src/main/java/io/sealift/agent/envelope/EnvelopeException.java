@@ -17,7 +17,7 @@ public class EnvelopeException extends FailureException {
     super(FailureCode.SOURCE_CORRUPT, message, cause);
   }
 
-  EnvelopeException(NewerReleaseException newer) {
-    super(FailureCode.NEEDS_UPGRADE, String.valueOf(newer.getMessage()), newer);
+  EnvelopeException(NewerReleaseException cause) {
+    super(FailureCode.NEEDS_UPGRADE, String.valueOf(cause.getMessage()), cause);
   }
 }

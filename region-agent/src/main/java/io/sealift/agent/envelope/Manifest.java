@@ -36,10 +36,10 @@ public record Manifest(
     SealedManifestField catalog) {
   public Manifest {
     segments = List.copyOf(segments);
-    int next = 0;
+    int minSegment = 0;
     for (SegmentReceipt receipt : segments) {
-      requireFits(context.geometry(), receipt, next);
-      next = receipt.segment() + 1;
+      requireFits(context.geometry(), receipt, minSegment);
+      minSegment = receipt.segment() + 1;
     }
   }
 
@@ -79,7 +79,7 @@ public record Manifest(
   public Optional<SerializedCatalogEntry> openCatalog(DataKey dataKey) {
     return catalog
         .open(dataKey, SealedManifestField.CATALOG + snapshotId)
-        .map(plain -> new String(plain, StandardCharsets.UTF_8))
+        .map(plaintext -> new String(plaintext, StandardCharsets.UTF_8))
         .filter(text -> text.length() <= SerializedCatalogEntry.MAX_CHARACTERS)
         .map(SerializedCatalogEntry::new);
   }
@@ -96,12 +96,13 @@ public record Manifest(
             .open(dataKey, SealedManifestField.HASHES + snapshotId)
             .orElseThrow(() -> new EnvelopeException("hashes: not sealed under this data key"));
     try {
-      DiskHashes opened = DiskHashes.decode(geometry(), encoded);
-      List<Integer> named = opened.dataBlocks().stream().map(BlockSet::segment).toList();
-      if (!named.equals(segments.stream().map(SegmentReceipt::segment).toList())) {
+      DiskHashes diskHashes = DiskHashes.decode(geometry(), encoded);
+      List<Integer> hashedSegments =
+          diskHashes.dataBlocks().stream().map(BlockSet::segment).toList();
+      if (!hashedSegments.equals(segments.stream().map(SegmentReceipt::segment).toList())) {
         throw new EnvelopeException("hashes: not those of the manifest's segments");
       }
-      return opened;
+      return diskHashes;
     } catch (MessageFormatException e) {
       throw new EnvelopeException("hashes: " + e.getMessage(), e);
     }
@@ -116,9 +117,10 @@ public record Manifest(
         snapshotId, geometry(), segments, Hashes.sha256Hex(file), file.length);
   }
 
-  private static void requireFits(SnapshotGeometry geometry, SegmentReceipt receipt, int atLeast) {
+  private static void requireFits(
+      SnapshotGeometry geometry, SegmentReceipt receipt, int minSegment) {
     int segment = receipt.segment();
-    if (segment < atLeast || segment >= geometry.segmentCount()) {
+    if (segment < minSegment || segment >= geometry.segmentCount()) {
       throw new IllegalArgumentException("segment %d: out of order or range".formatted(segment));
     }
     long blocks = receipt.sealedBlocks();

@@ -40,7 +40,7 @@ public final class ManifestCodec {
   private static final byte[] START = ascii("{\"manifest\":");
   private static final byte[] MIDDLE = ascii(",\"hmac\":\"");
   private static final byte[] END = ascii("\"}\n");
-  private static final int AFTER_BODY = MIDDLE.length + 2 * HMAC_LENGTH + END.length;
+  private static final int TRAILER_LENGTH = MIDDLE.length + 2 * HMAC_LENGTH + END.length;
 
   private ManifestCodec() {}
 
@@ -55,12 +55,12 @@ public final class ManifestCodec {
     }
     byte[] body = StrictJson.bytes(Body.of(manifest));
     byte[] hmac = UnverifiedManifest.hmac(dataKey, manifest.context(), body);
-    byte[] file = Arrays.copyOf(START, START.length + body.length + AFTER_BODY);
+    byte[] file = Arrays.copyOf(START, START.length + body.length + TRAILER_LENGTH);
     System.arraycopy(body, 0, file, START.length, body.length);
-    int at = START.length + body.length;
+    int offset = START.length + body.length;
     for (byte[] part : List.of(MIDDLE, ascii(HexFormat.of().formatHex(hmac)), END)) {
-      System.arraycopy(part, 0, file, at, part.length);
-      at += part.length;
+      System.arraycopy(part, 0, file, offset, part.length);
+      offset += part.length;
     }
     return file;
   }
@@ -71,10 +71,10 @@ public final class ManifestCodec {
    * @throws EnvelopeException with {@code SOURCE_CORRUPT} if the file is not a well-formed manifest
    */
   public static UnverifiedManifest parse(byte[] file) throws EnvelopeException {
-    if (file.length > MAX_LENGTH || file.length < START.length + AFTER_BODY) {
+    if (file.length > MAX_LENGTH || file.length < START.length + TRAILER_LENGTH) {
       throw new EnvelopeException("manifest cannot have %d bytes".formatted(file.length));
     }
-    int bodyEnd = file.length - AFTER_BODY;
+    int bodyEnd = file.length - TRAILER_LENGTH;
     int hmacStart = bodyEnd + MIDDLE.length;
     requireText(file, 0, START);
     requireText(file, bodyEnd, MIDDLE);
@@ -105,8 +105,8 @@ public final class ManifestCodec {
       if (version > VERSION) {
         throw new NewerReleaseException(Optional.empty());
       }
-      Manifest claims = StrictJson.lenient(Body.class).<Body>readValue(body).toManifest();
-      return new UnverifiedManifest(head, () -> claims, bytes, hmac);
+      Manifest manifest = StrictJson.lenient(Body.class).<Body>readValue(body).toManifest();
+      return new UnverifiedManifest(head, () -> manifest, bytes, hmac);
     } catch (NewerReleaseException e) {
       return new UnverifiedManifest(
           head,
@@ -120,7 +120,7 @@ public final class ManifestCodec {
 
   static boolean hasUnknownFields(byte[] body) {
     try {
-      ForwardCompatibleJson.readWhole(body, Body.class);
+      ForwardCompatibleJson.readStrict(body, Body.class);
       return false;
     } catch (IOException e) {
       return true;

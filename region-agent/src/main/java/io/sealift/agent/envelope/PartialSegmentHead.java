@@ -18,9 +18,9 @@ import java.util.Optional;
  * <p>A damaged note is not an error: its block counts as missing. Used by one thread at a time.
  */
 public final class PartialSegmentHead implements AutoCloseable {
-  static final int NOTE_LENGTH = SegmentFormat.ENTRY_HASH_OFFSET + Long.BYTES;
+  static final int RECOVERY_RECORD_LENGTH = SegmentFormat.ENTRY_HASH_OFFSET + Long.BYTES;
 
-  private final SegmentCipher key;
+  private final SegmentCipher cipher;
 
   /**
    * The recovered block table: the frame length and GCM tag of each block. The block hashes may be
@@ -38,14 +38,14 @@ public final class PartialSegmentHead implements AutoCloseable {
   public PartialSegmentHead(DataKey dataKey, SealContext context, int segment, byte[] head) {
     byte[] salt =
         Arrays.copyOfRange(head, SegmentFormat.SALT_OFFSET, SegmentFormat.COMMITMENT_OFFSET);
-    this.key = new SegmentCipher(dataKey, context, segment, salt, AeadEngine.best());
-    int blocks = context.geometry().blocksIn(segment);
+    this.cipher = new SegmentCipher(dataKey, context, segment, salt, AeadEngine.best());
+    int blockCount = context.geometry().blocksIn(segment);
     // Try the complete block table first: the interrupted attempt may have finished its file, and
     // only failed to store or report it.
-    Optional<byte[]> finished = key.openTable(head);
-    this.table = finished.orElseGet(() -> new byte[blocks * SegmentFormat.ENTRY_LENGTH]);
-    for (int block = 0; block < blocks && finished.isEmpty(); block++) {
-      readNote(head, block);
+    Optional<byte[]> finishedTable = cipher.openTable(head);
+    this.table = finishedTable.orElseGet(() -> new byte[blockCount * SegmentFormat.ENTRY_LENGTH]);
+    for (int block = 0; block < blockCount && finishedTable.isEmpty(); block++) {
+      readRecoveryRecord(head, block);
     }
   }
 
@@ -53,19 +53,27 @@ public final class PartialSegmentHead implements AutoCloseable {
    * Returns the file offset of a block's recovery record, which holds the length and GCM tag of its
    * frame.
    */
-  public static int notePosition(int block) {
+  public static int recoveryRecordOffset(int block) {
     return SegmentFormat.TABLE_OFFSET + block * SegmentFormat.ENTRY_LENGTH;
   }
 
-  private void readNote(byte[] head, int block) {
-    int end = notePosition(block) + NOTE_LENGTH;
+  private void readRecoveryRecord(byte[] head, int block) {
+    int end = recoveryRecordOffset(block) + RECOVERY_RECORD_LENGTH;
     byte[] tag = Arrays.copyOfRange(head, end, end + SegmentFormat.TAG_LENGTH);
-    byte[] note = new byte[NOTE_LENGTH];
-    if (key.forNote(block).open(head, notePosition(block), NOTE_LENGTH, tag, note, 0)) {
+    byte[] recoveryRecord = new byte[RECOVERY_RECORD_LENGTH];
+    if (cipher
+        .forRecoveryRecord(block)
+        .open(head, recoveryRecordOffset(block), RECOVERY_RECORD_LENGTH, tag, recoveryRecord, 0)) {
       System.arraycopy(
-          note, 0, table, block * SegmentFormat.ENTRY_LENGTH, SegmentFormat.ENTRY_HASH_OFFSET);
+          recoveryRecord,
+          0,
+          table,
+          block * SegmentFormat.ENTRY_LENGTH,
+          SegmentFormat.ENTRY_HASH_OFFSET);
       receivedBytes =
-          Math.max(receivedBytes, ByteBuffer.wrap(note).getLong(SegmentFormat.ENTRY_HASH_OFFSET));
+          Math.max(
+              receivedBytes,
+              ByteBuffer.wrap(recoveryRecord).getLong(SegmentFormat.ENTRY_HASH_OFFSET));
     }
   }
 
@@ -87,14 +95,15 @@ public final class PartialSegmentHead implements AutoCloseable {
    * offset 0. Returns false if authentication fails.
    */
   public boolean open(int block, byte[] ciphertext, byte[] frame) {
-    int from = block * SegmentFormat.ENTRY_LENGTH + SegmentFormat.ENTRY_TAG_OFFSET;
-    byte[] tag = Arrays.copyOfRange(table, from, from + SegmentFormat.TAG_LENGTH);
-    return key.forBlock(block, frameLength(block))
+    int tagOffset = block * SegmentFormat.ENTRY_LENGTH + SegmentFormat.ENTRY_TAG_OFFSET;
+    byte[] tag = Arrays.copyOfRange(table, tagOffset, tagOffset + SegmentFormat.TAG_LENGTH);
+    return cipher
+        .forBlock(block, frameLength(block))
         .open(ciphertext, 0, frameLength(block), tag, frame, 0);
   }
 
   @Override
   public void close() {
-    key.close();
+    cipher.close();
   }
 }

@@ -20,7 +20,7 @@ import java.util.Arrays;
 public final class PatchCipher implements AutoCloseable {
   private static final byte[] LABEL = "sealift/1/patch".getBytes(StandardCharsets.US_ASCII);
   private static final int TABLE = 0;
-  private static final int UNIT = 1;
+  private static final int WINDOW = 1;
 
   private final SnapshotGeometry geometry;
   private final int segment;
@@ -30,12 +30,11 @@ public final class PatchCipher implements AutoCloseable {
   /**
    * The secrets for deriving the keys of a patch's files.
    *
-   * @param newer the data key of the version that the patch builds; the caller must close it
-   * @param olderSecret a secret derived from the content of the version that the patch is applied
-   *     to
+   * @param dataKey the data key of the version that the patch builds; the caller must close it
+   * @param baseSecret a secret derived from the content of the version that the patch is applied to
    */
   @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
-  public record KeyMaterial(DataKey newer, SealContext content, byte[] olderSecret) {
+  public record KeyMaterial(DataKey dataKey, SealContext context, byte[] baseSecret) {
     /**
      * Generates a key for a new patch file. To avoid nonce reuse, the caller must seal each patch
      * window and the table at most once with this key.
@@ -53,28 +52,30 @@ public final class PatchCipher implements AutoCloseable {
     }
   }
 
-  private PatchCipher(KeyMaterial source, int segment, byte[] salt) {
-    this.geometry = source.content().geometry();
+  private PatchCipher(KeyMaterial keyMaterial, int segment, byte[] salt) {
+    this.geometry = keyMaterial.context().geometry();
     this.segment = segment;
     this.salt = salt;
     ByteBuffer info =
         ByteBuffer.allocate(
-            LABEL.length + SealContext.LENGTH + Integer.BYTES + source.olderSecret().length);
-    source.content().encode(info.put(LABEL));
+            LABEL.length + SealContext.LENGTH + Integer.BYTES + keyMaterial.baseSecret().length);
+    keyMaterial.context().encode(info.put(LABEL));
     byte[] key =
-        source.newer().derive(salt, info.putInt(segment).put(source.olderSecret()).array());
+        keyMaterial
+            .dataKey()
+            .derive(salt, info.putInt(segment).put(keyMaterial.baseSecret()).array());
     this.cipher = AeadEngine.best().create(key);
     Arrays.fill(key, (byte) 0);
   }
 
   /** Seals the table, and returns the start of the patch file: the salt and the sealed table. */
-  public byte[] seal(PatchTable head) {
-    byte[] table = seal(TABLE, 0, head.table());
+  public byte[] seal(PatchTable patchTable) {
+    byte[] table = seal(TABLE, 0, patchTable.encode());
     return ByteBuffer.allocate(salt.length + table.length).put(salt).put(table).array();
   }
 
-  public byte[] seal(PatchWindow unit) {
-    return seal(UNIT, unit.blocks().numbers()[0], unit.bytes());
+  public byte[] seal(PatchWindow window) {
+    return seal(WINDOW, window.blocks().numbers()[0], window.bytes());
   }
 
   /**
@@ -92,31 +93,32 @@ public final class PatchCipher implements AutoCloseable {
    *
    * @throws EnvelopeException if the window was altered, or is for another delta base
    */
-  public PatchWindow open(PatchTable.WindowLocation place, byte[] sealed) throws EnvelopeException {
-    return new PatchWindow(place.blocks(), open(UNIT, place.firstBlock(), sealed));
+  public PatchWindow open(PatchTable.WindowLocation location, byte[] sealed)
+      throws EnvelopeException {
+    return new PatchWindow(location.blocks(), open(WINDOW, location.firstBlock(), sealed));
   }
 
-  private synchronized byte[] seal(int kind, int block, byte[] plain) {
-    byte[] sealed = new byte[plain.length + AeadCipher.TAG_LENGTH];
+  private synchronized byte[] seal(int kind, int block, byte[] plaintext) {
+    byte[] sealed = new byte[plaintext.length + AeadCipher.TAG_LENGTH];
     begin(kind, block);
-    cipher.seal(plain, 0, plain.length, sealed, 0);
-    cipher.copyTag(sealed, plain.length);
+    cipher.seal(plaintext, 0, plaintext.length, sealed, 0);
+    cipher.copyTag(sealed, plaintext.length);
     return sealed;
   }
 
   private synchronized byte[] open(int kind, int block, byte[] sealed) throws EnvelopeException {
-    byte[] plain = new byte[sealed.length - AeadCipher.TAG_LENGTH];
+    byte[] plaintext = new byte[sealed.length - AeadCipher.TAG_LENGTH];
     begin(kind, block);
     if (!cipher.open(
         sealed,
         0,
-        plain.length,
-        Arrays.copyOfRange(sealed, plain.length, sealed.length),
-        plain,
+        plaintext.length,
+        Arrays.copyOfRange(sealed, plaintext.length, sealed.length),
+        plaintext,
         0)) {
       throw new EnvelopeException("the patch was altered, or is for another older version");
     }
-    return plain;
+    return plaintext;
   }
 
   private void begin(int kind, int block) {

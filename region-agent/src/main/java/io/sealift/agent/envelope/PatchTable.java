@@ -25,7 +25,7 @@ import java.util.List;
  *
  * @param hashes untrusted until they are checked against the disk digest
  */
-public record PatchTable(BlockHashes hashes, List<PatchTable.WindowLocation> units) {
+public record PatchTable(BlockHashes hashes, List<PatchTable.WindowLocation> windows) {
   private static final int ENTRY_LENGTH = BlockHash.LENGTH + Integer.BYTES;
   private static final int CONTINUES = -1;
 
@@ -35,25 +35,25 @@ public record PatchTable(BlockHashes hashes, List<PatchTable.WindowLocation> uni
    */
   public record WindowLocation(BlockSet blocks, ByteRange range) {
     /**
-     * Returns the location of a patch window that starts at {@code offset}. {@code unitBytes} is
+     * Returns the location of a patch window that starts at {@code offset}. {@code windowBytes} is
      * the window's size before encryption.
      */
-    public static WindowLocation at(long offset, BlockSet blocks, int unitBytes) {
+    public static WindowLocation at(long offset, BlockSet blocks, int windowBytes) {
       return new WindowLocation(
-          blocks, new ByteRange(offset, offset + unitBytes + SegmentFormat.TAG_LENGTH));
+          blocks, new ByteRange(offset, offset + windowBytes + SegmentFormat.TAG_LENGTH));
     }
 
     int firstBlock() {
       return blocks.numbers()[0];
     }
 
-    int unitBytes() {
+    int windowBytes() {
       return (int) range.length() - SegmentFormat.TAG_LENGTH;
     }
   }
 
   public PatchTable {
-    units = List.copyOf(units);
+    windows = List.copyOf(windows);
   }
 
   /** Number of bytes in a patch file before its first window. */
@@ -64,34 +64,34 @@ public record PatchTable(BlockHashes hashes, List<PatchTable.WindowLocation> uni
   }
 
   /** Whether the patch has a window with the same blocks and the same byte range. */
-  public boolean has(WindowLocation place) {
-    return units.stream()
+  public boolean contains(WindowLocation location) {
+    return windows.stream()
         .anyMatch(
-            own ->
-                own.range().equals(place.range())
-                    && own.blocks().toBitSet().equals(place.blocks().toBitSet()));
+            window ->
+                window.range().equals(location.range())
+                    && window.blocks().toBitSet().equals(location.blocks().toBitSet()));
   }
 
   /** The length of the whole file, in bytes. */
   public long fileLength() {
     BlockSet blocks = hashes.blocks();
-    return units.isEmpty()
+    return windows.isEmpty()
         ? length(blocks.geometry(), blocks.segment())
-        : units.get(units.size() - 1).range().end();
+        : windows.get(windows.size() - 1).range().end();
   }
 
-  byte[] table() {
+  byte[] encode() {
     BlockSet blocks = hashes.blocks();
     ByteBuffer table =
         ByteBuffer.allocate(blocks.geometry().blocksIn(blocks.segment()) * ENTRY_LENGTH);
     for (int block : blocks.numbers()) {
       table.put(block * ENTRY_LENGTH, hashes.of(block));
     }
-    for (WindowLocation unit : units) {
-      for (int block : unit.blocks().numbers()) {
+    for (WindowLocation window : windows) {
+      for (int block : window.blocks().numbers()) {
         table.putInt(
             block * ENTRY_LENGTH + BlockHash.LENGTH,
-            block == unit.firstBlock() ? unit.unitBytes() : CONTINUES);
+            block == window.firstBlock() ? window.windowBytes() : CONTINUES);
       }
     }
     return table.array();
@@ -103,42 +103,43 @@ public record PatchTable(BlockHashes hashes, List<PatchTable.WindowLocation> uni
    */
   static PatchTable of(SnapshotGeometry geometry, int segment, byte[] table)
       throws EnvelopeException {
-    BitSet data = new BitSet();
+    BitSet dataBlocks = new BitSet();
     ByteArrayOutputStream hashes = new ByteArrayOutputStream();
-    List<BitSet> members = new ArrayList<>();
-    List<Integer> lengths = new ArrayList<>();
+    List<BitSet> windowBlocks = new ArrayList<>();
+    List<Integer> windowLengths = new ArrayList<>();
     ByteBuffer in = ByteBuffer.wrap(table);
     byte[] hash = new byte[BlockHash.LENGTH];
     for (int block = 0; in.hasRemaining(); block++) {
       int length = in.get(hash).getInt();
       if (!Disk.isZero(hash, hash.length)) {
-        data.set(block);
+        dataBlocks.set(block);
         hashes.writeBytes(hash);
       }
       if (length > 0) {
-        members.add(new BitSet());
-        lengths.add(length);
+        windowBlocks.add(new BitSet());
+        windowLengths.add(length);
       }
       if (length != 0) {
-        require(data.get(block) && length >= CONTINUES && !members.isEmpty());
-        members.get(members.size() - 1).set(block);
+        require(dataBlocks.get(block) && length >= CONTINUES && !windowBlocks.isEmpty());
+        windowBlocks.get(windowBlocks.size() - 1).set(block);
       }
     }
-    List<WindowLocation> units = new ArrayList<>();
+    List<WindowLocation> windows = new ArrayList<>();
     long offset = length(geometry, segment);
-    for (BitSet numbers : members) {
+    for (BitSet numbers : windowBlocks) {
       BlockSet blocks = new BlockSet(geometry, segment, numbers);
-      int length = lengths.get(units.size());
+      int length = windowLengths.get(windows.size());
       require(length <= Math.min(PatchWindow.maxBytes(geometry), blocks.bytes()));
-      units.add(WindowLocation.at(offset, blocks, length));
+      windows.add(WindowLocation.at(offset, blocks, length));
       offset += length + SegmentFormat.TAG_LENGTH;
     }
     return new PatchTable(
-        new BlockHashes(new BlockSet(geometry, segment, data), hashes.toByteArray()), units);
+        new BlockHashes(new BlockSet(geometry, segment, dataBlocks), hashes.toByteArray()),
+        windows);
   }
 
-  private static void require(boolean holds) throws EnvelopeException {
-    if (!holds) {
+  private static void require(boolean condition) throws EnvelopeException {
+    if (!condition) {
       throw new EnvelopeException("the table of the patch is malformed");
     }
   }

@@ -28,8 +28,8 @@ public record SealedManifestField(@JsonValue String base64) {
 
   /** Encrypts a snapshot's entry in the catalogue. {@code salt} must be 32 new random bytes. */
   public static SealedManifestField of(
-      SerializedCatalogEntry text, DataKey dataKey, SnapshotId snapshot, byte[] salt) {
-    return seal(dataKey, CATALOG + snapshot, salt, text.value().getBytes(StandardCharsets.UTF_8));
+      SerializedCatalogEntry entry, DataKey dataKey, SnapshotId snapshot, byte[] salt) {
+    return seal(dataKey, CATALOG + snapshot, salt, entry.value().getBytes(StandardCharsets.UTF_8));
   }
 
   /** Encrypts the hashes of a snapshot's segments. {@code salt} must be 32 new random bytes. */
@@ -39,9 +39,9 @@ public record SealedManifestField(@JsonValue String base64) {
   }
 
   private static SealedManifestField seal(
-      DataKey dataKey, String subject, byte[] salt, byte[] plain) {
+      DataKey dataKey, String subject, byte[] salt, byte[] plaintext) {
     return new SealedManifestField(
-        Base64.getEncoder().encodeToString(SealedMessage.seal(dataKey, subject, salt, plain)));
+        Base64.getEncoder().encodeToString(SealedMessage.seal(dataKey, subject, salt, plaintext)));
   }
 
   /**

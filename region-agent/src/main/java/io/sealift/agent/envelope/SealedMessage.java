@@ -29,13 +29,13 @@ public final class SealedMessage {
    *     key, so {@link #open} needs the same label
    * @param salt 32 new random bytes
    */
-  public static byte[] seal(DataKey dataKey, String subject, byte[] salt, byte[] plain) {
+  public static byte[] seal(DataKey dataKey, String subject, byte[] salt, byte[] plaintext) {
     if (salt.length != SegmentFormat.SALT_LENGTH) {
       throw new IllegalArgumentException("salt must have 32 bytes: " + salt.length);
     }
-    byte[] sealed = Arrays.copyOf(salt, plain.length + OVERHEAD);
-    try (AeadCipher cipher = cipher(dataKey, subject, salt)) {
-      cipher.seal(plain, 0, plain.length, sealed, salt.length);
+    byte[] sealed = Arrays.copyOf(salt, plaintext.length + OVERHEAD);
+    try (AeadCipher cipher = createCipher(dataKey, subject, salt)) {
+      cipher.seal(plaintext, 0, plaintext.length, sealed, salt.length);
       cipher.copyTag(sealed, sealed.length - SegmentFormat.TAG_LENGTH);
     }
     return sealed;
@@ -51,18 +51,22 @@ public final class SealedMessage {
     }
     int end = sealed.length - SegmentFormat.TAG_LENGTH;
     byte[] salt = Arrays.copyOf(sealed, SegmentFormat.SALT_LENGTH);
-    byte[] plain = new byte[end - salt.length];
+    byte[] plaintext = new byte[end - salt.length];
     byte[] tag = Arrays.copyOfRange(sealed, end, sealed.length);
-    try (AeadCipher cipher = cipher(dataKey, subject, salt)) {
-      return cipher.open(sealed, salt.length, plain.length, tag, plain, 0)
-          ? Optional.of(plain)
+    try (AeadCipher cipher = createCipher(dataKey, subject, salt)) {
+      return cipher.open(sealed, salt.length, plaintext.length, tag, plaintext, 0)
+          ? Optional.of(plaintext)
           : Optional.empty();
     }
   }
 
-  private static AeadCipher cipher(DataKey dataKey, String subject, byte[] salt) {
-    byte[] text = subject.getBytes(StandardCharsets.UTF_8);
-    byte[] info = ByteBuffer.allocate(LABEL.length + text.length).put(LABEL).put(text).array();
+  private static AeadCipher createCipher(DataKey dataKey, String subject, byte[] salt) {
+    byte[] subjectBytes = subject.getBytes(StandardCharsets.UTF_8);
+    byte[] info =
+        ByteBuffer.allocate(LABEL.length + subjectBytes.length)
+            .put(LABEL)
+            .put(subjectBytes)
+            .array();
     byte[] key = dataKey.derive(salt, info);
     AeadCipher cipher = AeadEngine.best().create(key);
     Arrays.fill(key, (byte) 0);

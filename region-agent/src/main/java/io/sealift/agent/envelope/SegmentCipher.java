@@ -23,7 +23,7 @@ import java.util.Optional;
 final class SegmentCipher implements AutoCloseable {
   private static final int TABLE_MESSAGE = 1;
   private static final int PADDING_MESSAGE = 2;
-  private static final int NOTE_MESSAGE = 3;
+  private static final int RECOVERY_RECORD_MESSAGE = 3;
   private static final byte[] SEGMENT_LABEL =
       "sealift/1/segment".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] COMMITMENT_LABEL =
@@ -33,10 +33,10 @@ final class SegmentCipher implements AutoCloseable {
   private final long firstBlock;
   private final byte[] commitment;
   private final AeadCipher cipher;
-  private final byte[] blockData;
-  private final ByteBuffer blockDataPlace;
+  private final byte[] blockAad;
+  private final ByteBuffer blockAadBuffer;
   private final byte[] nonce = new byte[AeadCipher.NONCE_LENGTH];
-  private final ByteBuffer noncePlace = ByteBuffer.wrap(nonce);
+  private final ByteBuffer nonceBuffer = ByteBuffer.wrap(nonce);
 
   SegmentCipher(DataKey dataKey, SealContext context, int segment, byte[] salt, AeadEngine engine) {
     this.context = context;
@@ -45,16 +45,16 @@ final class SegmentCipher implements AutoCloseable {
     byte[] key = dataKey.derive(salt, info(SEGMENT_LABEL, context, segment));
     this.cipher = engine.create(key);
     Arrays.fill(key, (byte) 0);
-    this.blockData =
+    this.blockAad =
         new byte
             [SegmentFormat.HEADER_LENGTH
                 + Long.BYTES
                 + Integer.BYTES
                 + SealContext.GEOMETRY_LENGTH];
-    this.blockDataPlace = ByteBuffer.wrap(blockData);
-    SegmentFormat.putHeader(blockDataPlace, context, segment);
-    blockDataPlace.putLong(0).putInt(0);
-    context.encodeGeometry(blockDataPlace);
+    this.blockAadBuffer = ByteBuffer.wrap(blockAad);
+    SegmentFormat.putHeader(blockAadBuffer, context, segment);
+    blockAadBuffer.putLong(0).putInt(0);
+    context.encodeGeometry(blockAadBuffer);
   }
 
   /** The key commitment, which proves that a file was sealed under this key. Not a secret. */
@@ -68,10 +68,10 @@ final class SegmentCipher implements AutoCloseable {
    */
   AeadCipher forBlock(int block, int length) {
     long diskBlock = firstBlock + block;
-    blockDataPlace.putLong(SegmentFormat.HEADER_LENGTH, diskBlock);
-    blockDataPlace.putInt(SegmentFormat.HEADER_LENGTH + Long.BYTES, length);
-    noncePlace.putInt(0, 0).putLong(Integer.BYTES, diskBlock);
-    cipher.begin(nonce, blockData);
+    blockAadBuffer.putLong(SegmentFormat.HEADER_LENGTH, diskBlock);
+    blockAadBuffer.putInt(SegmentFormat.HEADER_LENGTH + Long.BYTES, length);
+    nonceBuffer.putInt(0, 0).putLong(Integer.BYTES, diskBlock);
+    cipher.begin(nonce, blockAad);
     return cipher;
   }
 
@@ -79,8 +79,8 @@ final class SegmentCipher implements AutoCloseable {
    * Returns the cipher, initialized for this block's {@linkplain PartialSegmentHead recovery
    * record}, which keeps the block readable in an unfinished file.
    */
-  AeadCipher forNote(int block) {
-    noncePlace.putInt(0, NOTE_MESSAGE).putLong(Integer.BYTES, firstBlock + block);
+  AeadCipher forRecoveryRecord(int block) {
+    nonceBuffer.putInt(0, RECOVERY_RECORD_MESSAGE).putLong(Integer.BYTES, firstBlock + block);
     cipher.begin(nonce, new byte[0]);
     return cipher;
   }
@@ -91,7 +91,7 @@ final class SegmentCipher implements AutoCloseable {
    */
   byte[] padding(int length) {
     byte[] padding = new byte[length];
-    noncePlace.putInt(0, PADDING_MESSAGE).putLong(Integer.BYTES, 0);
+    nonceBuffer.putInt(0, PADDING_MESSAGE).putLong(Integer.BYTES, 0);
     cipher.begin(nonce, new byte[0]);
     cipher.seal(new byte[length], 0, length, padding, 0);
     return padding;
@@ -127,11 +127,11 @@ final class SegmentCipher implements AutoCloseable {
   }
 
   private void beginTable(byte[] head) {
-    ByteBuffer data = ByteBuffer.allocate(SegmentFormat.TABLE_OFFSET + SealContext.GEOMETRY_LENGTH);
-    data.put(head, 0, SegmentFormat.TABLE_OFFSET);
-    context.encodeGeometry(data);
-    noncePlace.putInt(0, TABLE_MESSAGE).putLong(Integer.BYTES, 0);
-    cipher.begin(nonce, data.array());
+    ByteBuffer aad = ByteBuffer.allocate(SegmentFormat.TABLE_OFFSET + SealContext.GEOMETRY_LENGTH);
+    aad.put(head, 0, SegmentFormat.TABLE_OFFSET);
+    context.encodeGeometry(aad);
+    nonceBuffer.putInt(0, TABLE_MESSAGE).putLong(Integer.BYTES, 0);
+    cipher.begin(nonce, aad.array());
   }
 
   private static byte[] info(byte[] label, SealContext context, int segment) {

@@ -13,33 +13,33 @@ import java.util.Objects;
  */
 public final class SegmentDecryptor implements AutoCloseable {
   private final int segment;
-  private final SegmentCipher key;
+  private final SegmentCipher cipher;
   private final SegmentHead head;
 
   /**
    * Authenticates the head of a segment file (its header and block table), and decrypts the table.
    *
-   * @param bytes the first {@link SegmentEncryptor#headLength} bytes of the file
+   * @param headBytes the first {@link SegmentEncryptor#headLength} bytes of the file
    * @throws EnvelopeException if the head belongs to another segment, content or geometry, was
    *     altered, or was sealed under another data key
    */
-  public SegmentDecryptor(DataKey dataKey, SealContext context, int segment, byte[] bytes)
+  public SegmentDecryptor(DataKey dataKey, SealContext context, int segment, byte[] headBytes)
       throws EnvelopeException {
-    this(dataKey, context, segment, bytes, AeadEngine.best());
+    this(dataKey, context, segment, headBytes, AeadEngine.best());
   }
 
   SegmentDecryptor(
-      DataKey dataKey, SealContext context, int segment, byte[] bytes, AeadEngine engine)
+      DataKey dataKey, SealContext context, int segment, byte[] headBytes, AeadEngine engine)
       throws EnvelopeException {
-    requireHeader(context, segment, bytes);
+    requireHeader(context, segment, headBytes);
     byte[] salt =
-        Arrays.copyOfRange(bytes, SegmentFormat.SALT_OFFSET, SegmentFormat.COMMITMENT_OFFSET);
+        Arrays.copyOfRange(headBytes, SegmentFormat.SALT_OFFSET, SegmentFormat.COMMITMENT_OFFSET);
     this.segment = segment;
-    this.key = new SegmentCipher(dataKey, context, segment, salt, engine);
+    this.cipher = new SegmentCipher(dataKey, context, segment, salt, engine);
     try {
-      this.head = new SegmentHead(context.geometry(), segment, bytes, table(bytes));
+      this.head = new SegmentHead(context.geometry(), segment, headBytes, openTable(headBytes));
     } catch (EnvelopeException e) {
-      key.close();
+      cipher.close();
       throw e;
     }
   }
@@ -62,7 +62,7 @@ public final class SegmentDecryptor implements AutoCloseable {
           "block %d of segment %d is a zero block".formatted(block, segment));
     }
     Objects.checkFromIndexSize(0, length, Math.min(ciphertext.length, frame.length));
-    if (!key.forBlock(block, length).open(ciphertext, 0, length, head.tag(block), frame, 0)) {
+    if (!cipher.forBlock(block, length).open(ciphertext, 0, length, head.tag(block), frame, 0)) {
       throw new TamperedBlockException(segment, block);
     }
     return length;
@@ -70,29 +70,30 @@ public final class SegmentDecryptor implements AutoCloseable {
 
   @Override
   public void close() {
-    key.close();
+    cipher.close();
   }
 
-  private static void requireHeader(SealContext context, int segment, byte[] bytes)
+  private static void requireHeader(SealContext context, int segment, byte[] headBytes)
       throws EnvelopeException {
     byte[] expected = new byte[SegmentFormat.HEADER_LENGTH];
     SegmentFormat.putHeader(ByteBuffer.wrap(expected), context, segment);
-    if (bytes.length != SegmentEncryptor.headLength(context.geometry(), segment)
-        || !Arrays.equals(expected, 0, expected.length, bytes, 0, expected.length)) {
+    if (headBytes.length != SegmentEncryptor.headLength(context.geometry(), segment)
+        || !Arrays.equals(expected, 0, expected.length, headBytes, 0, expected.length)) {
       throw new EnvelopeException(
           "header is not that of segment %d of %s in format version %d"
               .formatted(segment, context.sealId(), SegmentFormat.VERSION));
     }
   }
 
-  private byte[] table(byte[] bytes) throws EnvelopeException {
+  private byte[] openTable(byte[] headBytes) throws EnvelopeException {
     byte[] commitment =
-        Arrays.copyOfRange(bytes, SegmentFormat.COMMITMENT_OFFSET, SegmentFormat.TABLE_OFFSET);
-    if (!MessageDigest.isEqual(key.commitment(), commitment)) {
+        Arrays.copyOfRange(headBytes, SegmentFormat.COMMITMENT_OFFSET, SegmentFormat.TABLE_OFFSET);
+    if (!MessageDigest.isEqual(cipher.commitment(), commitment)) {
       throw new EnvelopeException(
           "cannot open segment %d: not sealed under this data key".formatted(segment));
     }
-    return key.openTable(bytes)
+    return cipher
+        .openTable(headBytes)
         .orElseThrow(
             () ->
                 new EnvelopeException(

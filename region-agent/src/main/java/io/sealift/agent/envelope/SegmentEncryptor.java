@@ -26,11 +26,11 @@ import java.util.Objects;
 public final class SegmentEncryptor implements AutoCloseable {
   private final BlockHashes hashes;
   private final BlockSet blocks;
-  private final SegmentCipher key;
+  private final SegmentCipher segmentCipher;
   private final byte[] head;
   private final byte[] table;
   private final BitSet unsealed;
-  private final BitSet noted = new BitSet();
+  private final BitSet hasRecoveryRecord = new BitSet();
   private long frameBytes;
   private boolean finished;
 
@@ -56,12 +56,12 @@ public final class SegmentEncryptor implements AutoCloseable {
     this.blocks = hashes.blocks();
     this.unsealed = blocks.toBitSet();
     int segment = blocks.segment();
-    this.key = new SegmentCipher(dataKey, context, segment, salt, engine);
+    this.segmentCipher = new SegmentCipher(dataKey, context, segment, salt, engine);
     this.head = new byte[headLength(context.geometry(), segment)];
     this.table = new byte[context.geometry().blocksIn(segment) * SegmentFormat.ENTRY_LENGTH];
-    ByteBuffer start = ByteBuffer.wrap(head);
-    SegmentFormat.putHeader(start, context, segment);
-    start.put(salt).put(key.commitment());
+    ByteBuffer headBuffer = ByteBuffer.wrap(head);
+    SegmentFormat.putHeader(headBuffer, context, segment);
+    headBuffer.put(salt).put(segmentCipher.commitment());
   }
 
   /** Number of bytes before the first frame in this segment's file. */
@@ -90,13 +90,13 @@ public final class SegmentEncryptor implements AutoCloseable {
     // Mark the block as sealed before the cipher runs: even if sealing fails, this nonce must not
     // be used again.
     unsealed.clear(block);
-    AeadCipher cipher = key.forBlock(block, length);
+    AeadCipher cipher = segmentCipher.forBlock(block, length);
     cipher.seal(frame, 0, length, ciphertext, 0);
-    int entry = block * SegmentFormat.ENTRY_LENGTH;
+    int entryOffset = block * SegmentFormat.ENTRY_LENGTH;
     ByteBuffer.wrap(table)
-        .putInt(entry, length)
-        .put(entry + SegmentFormat.ENTRY_HASH_OFFSET, hashes.of(block));
-    cipher.copyTag(table, entry + SegmentFormat.ENTRY_TAG_OFFSET);
+        .putInt(entryOffset, length)
+        .put(entryOffset + SegmentFormat.ENTRY_HASH_OFFSET, hashes.of(block));
+    cipher.copyTag(table, entryOffset + SegmentFormat.ENTRY_TAG_OFFSET);
     frameBytes += length;
   }
 
@@ -104,7 +104,7 @@ public final class SegmentEncryptor implements AutoCloseable {
    * Returns the file's first bytes: header, salt and key commitment. {@link PartialSegmentHead}
    * needs them to recover an unfinished file.
    */
-  public byte[] start() {
+  public byte[] headPrefix() {
     return Arrays.copyOf(head, SegmentFormat.TABLE_OFFSET);
   }
 
@@ -112,18 +112,19 @@ public final class SegmentEncryptor implements AutoCloseable {
    * Returns the {@linkplain PartialSegmentHead recovery record} that keeps a sealed block readable
    * if the file is never finished. May be called only once per block.
    */
-  public byte[] note(int block, long receivedBytes) {
-    if (noted.get(block)) {
+  public byte[] sealRecoveryRecord(int block, long receivedBytes) {
+    if (hasRecoveryRecord.get(block)) {
       throw new IllegalStateException("block %d has a note".formatted(block));
     }
-    noted.set(block);
-    ByteBuffer note = ByteBuffer.allocate(PartialSegmentHead.NOTE_LENGTH);
-    note.put(table, block * SegmentFormat.ENTRY_LENGTH, SegmentFormat.ENTRY_HASH_OFFSET)
+    hasRecoveryRecord.set(block);
+    ByteBuffer recoveryRecord = ByteBuffer.allocate(PartialSegmentHead.RECOVERY_RECORD_LENGTH);
+    recoveryRecord
+        .put(table, block * SegmentFormat.ENTRY_LENGTH, SegmentFormat.ENTRY_HASH_OFFSET)
         .putLong(receivedBytes);
-    byte[] sealed = new byte[note.capacity() + SegmentFormat.TAG_LENGTH];
-    AeadCipher cipher = key.forNote(block);
-    cipher.seal(note.array(), 0, note.capacity(), sealed, 0);
-    cipher.copyTag(sealed, note.capacity());
+    byte[] sealed = new byte[recoveryRecord.capacity() + SegmentFormat.TAG_LENGTH];
+    AeadCipher cipher = segmentCipher.forRecoveryRecord(block);
+    cipher.seal(recoveryRecord.array(), 0, recoveryRecord.capacity(), sealed, 0);
+    cipher.copyTag(sealed, recoveryRecord.capacity());
     return sealed;
   }
 
@@ -137,23 +138,23 @@ public final class SegmentEncryptor implements AutoCloseable {
           "segment %d lacks blocks, or is finished".formatted(blocks.segment()));
     }
     finished = true;
-    key.sealTable(table, head);
-    long padded = SegmentFormat.paddedLength(blocks, frameBytes);
+    segmentCipher.sealTable(table, head);
+    long paddedLength = SegmentFormat.paddedLength(blocks, frameBytes);
     return new HeadAndPadding(
         head,
-        key.padding((int) (padded - frameBytes)),
+        segmentCipher.padding((int) (paddedLength - frameBytes)),
         new SegmentReceipt(
             blocks.segment(),
             attempt,
             blocks.count(),
             blocks.bytes(),
-            head.length + padded,
+            head.length + paddedLength,
             Hashes.sha256Hex(head)));
   }
 
   @Override
   public void close() {
     finished = true;
-    key.close();
+    segmentCipher.close();
   }
 }

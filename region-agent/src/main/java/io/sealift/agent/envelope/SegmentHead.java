@@ -40,24 +40,25 @@ public final class SegmentHead {
     this.digest = Hashes.sha256Hex(head);
     this.offsets = new long[geometry.blocksIn(segment) + 1];
     offsets[0] = head.length;
-    BitSet data = new BitSet();
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    BitSet dataBlocks = new BitSet();
+    ByteArrayOutputStream hashBytes = new ByteArrayOutputStream();
     for (int block = 0; block < geometry.blocksIn(segment); block++) {
-      int entry = block * SegmentFormat.ENTRY_LENGTH;
-      int length = ByteBuffer.wrap(table).getInt(entry);
+      int entryOffset = block * SegmentFormat.ENTRY_LENGTH;
+      int length = ByteBuffer.wrap(table).getInt(entryOffset);
       if (length < 0 || length > geometry.blockLength(segment, block)) {
         throw new EnvelopeException("block table: block %d has a wrong length".formatted(block));
       }
       offsets[block + 1] = offsets[block] + length;
       if (length > 0) {
-        data.set(block);
-        all.write(table, entry + SegmentFormat.ENTRY_HASH_OFFSET, BlockHash.LENGTH);
+        dataBlocks.set(block);
+        hashBytes.write(table, entryOffset + SegmentFormat.ENTRY_HASH_OFFSET, BlockHash.LENGTH);
       }
     }
-    if (data.isEmpty()) {
+    if (dataBlocks.isEmpty()) {
       throw new EnvelopeException("block table: no block holds data");
     }
-    this.hashes = new BlockHashes(new BlockSet(geometry, segment, data), all.toByteArray());
+    this.hashes =
+        new BlockHashes(new BlockSet(geometry, segment, dataBlocks), hashBytes.toByteArray());
   }
 
   /** The blocks that hold data, and their hashes. All other blocks are zero. */
@@ -107,8 +108,8 @@ public final class SegmentHead {
   }
 
   byte[] tag(int block) {
-    int from = block * SegmentFormat.ENTRY_LENGTH + SegmentFormat.ENTRY_TAG_OFFSET;
-    return Arrays.copyOfRange(table, from, from + SegmentFormat.TAG_LENGTH);
+    int tagOffset = block * SegmentFormat.ENTRY_LENGTH + SegmentFormat.ENTRY_TAG_OFFSET;
+    return Arrays.copyOfRange(table, tagOffset, tagOffset + SegmentFormat.TAG_LENGTH);
   }
 
   /** Returns where these blocks are in the file, in as few ranges as possible. */

@@ -33,12 +33,12 @@ import java.util.concurrent.CompletionException;
  * their requests for fingerprints. Safe for use by many threads.
  */
 public final class SourceControlPortClient {
-  public static final String GRANTS = "/v1/grants";
+  public static final String GRANTS_PATH = "/v1/grants";
 
   /** The path prefix for manifests, which is followed by the snapshot's id. */
-  public static final String MANIFESTS = "/v1/manifests/";
+  public static final String MANIFESTS_PATH = "/v1/manifests/";
 
-  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
   /**
    * The timeout for receiving a whole response. It allows for a 9 MiB manifest (a full 2 TiB disk)
@@ -56,20 +56,20 @@ public final class SourceControlPortClient {
   /** One call of a control port. The timeout limits the wait for the start of the response. */
   public record Request(
       AgentRegistered agent,
-      SignedRequestFields call,
+      SignedRequestFields fields,
       Map<String, String> headers,
       Duration timeout) {
     /** Leaves out the headers, because they contain the ticket. */
     @Override
     public String toString() {
-      return call.toString();
+      return fields.toString();
     }
   }
 
   /** Sends requests. Cancelling the result ends the call. */
   @FunctionalInterface
   public interface Transport {
-    CompletableFuture<BufferedResponse> fetch(Request request, byte[] body, int maxAnswerBytes);
+    CompletableFuture<BufferedResponse> fetch(Request request, byte[] body, int maxResponseBytes);
   }
 
   /**
@@ -90,24 +90,29 @@ public final class SourceControlPortClient {
   /**
    * Requests the data key of the ticket's snapshot. The caller must close the key.
    *
-   * @param expected the seal id that the snapshot must still have; another id means that it was
-   *     replaced
+   * @param expectedSealId the seal id that the snapshot must still have; another id means that it
+   *     was replaced
    * @param trace the span that needs the key
    * @throws FailureException with {@code SOURCE_UNREACHABLE} without a usable response, {@code
    *     SOURCE_GONE} if the snapshot was deleted or replaced, {@code TICKET_REFUSED}, {@code
    *     NEEDS_UPGRADE}, or the code of the source's key service or store
    */
   public DataKey request(
-      AgentRegistered agent, String ticket, DataKeyId expected, TraceParent trace, StopSignal stop)
+      AgentRegistered agent,
+      String ticket,
+      DataKeyId expectedSealId,
+      TraceParent trace,
+      StopSignal stop)
       throws FailureException {
     Request request =
-        request(agent, new SignedRequestFields("POST", GRANTS, ticket), trace, ANSWER_TIMEOUT);
-    return open(
+        request(
+            agent, new SignedRequestFields("POST", GRANTS_PATH, ticket), trace, RESPONSE_TIMEOUT);
+    return openGrant(
         grantKeys,
         agent.agentId(),
-        answer(agent, transport.fetch(request, new byte[0], MAX_GRANT_BYTES), stop),
+        awaitBody(agent, transport.fetch(request, new byte[0], MAX_GRANT_BYTES), stop),
         ticket,
-        expected);
+        expectedSealId);
   }
 
   /**
@@ -119,14 +124,14 @@ public final class SourceControlPortClient {
    *     SOURCE_GONE} if the snapshot was deleted, {@code TICKET_REFUSED}, or the code of the
    *     source's store
    */
-  public String manifest(
+  public String fetchManifest(
       AgentRegistered agent, SnapshotId snapshot, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
-    SignedRequestFields call = new SignedRequestFields("GET", MANIFESTS + snapshot, ticket);
-    return answer(
+    SignedRequestFields fields = new SignedRequestFields("GET", MANIFESTS_PATH + snapshot, ticket);
+    return awaitBody(
         agent,
         transport.fetch(
-            request(agent, call, trace, ANSWER_TIMEOUT), new byte[0], ManifestCodec.MAX_LENGTH),
+            request(agent, fields, trace, RESPONSE_TIMEOUT), new byte[0], ManifestCodec.MAX_LENGTH),
         stop);
   }
 
@@ -136,7 +141,7 @@ public final class SourceControlPortClient {
    *
    * @param ticket the ticket for the snapshot's segments
    * @throws FailureException with {@code UNSUPPORTED} if the source refuses the exchange or its
-   *     question is malformed; otherwise as {@link #manifest} does
+   *     question is malformed; otherwise as {@link #fetchManifest} does
    */
   public Optional<byte[]> exchangeFingerprints(
       AgentRegistered agent,
@@ -149,21 +154,21 @@ public final class SourceControlPortClient {
     Request request =
         request(
             agent,
-            new SignedRequestFields("POST", FingerprintReply.PATH + snapshot, ticket),
+            new SignedRequestFields("POST", FingerprintReply.PATH_PREFIX + snapshot, ticket),
             trace,
             BODY_TIMEOUT);
-    return question(
-        answer(
+    return parseQuestion(
+        awaitBody(
             agent,
             transport.fetch(request, reply.encode(), 2 * FingerprintExchange.MAX_OUTLINE_BYTES),
             stop));
   }
 
-  static Optional<byte[]> question(String answer) throws FailureException {
+  static Optional<byte[]> parseQuestion(String body) throws FailureException {
     try {
       byte[] question =
           ForwardCompatibleJson.read(
-                  answer.getBytes(StandardCharsets.UTF_8), FingerprintQuestion.class)
+                  body.getBytes(StandardCharsets.UTF_8), FingerprintQuestion.class)
               .question();
       return question.length > 0 ? Optional.of(question) : Optional.empty();
     } catch (NewerReleaseException e) {
@@ -183,35 +188,35 @@ public final class SourceControlPortClient {
   public record FingerprintQuestion(byte[] question) {}
 
   private Request request(
-      AgentRegistered agent, SignedRequestFields call, TraceParent trace, Duration timeout) {
+      AgentRegistered agent, SignedRequestFields fields, TraceParent trace, Duration timeout) {
     Map<String, String> headers =
         Map.of(
             "Authorization",
-            SignedRequestFields.TICKET_SCHEME + call.ticket(),
+            SignedRequestFields.TICKET_SCHEME + fields.ticket(),
             SignedRequestFields.HEADER,
-            signer.header(call),
+            signer.header(fields),
             TraceParent.HEADER,
             trace.header());
-    return new Request(agent, call, headers, timeout);
+    return new Request(agent, fields, headers, timeout);
   }
 
-  private String answer(
-      AgentRegistered agent, CompletableFuture<BufferedResponse> sent, StopSignal stop)
+  private String awaitBody(
+      AgentRegistered agent, CompletableFuture<BufferedResponse> responseFuture, StopSignal stop)
       throws FailureException {
-    BufferedResponse response = await(runtime.orTimeout(sent, BODY_TIMEOUT), agent, stop);
+    BufferedResponse response = await(runtime.orTimeout(responseFuture, BODY_TIMEOUT), agent, stop);
     if (response.status() != 200) {
-      throw refused(agent.agentId(), response.status(), response.text());
+      throw toFailure(agent.agentId(), response.status(), response.text());
     }
     return response.text();
   }
 
   private BufferedResponse await(
-      CompletableFuture<BufferedResponse> answer, AgentRegistered agent, StopSignal stop)
+      CompletableFuture<BufferedResponse> responseFuture, AgentRegistered agent, StopSignal stop)
       throws FailureException {
     try {
       stop.check();
-      InterruptibleWaits.awaitEnd(runtime, answer, stop);
-      return answer.join();
+      InterruptibleWaits.awaitEnd(runtime, responseFuture, stop);
+      return responseFuture.join();
     } catch (CompletionException e) {
       throw new FailureException(
           FailureCode.SOURCE_UNREACHABLE,
@@ -220,7 +225,7 @@ public final class SourceControlPortClient {
           e);
 
     } finally {
-      answer.cancel(true);
+      responseFuture.cancel(true);
     }
   }
 
@@ -231,16 +236,16 @@ public final class SourceControlPortClient {
         : cause.getClass().getSimpleName();
   }
 
-  static DataKey open(
-      GrantKeyPair grantKeys, AgentId agent, String body, String ticket, DataKeyId expected)
+  static DataKey openGrant(
+      GrantKeyPair grantKeys, AgentId agent, String body, String ticket, DataKeyId expectedSealId)
       throws FailureException {
     try {
       SealedGrant grant =
           ForwardCompatibleJson.read(body.getBytes(StandardCharsets.UTF_8), SealedGrant.class);
-      if (!grant.sealId().equals(expected)) {
+      if (!grant.sealId().equals(expectedSealId)) {
         throw new FailureException(
             FailureCode.SOURCE_GONE,
-            "the source snapshot now holds %s, not %s".formatted(grant.sealId(), expected));
+            "the source snapshot now holds %s, not %s".formatted(grant.sealId(), expectedSealId));
       }
       return grantKeys
           .open(grant, ticket)
@@ -252,13 +257,13 @@ public final class SourceControlPortClient {
     }
   }
 
-  static FailureException refused(AgentId agent, int status, String body) {
+  static FailureException toFailure(AgentId agent, int status, String body) {
     return switch (status) {
       case 401 ->
           new FailureException(
               FailureCode.TICKET_REFUSED,
               "agent %s refuses the request: %s".formatted(agent, oneLine(body)));
-      case 403, 422, 502 -> refusedWithCode(agent, body);
+      case 403, 422, 502 -> parseErrorResponse(agent, body);
       case 404 -> new FailureException(FailureCode.SOURCE_GONE, oneLine(body));
       case NewerReleaseException.HTTP_STATUS ->
           new FailureException(
@@ -269,23 +274,23 @@ public final class SourceControlPortClient {
     };
   }
 
-  private static FailureException refusedWithCode(AgentId agent, String body) {
+  private static FailureException parseErrorResponse(AgentId agent, String body) {
     try {
-      AgentErrorResponse refusal = AgentErrorResponse.read(body);
-      return new FailureException(refusal.code(), oneLine(refusal.message()));
+      AgentErrorResponse error = AgentErrorResponse.read(body);
+      return new FailureException(error.code(), oneLine(error.message()));
     } catch (IOException e) {
       return unreachable(agent, "its refusal is malformed");
     }
   }
 
-  private static FailureException needsUpgrade(String subject, NewerReleaseException newer) {
+  private static FailureException needsUpgrade(String subject, NewerReleaseException cause) {
     return new FailureException(
-        FailureCode.NEEDS_UPGRADE, subject + " " + newer.getMessage(), newer);
+        FailureCode.NEEDS_UPGRADE, subject + " " + cause.getMessage(), cause);
   }
 
-  private static FailureException unreachable(AgentId agent, String complaint) {
+  private static FailureException unreachable(AgentId agent, String reason) {
     return new FailureException(
-        FailureCode.SOURCE_UNREACHABLE, "cannot ask agent %s: %s".formatted(agent, complaint));
+        FailureCode.SOURCE_UNREACHABLE, "cannot ask agent %s: %s".formatted(agent, reason));
   }
 
   private static String oneLine(String text) {

@@ -36,7 +36,7 @@ public record SourceDataKeyProvider(
    */
   public DataKey grant(SourceSnapshot source, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
-    return cache.renew(source, () -> request(source, ticket, trace, stop));
+    return cache.reload(source, () -> request(source, ticket, trace, stop));
   }
 
   private DataKey request(SourceSnapshot source, String ticket, TraceParent trace, StopSignal stop)

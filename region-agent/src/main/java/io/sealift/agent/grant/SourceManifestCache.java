@@ -30,7 +30,7 @@ public final class SourceManifestCache {
   private final SourceControlPortClient client;
 
   // Holds futures, so that an attempt waiting for another thread's fetch can still be stopped.
-  private final AsyncCache<SnapshotId, VerifiedManifest> known;
+  private final AsyncCache<SnapshotId, VerifiedManifest> cache;
 
   /** A source snapshot's verified manifest, and its decrypted segment hashes. */
   public record VerifiedManifest(Manifest manifest, DiskHashes hashes) {}
@@ -38,7 +38,8 @@ public final class SourceManifestCache {
   public SourceManifestCache(SourceAgentSelector agents, SourceControlPortClient client) {
     this.agents = agents;
     this.client = client;
-    this.known = ManifestCache.limited(agents.runtime(), VerifiedManifest::manifest).buildAsync();
+    this.cache =
+        ManifestCache.boundedBuilder(agents.runtime(), VerifiedManifest::manifest).buildAsync();
   }
 
   /**
@@ -48,7 +49,7 @@ public final class SourceManifestCache {
    * @param ticket the ticket for the snapshot's segments
    * @throws FailureException with {@code DIGEST_MISMATCH} if the manifest describes other bytes
    *     than the task, or {@code SOURCE_CORRUPT} if it was altered; otherwise as {@link
-   *     SourceControlPortClient#manifest} does
+   *     SourceControlPortClient#fetchManifest} does
    */
   public VerifiedManifest get(
       TaskMessage.CopySegment task,
@@ -58,30 +59,32 @@ public final class SourceManifestCache {
       StopSignal stop)
       throws FailureException {
     SourceSnapshot source = task.snapshot().source().orElseThrow();
-    CompletableFuture<VerifiedManifest> own = new CompletableFuture<>();
-    @Nullable CompletableFuture<VerifiedManifest> other =
-        known.asMap().putIfAbsent(source.snapshotId(), own);
-    @Nullable VerifiedManifest checked = other == null ? null : await(other, stop);
+    CompletableFuture<VerifiedManifest> future = new CompletableFuture<>();
+    @Nullable CompletableFuture<VerifiedManifest> existingFuture =
+        cache.asMap().putIfAbsent(source.snapshotId(), future);
+    @Nullable VerifiedManifest verified =
+        existingFuture == null ? null : await(existingFuture, stop);
     try {
-      if (checked == null) {
+      if (verified == null) {
         // No other attempt has fetched it, or that one failed, perhaps as its job was paused.
-        checked = open(source, request(source, task.sourceDigest(), ticket, trace, stop), dataKey);
+        verified =
+            open(source, fetchManifest(source, task.sourceDigest(), ticket, trace, stop), dataKey);
       }
-      checked.hashes().require(task.snapshot().digest());
-      return checked;
+      verified.hashes().require(task.snapshot().digest());
+      return verified;
     } finally {
       // After a failed request, the value is null, which removes the future from the cache.
-      own.complete(checked);
+      future.complete(verified);
     }
   }
 
   private @Nullable VerifiedManifest await(
-      CompletableFuture<VerifiedManifest> other, StopSignal stop) throws FailureException {
-    InterruptibleWaits.awaitEnd(agents.runtime(), other, stop);
-    return other.join();
+      CompletableFuture<VerifiedManifest> existingFuture, StopSignal stop) throws FailureException {
+    InterruptibleWaits.awaitEnd(agents.runtime(), existingFuture, stop);
+    return existingFuture.join();
   }
 
-  private byte[] request(
+  private byte[] fetchManifest(
       SourceSnapshot source, String digest, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
     SnapshotId snapshot = source.snapshotId();
@@ -90,7 +93,7 @@ public final class SourceManifestCache {
             .callAny(
                 source.region(),
                 stop,
-                agent -> client.manifest(agent, snapshot, ticket, trace, stop))
+                agent -> client.fetchManifest(agent, snapshot, ticket, trace, stop))
             .getBytes(StandardCharsets.UTF_8);
     if (!Hashes.sha256Hex(file).equals(digest)) {
       throw new FailureException(

@@ -27,56 +27,61 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class AgentRegistryUpdater implements RecordHandler {
   /** How often {@link #refresh} must be called to keep running agents marked as live. */
-  public static final Duration REFRESH = Duration.ofSeconds(30);
+  public static final Duration REFRESH_INTERVAL = Duration.ofSeconds(30);
 
-  private static final Duration SILENCE = Duration.ofSeconds(AgentMessage.ADDRESS_SILENCE_SECONDS);
+  private static final Duration SILENCE_TIMEOUT =
+      Duration.ofSeconds(AgentMessage.ADDRESS_TIMEOUT_SECONDS);
 
-  private final Map<QualifiedAgentId, AgentRegistered> running = new HashMap<>();
-  private final Set<QualifiedAgentId> broadcast = new HashSet<>();
-  private final Map<RegionId, List<AgentAddress>> ofPeers = new HashMap<>();
+  private final Map<QualifiedAgentId, AgentRegistered> runningAgents = new HashMap<>();
+  private final Set<QualifiedAgentId> broadcastAgents = new HashSet<>();
+  private final Map<RegionId, List<AgentAddress>> peerAddresses = new HashMap<>();
   private Set<RegionId> peers = Set.of();
   private final AgentRegistry agents;
-  private final InstantSource steady;
-  private final RecordAgeEstimator age;
+  private final InstantSource monotonicClock;
+  private final RecordAgeEstimator ageEstimator;
   private final RecordHandler next;
 
   /**
-   * Creates an updater that forwards each record to {@code next}. {@code steady} must be the
-   * monotonic clock that the agent registry uses.
+   * Creates an updater that forwards each record to {@code next}. {@code monotonicClock} must be
+   * the monotonic clock that the agent registry uses.
    */
   public AgentRegistryUpdater(
-      AgentRegistry agents, InstantSource steady, RecordAgeEstimator age, RecordHandler next) {
+      AgentRegistry agents,
+      InstantSource monotonicClock,
+      RecordAgeEstimator ageEstimator,
+      RecordHandler next) {
     this.agents = agents;
-    this.steady = steady;
-    this.age = age;
+    this.monotonicClock = monotonicClock;
+    this.ageEstimator = ageEstimator;
     this.next = next;
   }
 
   @Override
-  public void readingFrom(Map<TopicPartition, Long> ends) {
-    age.readingFrom(ends);
-    next.readingFrom(ends);
+  public void onReadStarted(Map<TopicPartition, Long> endOffsets) {
+    ageEstimator.recordEndOffsets(endOffsets);
+    next.onReadStarted(endOffsets);
   }
 
   @Override
-  public synchronized void recordsLost(String topic) {
-    running.keySet().removeAll(broadcast);
-    broadcast.clear();
-    age.recreated(topic);
-    next.recordsLost(topic);
+  public synchronized void onRecordsLost(String topic) {
+    runningAgents.keySet().removeAll(broadcastAgents);
+    broadcastAgents.clear();
+    ageEstimator.resetTopic(topic);
+    next.onRecordsLost(topic);
   }
 
   @Override
   public synchronized void handle(ConsumerRecord<String, byte[]> record) {
     String key = String.valueOf(record.key());
-    if (key.matches(DirectiveMessage.RegionRemoved.KIND + IdFormat.NAME)) {
-      RegionId region = new RegionId(key.substring(DirectiveMessage.RegionRemoved.KIND.length()));
+    if (key.matches(DirectiveMessage.RegionRemoved.KEY_PREFIX + IdFormat.NAME)) {
+      RegionId region =
+          new RegionId(key.substring(DirectiveMessage.RegionRemoved.KEY_PREFIX.length()));
       if (record.value() == null) {
-        agents.added(region, steady.instant().minus(age.of(record)));
+        agents.markAdded(region, monotonicClock.instant().minus(ageEstimator.ageOf(record)));
       } else {
-        agents.removed(region);
-        ofPeers.remove(region);
-        running.keySet().removeIf(agent -> agent.region().equals(region));
+        agents.markRemoved(region);
+        peerAddresses.remove(region);
+        runningAgents.keySet().removeIf(agent -> agent.region().equals(region));
       }
     } else if (record.value() == null) {
       AgentAddress.agentOf(key).ifPresent(this::endBroadcast);
@@ -89,7 +94,7 @@ public final class AgentRegistryUpdater implements RecordHandler {
    */
   public synchronized void onDirective(DirectiveMessage message) {
     if (message instanceof AgentAddress address) {
-      broadcast.add(address.agent().name());
+      broadcastAgents.add(address.agent().qualifiedId());
       add(address);
     }
   }
@@ -97,43 +102,43 @@ public final class AgentRegistryUpdater implements RecordHandler {
   /** Updates the registry if the message is about the site's peers. Ignores other messages. */
   public synchronized void onViewMessage(ViewMessage message) {
     if (message instanceof ViewMessage.PeerAddresses peer) {
-      ofPeers.put(peer.region(), peer.agents());
+      peerAddresses.put(peer.region(), peer.agents());
       update(peer.region());
     } else if (message instanceof ViewMessage.PeerList list) {
       peers = Set.copyOf(list.addressed());
-      ofPeers.keySet().forEach(this::update);
+      peerAddresses.keySet().forEach(this::update);
     }
   }
 
   private void endBroadcast(QualifiedAgentId name) {
-    broadcast.remove(name);
-    running.remove(name);
+    broadcastAgents.remove(name);
+    runningAgents.remove(name);
     update(name.region());
   }
 
   // An address can move between the two topics, whose records arrive in any order. So an agent is
   // removed only if neither topic has it.
   private void update(RegionId region) {
-    Set<QualifiedAgentId> gone = new HashSet<>();
-    agents.of(region).forEach(known -> gone.add(known.agent().name()));
+    Set<QualifiedAgentId> departedAgents = new HashSet<>();
+    agents.of(region).forEach(entry -> departedAgents.add(entry.agent().qualifiedId()));
     if (peers.contains(region)) {
-      for (AgentAddress address : ofPeers.getOrDefault(region, List.of())) {
-        gone.remove(address.agent().name());
-        if (!broadcast.contains(address.agent().name())) {
+      for (AgentAddress address : peerAddresses.getOrDefault(region, List.of())) {
+        departedAgents.remove(address.agent().qualifiedId());
+        if (!broadcastAgents.contains(address.agent().qualifiedId())) {
           add(address);
         }
       }
     }
-    gone.removeAll(broadcast);
-    gone.forEach(running::remove);
-    gone.forEach(agents::left);
+    departedAgents.removeAll(broadcastAgents);
+    departedAgents.forEach(runningAgents::remove);
+    departedAgents.forEach(agents::unregister);
   }
 
   private void add(AgentAddress address) {
     AgentRegistered agent = address.agent();
-    running.compute(agent.name(), (name, before) -> address.silent() ? null : agent);
+    runningAgents.compute(agent.qualifiedId(), (name, before) -> address.silent() ? null : agent);
     agents.recordRegistration(
-        agent, steady.instant().minus(address.silent() ? SILENCE : Duration.ZERO));
+        agent, monotonicClock.instant().minus(address.silent() ? SILENCE_TIMEOUT : Duration.ZERO));
   }
 
   /**
@@ -142,6 +147,8 @@ public final class AgentRegistryUpdater implements RecordHandler {
    * coordinator reports it as silent or gone.
    */
   public synchronized void refresh() {
-    running.values().forEach(agent -> agents.recordRegistration(agent, steady.instant()));
+    runningAgents
+        .values()
+        .forEach(agent -> agents.recordRegistration(agent, monotonicClock.instant()));
   }
 }

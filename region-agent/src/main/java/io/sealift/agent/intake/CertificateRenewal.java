@@ -23,28 +23,28 @@ import java.util.List;
  * they return. The private key is never sent. Runs on a background thread.
  */
 public final class CertificateRenewal implements AutoCloseable {
-  private static final Duration CHECK = Duration.ofSeconds(5);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
   /** A certificate that expires within this time is sent to the coordinators at every check. */
   private static final Duration URGENT_BEFORE_EXPIRY = Duration.ofHours(1);
 
   private final QualifiedAgentId agent;
-  private final ReloadingCertificate own;
+  private final ReloadingCertificate certificate;
   private final KafkaReporter reporter;
   private final InstantSource clock;
   private final Worker timer;
-  private final CertificateExpiryLog warnings = new CertificateExpiryLog();
-  private long checks;
+  private final CertificateExpiryLog expiryLog = new CertificateExpiryLog();
+  private long checkCount;
   private boolean wasRenewed;
 
   public CertificateRenewal(
       QualifiedAgentId agent,
-      ReloadingCertificate own,
+      ReloadingCertificate certificate,
       KafkaReporter reporter,
       RoleRuntime runtime) {
     this.timer = runtime.worker("certificate-renewal");
     this.agent = agent;
-    this.own = own;
+    this.certificate = certificate;
     this.reporter = reporter;
     this.clock = runtime;
   }
@@ -54,7 +54,7 @@ public final class CertificateRenewal implements AutoCloseable {
    * that they can renew it before it expires.
    */
   public void start() {
-    timer.repeat(Duration.ZERO, CHECK, this::check);
+    timer.repeat(Duration.ZERO, CHECK_INTERVAL, this::check);
   }
 
   /**
@@ -62,33 +62,34 @@ public final class CertificateRenewal implements AutoCloseable {
    * have missed the first message if none was running when the agent started.
    */
   public void resendSoon() {
-    timer.once(this::show);
+    timer.execute(this::sendCertificate);
   }
 
   private void check() {
     Instant now = clock.instant();
-    Instant end = own.expiresAt();
-    boolean isTurn = checks % AgentMessage.CertificateHeld.INTERVAL.dividedBy(CHECK) == 0;
-    boolean isUrgent = end.isBefore(now.plus(URGENT_BEFORE_EXPIRY));
+    Instant expiresAt = certificate.expiresAt();
+    boolean isDue =
+        checkCount % AgentMessage.CertificateHeld.INTERVAL.dividedBy(CHECK_INTERVAL) == 0;
+    boolean isUrgent = expiresAt.isBefore(now.plus(URGENT_BEFORE_EXPIRY));
     if (isUrgent) {
       reporter.idleState().wake();
     }
-    if (isTurn || isUrgent) {
-      show();
+    if (isDue || isUrgent) {
+      sendCertificate();
     }
     // Do not warn at the first check, because a renewal may be on its way.
-    if (isTurn
-        && checks > 0
-        && end.isBefore(wasRenewed ? now : now.plus(CertificateExpiry.WARNING))) {
-      warnings.warn(own.file().toString(), end, now);
+    if (isDue
+        && checkCount > 0
+        && expiresAt.isBefore(wasRenewed ? now : now.plus(CertificateExpiry.WARNING_PERIOD))) {
+      expiryLog.warn(certificate.file().toString(), expiresAt, now);
     }
-    checks++;
+    checkCount++;
   }
 
-  private void show() {
-    reporter.show(
+  private void sendCertificate() {
+    reporter.sendCertificate(
         new AgentMessage.CertificateHeld(
-            agent.agentId(), agent.region(), Pem.of(List.of(own.current()))));
+            agent.agentId(), agent.region(), Pem.of(List.of(certificate.current()))));
   }
 
   /**
@@ -98,20 +99,20 @@ public final class CertificateRenewal implements AutoCloseable {
   public void onDirective(DirectiveMessage message) {
     if (message instanceof DirectiveMessage.CertificateRenewed renewed
         && renewed.region().equals(agent.region())) {
-      timer.once(() -> store(renewed.certificate()));
+      timer.execute(() -> store(renewed.certificate()));
     }
   }
 
-  private void store(String text) {
+  private void store(String pem) {
     try {
-      X509Certificate renewed = Pem.certificates("the renewal", text).get(0);
-      if (new RoleCertificateFiles(Directories.of(own.file())).renew(renewed)) {
+      X509Certificate renewed = Pem.certificates("the renewal", pem).get(0);
+      if (new RoleCertificateFiles(Directories.parentOf(certificate.file())).renew(renewed)) {
         wasRenewed = true;
-        CertificateExpiryLog.renewed(own.file(), CertificateExpiry.of(renewed));
-        show();
+        CertificateExpiryLog.logRenewed(certificate.file(), CertificateExpiry.of(renewed));
+        sendCertificate();
       }
     } catch (IOException e) {
-      CertificateExpiryLog.notRenewed(e);
+      CertificateExpiryLog.logRenewalFailure(e);
     }
   }
 

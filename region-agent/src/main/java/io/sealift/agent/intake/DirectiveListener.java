@@ -38,9 +38,9 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
       JsonMessageCodec.lenient(DirectiveMessage.class);
   private final TicketVerifier tickets;
   private final TargetDirectives directives;
-  private final StoreAcceptanceTracker admission;
-  private final KeyDirectiveTracker keys;
-  private final CoordinatorTimeEstimator time;
+  private final StoreAcceptanceTracker acceptance;
+  private final KeyDirectiveTracker keyDirectives;
+  private final CoordinatorTimeEstimator timeEstimator;
   private Consumer<DirectiveMessage> observer = message -> {};
 
   /**
@@ -48,29 +48,29 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
    * ticket key announcements from coordinator {@code b} since the last one from coordinator {@code
    * a}.
    */
-  private final Map<String, Map<String, Integer>> missed = new HashMap<>();
+  private final Map<String, Map<String, Integer>> missedAnnouncements = new HashMap<>();
 
   public DirectiveListener(
       TicketVerifier tickets,
       TargetDirectives directives,
-      StoreAcceptanceTracker admission,
-      KeyDirectiveTracker keys,
-      CoordinatorTimeEstimator time,
+      StoreAcceptanceTracker acceptance,
+      KeyDirectiveTracker keyDirectives,
+      CoordinatorTimeEstimator timeEstimator,
       InstantSource clock) {
     super(clock);
     this.tickets = tickets;
     this.directives = directives;
-    this.admission = admission;
-    this.keys = keys;
-    this.time = time;
+    this.acceptance = acceptance;
+    this.keyDirectives = keyDirectives;
+    this.timeEstimator = timeEstimator;
   }
 
   /**
    * Adds an observer that receives every directive. Must be called before the first record is
    * handled.
    */
-  public DirectiveListener observedBy(Consumer<DirectiveMessage> other) {
-    observer = observer.andThen(other);
+  public DirectiveListener observedBy(Consumer<DirectiveMessage> newObserver) {
+    observer = observer.andThen(newObserver);
     return this;
   }
 
@@ -79,7 +79,7 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
     String key = String.valueOf(record.key());
     byte @Nullable [] value = record.value();
     if (value == null) {
-      directives.release(key);
+      directives.clearNeedsUpgrade(key);
     }
     try {
       if (value != null) {
@@ -92,15 +92,16 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
         apply(message, record);
         observer.accept(message);
       } else if (key.startsWith(CopyJobId.PREFIX)) {
-        directives.forget(new CopyJobId(key));
-      } else if (key.startsWith(TicketKey.KIND)) {
-        tickets.forget(key.substring(TicketKey.KIND.length()));
-      } else if (key.startsWith(DirectiveMessage.KeyKnown.KIND)) {
-        keys.forget(new KeyId(key.substring(DirectiveMessage.KeyKnown.KIND.length())));
-      } else if (key.startsWith(StoreAccepted.KIND)) {
-        admission.forget(new RegionId(key.substring(StoreAccepted.KIND.length())));
-      } else if (key.startsWith(RightWithdrawn.KIND)) {
-        tickets.restore(new AccessRight(key.substring(RightWithdrawn.KIND.length())));
+        directives.remove(new CopyJobId(key));
+      } else if (key.startsWith(TicketKey.KEY_PREFIX)) {
+        tickets.removeCoordinator(key.substring(TicketKey.KEY_PREFIX.length()));
+      } else if (key.startsWith(DirectiveMessage.KeyKnown.KEY_PREFIX)) {
+        keyDirectives.remove(
+            new KeyId(key.substring(DirectiveMessage.KeyKnown.KEY_PREFIX.length())));
+      } else if (key.startsWith(StoreAccepted.KEY_PREFIX)) {
+        acceptance.remove(new RegionId(key.substring(StoreAccepted.KEY_PREFIX.length())));
+      } else if (key.startsWith(RightWithdrawn.KEY_PREFIX)) {
+        tickets.restore(new AccessRight(key.substring(RightWithdrawn.KEY_PREFIX.length())));
       }
     } catch (MessageFormatException | IllegalArgumentException e) {
       LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("directive skipped");
@@ -115,52 +116,55 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
     try {
       return codec.decode(value);
     } catch (MessageFormatException e) {
-      if (e.newer().isPresent() && key.startsWith(RightWithdrawn.KIND)) {
-        return new RightWithdrawn(new AccessRight(key.substring(RightWithdrawn.KIND.length())));
+      if (e.newerReleaseCause().isPresent() && key.startsWith(RightWithdrawn.KEY_PREFIX)) {
+        return new RightWithdrawn(
+            new AccessRight(key.substring(RightWithdrawn.KEY_PREFIX.length())));
       }
-      e.newer().ifPresent(why -> directives.hold(key, why));
-      e.newer().ifPresent(why -> keys.markNeedsUpgrade(key, why));
+      e.newerReleaseCause().ifPresent(cause -> directives.markNeedsUpgrade(key, cause));
+      e.newerReleaseCause().ifPresent(cause -> keyDirectives.markNeedsUpgrade(key, cause));
       throw e;
     }
   }
 
   /**
-   * Counts a ticket key announcement from the coordinator {@code heard}, and drops the ticket keys
-   * of coordinators that stayed silent during too many of its announcements. Usually a running
-   * coordinator withdraws such keys, but after Kafka has lost its data only the agents know them.
+   * Counts a ticket key announcement from the coordinator {@code coordinatorId}, and drops the
+   * ticket keys of coordinators that stayed silent during too many of its announcements. Usually a
+   * running coordinator withdraws such keys, but after Kafka has lost its data only the agents know
+   * them.
    */
-  private void forgetSilent(String heard) {
-    missed.remove(heard);
-    for (Map.Entry<String, Map<String, Integer>> other : List.copyOf(missed.entrySet())) {
-      if (other.getValue().merge(heard, 1, Integer::sum) > TicketKey.MISSED_ANNOUNCEMENTS) {
-        tickets.forget(other.getKey());
-        missed.remove(other.getKey());
+  private void recordKeyAnnouncement(String coordinatorId) {
+    missedAnnouncements.remove(coordinatorId);
+    for (Map.Entry<String, Map<String, Integer>> entry :
+        List.copyOf(missedAnnouncements.entrySet())) {
+      if (entry.getValue().merge(coordinatorId, 1, Integer::sum) > TicketKey.MISSED_ANNOUNCEMENTS) {
+        tickets.removeCoordinator(entry.getKey());
+        missedAnnouncements.remove(entry.getKey());
       }
     }
-    missed.put(heard, new HashMap<>());
+    missedAnnouncements.put(coordinatorId, new HashMap<>());
   }
 
   private void apply(DirectiveMessage message, ConsumerRecord<?, ?> record) {
     if (message instanceof TicketKey key) {
       tickets.trust(key, ageOf(record));
-      forgetSilent(key.coordinatorId());
+      recordKeyAnnouncement(key.coordinatorId());
       Instant now = key.wallClock().orElse(key.at());
       Instant confirmed = key.confirmed().orElse(now);
       if (isNew(record)) {
-        time.recordAnnouncement(now, confirmed);
+        timeEstimator.recordAnnouncement(now, confirmed);
       } else {
-        time.resume(new CoordinatorTimeEstimator.Estimate(confirmed, confirmed));
+        timeEstimator.resume(new CoordinatorTimeEstimator.Estimate(confirmed, confirmed));
       }
-    } else if (message instanceof JobDirectives newest) {
-      directives.apply(newest);
-    } else if (message instanceof DirectiveMessage.RegionDirective ofRegion) {
-      directives.apply(ofRegion);
+    } else if (message instanceof JobDirectives jobDirectives) {
+      directives.apply(jobDirectives);
+    } else if (message instanceof DirectiveMessage.RegionDirective regionDirective) {
+      directives.apply(regionDirective);
     } else if (message instanceof StoreAccepted store) {
-      admission.apply(store);
+      acceptance.apply(store);
     } else if (message instanceof DirectiveMessage.KeyRingAccepted ring) {
-      keys.apply(ring);
+      keyDirectives.apply(ring);
     } else if (message instanceof DirectiveMessage.KeyKnown key) {
-      keys.apply(key);
+      keyDirectives.apply(key);
     } else if (message instanceof RightWithdrawn withdrawn) {
       tickets.withdraw(withdrawn.right());
     }

@@ -23,55 +23,55 @@ public final class Heartbeat implements AutoCloseable {
   private final QualifiedAgentId agent;
   private final KafkaReporter reporter;
   private final RunningAttempts attempts;
-  private final Supplier<AgentRegistered> registration;
+  private final Supplier<AgentRegistered> registrationSupplier;
   private final Worker timer;
 
-  private Optional<AgentRegistered> last = Optional.empty();
+  private Optional<AgentRegistered> lastRegistration = Optional.empty();
   private volatile boolean started;
   private volatile boolean closed;
 
   /**
-   * Creates a heartbeat that calls {@code registration} for every beat, so that its values are
-   * current.
+   * Creates a heartbeat that calls {@code registrationSupplier} for every beat, so that its values
+   * are current.
    */
   public Heartbeat(
       QualifiedAgentId agent,
       KafkaReporter reporter,
       RunningAttempts attempts,
-      Supplier<AgentRegistered> registration,
+      Supplier<AgentRegistered> registrationSupplier,
       Scheduler runtime) {
     this.timer = runtime.worker("heartbeat");
     this.agent = agent;
     this.reporter = reporter;
     this.attempts = attempts;
-    this.registration = registration;
+    this.registrationSupplier = registrationSupplier;
   }
 
   /** Registers the agent at once, and then periodically. */
   public void start() {
     started = true;
-    timer.repeat(Duration.ZERO, IdleState.TICK, this::speak);
+    timer.repeat(Duration.ZERO, IdleState.TICK, this::sendHeartbeat);
   }
 
-  private void speak() {
-    attempts.message(agent.agentId(), agent.region()).ifPresent(reporter::sendBestEffort);
-    AgentRegistered agent = registration.get();
+  private void sendHeartbeat() {
+    attempts.progressMessage(agent.agentId(), agent.region()).ifPresent(reporter::sendBestEffort);
+    AgentRegistered registration = registrationSupplier.get();
     // Wake a resting agent if its registration has changed. Ignore the timestamp, the view, and
     // the free and total disk space (the total also varies on ZFS).
-    var steady =
+    var normalizedRegistration =
         Optional.of(
-            agent
+            registration
                 .withAt(Instant.EPOCH)
                 .withSeen(Optional.empty())
                 .withStoreFreeBytes(0)
-                .withStoreTotalBytes(Long.signum(agent.storeTotalBytes())));
-    if (!steady.equals(last)) {
+                .withStoreTotalBytes(Long.signum(registration.storeTotalBytes())));
+    if (!normalizedRegistration.equals(lastRegistration)) {
       reporter.idleState().wake();
-      last = steady;
+      lastRegistration = normalizedRegistration;
     }
     // The heartbeat may have been closed while the registration was being built.
     if (reporter.idleState().tick() && !closed) {
-      reporter.register(agent.withResting(reporter.idleState().isResting()));
+      reporter.register(registration.withResting(reporter.idleState().isResting()));
     }
   }
 

@@ -18,22 +18,22 @@ public final class IdleState {
   /** The default time without work or errors after which an agent rests to save traffic. */
   public static final Duration REST_AFTER = Duration.ofMinutes(2);
 
-  private final Map<String, Object> sent = new HashMap<>();
-  private final long busyTicks;
-  private long quietTicks;
+  private final Map<String, Object> lastReports = new HashMap<>();
+  private final long ticksBeforeRest;
+  private long idleTicks;
   private CompletableFuture<Boolean> woken = CompletableFuture.completedFuture(true);
 
   public IdleState(Duration restAfter) {
-    busyTicks = restAfter.dividedBy(TICK);
+    ticksBeforeRest = restAfter.dividedBy(TICK);
   }
 
   public synchronized void wake() {
-    quietTicks = 0;
+    idleTicks = 0;
     woken.complete(true);
   }
 
   public synchronized boolean isResting() {
-    return quietTicks >= busyTicks;
+    return idleTicks >= ticksBeforeRest;
   }
 
   /**
@@ -41,11 +41,13 @@ public final class IdleState {
    * always while it is busy, once when it starts to rest, and rarely after that.
    */
   synchronized boolean tick() {
-    long rested = ++quietTicks - busyTicks;
-    if (rested > 0 && rested % AgentMessage.RESTING_REPEAT.dividedBy(TICK) == 0) {
-      sent.clear();
+    long restingTicks = ++idleTicks - ticksBeforeRest;
+    if (restingTicks > 0
+        && restingTicks % AgentMessage.RESTING_REPEAT_INTERVAL.dividedBy(TICK) == 0) {
+      lastReports.clear();
     }
-    return rested < 0 || rested % AgentMessage.REST.dividedBy(TICK) == 0;
+    return restingTicks < 0
+        || restingTicks % AgentMessage.RESTING_HEARTBEAT_INTERVAL.dividedBy(TICK) == 0;
   }
 
   /**
@@ -53,11 +55,11 @@ public final class IdleState {
    * it if it differs from the last report of this {@code kind}, and otherwise once an hour.
    */
   synchronized boolean isDue(String kind, Object report) {
-    return !report.equals(sent.put(kind, report)) || !isResting();
+    return !report.equals(lastReports.put(kind, report)) || !isResting();
   }
 
   /** Returns a future that completes as soon as the agent does not rest. */
-  synchronized CompletableFuture<Boolean> busy() {
+  synchronized CompletableFuture<Boolean> whenBusy() {
     if (isResting() && woken.isDone()) {
       woken = new CompletableFuture<>();
     }

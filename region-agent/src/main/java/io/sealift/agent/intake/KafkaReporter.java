@@ -47,12 +47,14 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
    */
   private static final int MAX_DAMAGE_REPORTS = 1000;
 
-  private final JsonMessageCodec<ReportMessage> reports = JsonMessageCodec.of(ReportMessage.class);
-  private final JsonMessageCodec<AgentMessage> agents = JsonMessageCodec.of(AgentMessage.class);
-  private final BlockingQueue<ReportMessage> damage = new LinkedBlockingQueue<>(MAX_DAMAGE_REPORTS);
+  private final JsonMessageCodec<ReportMessage> reportCodec =
+      JsonMessageCodec.of(ReportMessage.class);
+  private final JsonMessageCodec<AgentMessage> agentCodec = JsonMessageCodec.of(AgentMessage.class);
+  private final BlockingQueue<ReportMessage> damageReports =
+      new LinkedBlockingQueue<>(MAX_DAMAGE_REPORTS);
   private final Set<String> failingTopics = ConcurrentHashMap.newKeySet();
-  private final AtomicLong losses = new AtomicLong();
-  private final IdleState pace;
+  private final AtomicLong lostRecords = new AtomicLong();
+  private final IdleState idleState;
   private final String reportsTopic;
   private final String agentsTopic;
 
@@ -63,7 +65,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   /** Creates a reporter for an agent that rests after being idle for {@code restAfter}. */
   public KafkaReporter(TopicClients topics, Time time, RegionId region, Duration restAfter) {
     this.time = time;
-    this.pace = new IdleState(restAfter);
+    this.idleState = new IdleState(restAfter);
     this.reportsTopic = Topics.reports(region);
     this.agentsTopic = Topics.agents(region);
     Map<String, Object> properties = new HashMap<>();
@@ -75,29 +77,32 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 30_000);
     // Reconnect and refresh metadata rarely, to save an idle site's traffic. An error still
     // triggers a metadata refresh.
-    properties.put(ProducerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, 2 * AgentMessage.REST.toMillis());
-    properties.put(ProducerConfig.METADATA_MAX_AGE_CONFIG, AgentMessage.RESTING_REPEAT.toMillis());
+    properties.put(
+        ProducerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG,
+        2 * AgentMessage.RESTING_HEARTBEAT_INTERVAL.toMillis());
+    properties.put(
+        ProducerConfig.METADATA_MAX_AGE_CONFIG, AgentMessage.RESTING_REPEAT_INTERVAL.toMillis());
     this.producer = topics.writer(properties);
   }
 
   /** Returns the agent's idle state. A report about work, or a failed send, wakes the agent. */
   public IdleState idleState() {
-    return pace;
+    return idleState;
   }
 
   @Override
   public void sendBestEffort(ReportMessage message) {
     if (message instanceof ReportMessage.StoreInventory
         || message instanceof ReportMessage.KeyRingChecked) {
-      if (pace.isDue(message.getClass().getName(), message)) {
-        sendAndForget(record(message));
+      if (idleState.isDue(message.getClass().getName(), message)) {
+        sendAndForget(toRecord(message));
       }
     } else if (!(message instanceof ReportMessage.DamageSuspected)) {
-      pace.wake();
-      sendAndForget(record(message));
-    } else if (!damage.contains(message)) {
+      idleState.wake();
+      sendAndForget(toRecord(message));
+    } else if (!damageReports.contains(message)) {
       // Only queue the damage report: it may come from a host's read, which must not block.
-      boolean unused = damage.offer(message);
+      boolean unused = damageReports.offer(message);
       damageQueued.complete(true);
     }
   }
@@ -108,32 +113,32 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
    */
   public void sendDamage() throws InterruptedException {
     damageQueued = new CompletableFuture<>();
-    if (damage.isEmpty()) {
+    if (damageReports.isEmpty()) {
       boolean unused = time.awaitDone(damageQueued, Duration.ofMinutes(1));
     }
-    Optional.ofNullable(damage.poll()).map(this::record).ifPresent(this::sendAndForget);
+    Optional.ofNullable(damageReports.poll()).map(this::toRecord).ifPresent(this::sendAndForget);
   }
 
   @Override
   public void publish(ReportMessage message) throws ReportFailedException {
-    await(record(message));
+    sendAndWait(toRecord(message));
   }
 
   @Override
-  public Reporter in(TraceParent trace) {
+  public Reporter withTrace(TraceParent trace) {
     return new Reporter() {
       @Override
       public void sendBestEffort(ReportMessage message) {
-        sendAndForget(traced(message));
+        sendAndForget(toTracedRecord(message));
       }
 
       @Override
       public void publish(ReportMessage message) throws ReportFailedException {
-        await(traced(message));
+        sendAndWait(toTracedRecord(message));
       }
 
-      private ProducerRecord<String, byte[]> traced(ReportMessage message) {
-        ProducerRecord<String, byte[]> record = record(message);
+      private ProducerRecord<String, byte[]> toTracedRecord(ReportMessage message) {
+        ProducerRecord<String, byte[]> record = toRecord(message);
         TraceHeader.put(record.headers(), trace);
         return record;
       }
@@ -145,22 +150,22 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
    * at once; closing waits until it is sent.
    */
   public void register(AgentMessage message) {
-    replace(message.agentId().value(), message);
+    sendIfDue(message.agentId().value(), message);
   }
 
   public void claim(AgentMessage.IdClaimed claim) {
-    replace("claim/" + claim.agentId(), claim);
+    sendIfDue("claim/" + claim.agentId(), claim);
   }
 
   /** Returns how many records have been lost, so that a sender of changes knows when to repeat. */
-  public long losses() {
-    return losses.get();
+  public long lostRecordCount() {
+    return lostRecords.get();
   }
 
   /** Publishes the results of the region's link probes, which replace the previous results. */
   public void report(AgentMessage.LinksProbed links) {
     sendAndForget(
-        new ProducerRecord<>(agentsTopic, "links/" + links.region(), agents.encode(links)));
+        new ProducerRecord<>(agentsTopic, "links/" + links.region(), agentCodec.encode(links)));
   }
 
   /**
@@ -168,14 +173,14 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
    * agent's previous such report, and stays when the agent unregisters.
    */
   public void report(AgentMessage.ViewApplied view) {
-    replace("view/" + view.agentId(), view);
+    sendIfDue("view/" + view.agentId(), view);
   }
 
   /**
    * Publishes a message about backups. It replaces the region's previous message of the same type.
    */
   public void reportBackups(AgentMessage message) {
-    replace(StrictJson.nameOf(message.getClass()) + "/" + message.region(), message);
+    sendIfDue(StrictJson.nameOf(message.getClass()) + "/" + message.region(), message);
   }
 
   /**
@@ -184,7 +189,8 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
    */
   public boolean deliver(AgentMessage.SiteDiagnosed report) throws InterruptedException {
     var record =
-        new ProducerRecord<>(agentsTopic, "diagnosis/" + report.agentId(), agents.encode(report));
+        new ProducerRecord<>(
+            agentsTopic, "diagnosis/" + report.agentId(), agentCodec.encode(report));
     try {
       var unused = time.get(producer.send(record), PUBLISH_TIMEOUT);
       return true;
@@ -197,13 +203,13 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
    * Sends the agent's certificate to the coordinators for renewal. The record has its own Kafka
    * key, so that log compaction does not replace it with the agent's next registration.
    */
-  void show(AgentMessage.CertificateHeld held) {
-    replace("certificate/" + held.agentId(), held);
+  void sendCertificate(AgentMessage.CertificateHeld message) {
+    sendIfDue("certificate/" + message.agentId(), message);
   }
 
-  private void replace(String key, AgentMessage message) {
-    if (pace.isDue(key, message)) {
-      sendAndForget(new ProducerRecord<>(agentsTopic, key, agents.encode(message)));
+  private void sendIfDue(String key, AgentMessage message) {
+    if (idleState.isDue(key, message)) {
+      sendAndForget(new ProducerRecord<>(agentsTopic, key, agentCodec.encode(message)));
     }
   }
 
@@ -213,39 +219,42 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
    * @throws ReportFailedException if Kafka did not acknowledge the tombstone
    */
   public void unregister(AgentId agentId) throws ReportFailedException {
-    await(new ProducerRecord<String, byte @Nullable []>(agentsTopic, agentId.value(), null));
+    sendAndWait(new ProducerRecord<String, byte @Nullable []>(agentsTopic, agentId.value(), null));
   }
 
-  private ProducerRecord<String, byte[]> record(ReportMessage message) {
+  private ProducerRecord<String, byte[]> toRecord(ReportMessage message) {
     String key =
         message instanceof AttemptReport report
             ? report.head().jobId().value()
             : message.agentId().value();
-    return new ProducerRecord<>(reportsTopic, key, reports.encode(message));
+    return new ProducerRecord<>(reportsTopic, key, reportCodec.encode(message));
   }
 
   private void sendAndForget(ProducerRecord<String, byte[]> record) {
-    var unused = producer.send(record).whenComplete((at, problem) -> sent(record.topic(), problem));
+    var unused =
+        producer
+            .send(record)
+            .whenComplete((metadata, error) -> onSendCompleted(record.topic(), error));
   }
 
   /**
    * Handles the result of a send. Logs only the first failure in a row, because an outage can last
    * for days.
    */
-  private void sent(String topic, @Nullable Throwable problem) {
-    if (problem == null) {
+  private void onSendCompleted(String topic, @Nullable Throwable error) {
+    if (error == null) {
       failingTopics.remove(topic);
       return;
     }
-    losses.incrementAndGet();
-    pace.wake();
+    lostRecords.incrementAndGet();
+    idleState.wake();
     if (failingTopics.add(topic)) {
-      LOGGER.atWarn().addKeyValue("topic", topic).setCause(problem).log("report lost");
+      LOGGER.atWarn().addKeyValue("topic", topic).setCause(error).log("report lost");
     }
   }
 
-  private void await(ProducerRecord<String, byte[]> record) throws ReportFailedException {
-    pace.wake();
+  private void sendAndWait(ProducerRecord<String, byte[]> record) throws ReportFailedException {
+    idleState.wake();
     try {
       var unused = time.get(producer.send(record), PUBLISH_TIMEOUT);
     } catch (ExecutionException | TimeoutException e) {

@@ -22,25 +22,25 @@ final class KafkaTaskQueue implements TaskQueue {
 
   // The long-poll timeout for fetching tasks. A longer one would save an idle agent work, but delay
   // its shutdown, which waits for the last fetch.
-  private static final Duration FETCH = Duration.ofSeconds(1);
-  private static final int FETCH_BYTES = 32 << 10;
+  private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(1);
+  private static final int MAX_FETCH_BYTES = 32 << 10;
   private static final int MAX_POLL_INTERVAL_MILLIS = 3_600_000;
 
   /**
    * How long the consumer may have no connection. Connections are replaced from time to time, and a
    * new one takes a moment.
    */
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration DISCONNECT_TIMEOUT = Duration.ofSeconds(2);
 
   private final KafkaShareConsumer<String, byte[]> consumer;
-  private final ConsumerClockStepGuard clock;
-  private final Metric connections;
-  private long seen;
+  private final ConsumerClockStepGuard clockStepGuard;
+  private final Metric connectionCount;
+  private long lastConnectedNanos;
 
   KafkaTaskQueue(KafkaSettings kafka, RegionId region) {
     this.consumer = new KafkaShareConsumer<>(properties(kafka, region));
-    this.clock = new ConsumerClockStepGuard(consumer::wakeup);
-    this.connections =
+    this.clockStepGuard = new ConsumerClockStepGuard(consumer::wakeup);
+    this.connectionCount =
         consumer.metrics().entrySet().stream()
             .filter(metric -> metric.getKey().name().equals("connection-count"))
             .findFirst()
@@ -48,7 +48,7 @@ final class KafkaTaskQueue implements TaskQueue {
             .getValue();
     boolean hasJoined = false;
     try {
-      consumer.setAcknowledgementCommitCallback((records, problem) -> logFailure(problem));
+      consumer.setAcknowledgementCommitCallback((records, error) -> logFailure(error));
       consumer.subscribe(List.of(Topics.copyTasks(region)));
       hasJoined = true;
     } finally {
@@ -56,7 +56,7 @@ final class KafkaTaskQueue implements TaskQueue {
         close();
       }
     }
-    this.seen = System.nanoTime();
+    this.lastConnectedNanos = System.nanoTime();
   }
 
   /**
@@ -70,8 +70,8 @@ final class KafkaTaskQueue implements TaskQueue {
     // Keep fetches small, because the broker scans this many bytes of waiting tasks for each fetch.
     // It always sends the
     // first batch, even a larger one.
-    properties.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, FETCH_BYTES);
-    properties.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (int) FETCH.toMillis());
+    properties.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, MAX_FETCH_BYTES);
+    properties.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (int) FETCH_TIMEOUT.toMillis());
     // Allow a long time between polls, because this thread does not poll while all slots are taken.
     properties.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, MAX_POLL_INTERVAL_MILLIS);
     // Make the idle timeout as long as the poll interval, or Kafka warns that a connection may be
@@ -80,18 +80,18 @@ final class KafkaTaskQueue implements TaskQueue {
     return properties;
   }
 
-  private static void logFailure(@Nullable Exception problem) {
-    if (problem != null) {
+  private static void logFailure(@Nullable Exception error) {
+    if (error != null) {
       LOGGER
           .atWarn()
-          .addKeyValue("reason", problem.getMessage())
+          .addKeyValue("reason", error.getMessage())
           .log("acknowledgement failed, another agent may run the task, too");
     }
   }
 
   @Override
   public Iterable<ConsumerRecord<String, byte[]>> poll() {
-    return clock.poll(() -> consumer.poll(FETCH));
+    return clockStepGuard.poll(() -> consumer.poll(FETCH_TIMEOUT));
   }
 
   @Override
@@ -108,10 +108,10 @@ final class KafkaTaskQueue implements TaskQueue {
   @Override
   public boolean isLost() {
     long now = System.nanoTime();
-    if (((Number) connections.metricValue()).doubleValue() > 0) {
-      seen = now;
+    if (((Number) connectionCount.metricValue()).doubleValue() > 0) {
+      lastConnectedNanos = now;
     }
-    return now - seen > TIMEOUT.toNanos();
+    return now - lastConnectedNanos > DISCONNECT_TIMEOUT.toNanos();
   }
 
   @Override
@@ -121,7 +121,7 @@ final class KafkaTaskQueue implements TaskQueue {
 
   @Override
   public void close() {
-    clock.close();
+    clockStepGuard.close();
     consumer.close();
   }
 }

@@ -41,9 +41,9 @@ public record ShareGroup(KafkaSettings kafka, RegionId region) implements AgentK
    * The duration of a record's acquisition lock: the minimum that Kafka allows by default. An agent
    * needs it only until a task's attempt starts.
    */
-  private static final Duration LOCK = Duration.ofSeconds(15);
+  private static final Duration LOCK_DURATION = Duration.ofSeconds(15);
 
-  private static final Map<String, String> NECESSARY =
+  private static final Map<String, String> REQUIRED_SETTINGS =
       Map.of(
           "share.auto.offset.reset",
           "earliest",
@@ -51,14 +51,14 @@ public record ShareGroup(KafkaSettings kafka, RegionId region) implements AgentK
           "share.isolation.level",
           "read_committed",
           "share.record.lock.duration.ms",
-          Long.toString(LOCK.toMillis()));
+          Long.toString(LOCK_DURATION.toMillis()));
 
   /**
    * With these settings, the broker gives a member its partitions in the answer to its first
    * heartbeat. By default, the member waits for the second or third one, 5 s each. Older brokers
    * lack these settings and this delay.
    */
-  private static final Map<String, String> PROMPT_ASSIGNMENT =
+  private static final Map<String, String> FAST_ASSIGNMENT_SETTINGS =
       Map.of("share.assignment.interval.ms", "0", "share.assignor.offload.enable", "false");
 
   String name() {
@@ -72,16 +72,16 @@ public record ShareGroup(KafkaSettings kafka, RegionId region) implements AgentK
 
   @Override
   public Runnable monitor(
-      KafkaHealth health, BooleanSupplier isResting, Consumer<String> recreated) {
+      KafkaHealth health, BooleanSupplier isResting, Consumer<String> onTopicRecreated) {
     var monitor =
         TopicMonitor.start(
-            kafka, health, Principals.agent(region), () -> Set.of(region), recreated);
+            kafka, health, Principals.agent(region), () -> Set.of(region), onTopicRecreated);
     monitor.restWhen(isResting);
     return monitor::close;
   }
 
   @Override
-  public Optional<String> hiddenFault() {
+  public Optional<String> findNetworkFault() {
     return KafkaPathProbe.hiddenFault(kafka);
   }
 
@@ -90,13 +90,13 @@ public record ShareGroup(KafkaSettings kafka, RegionId region) implements AgentK
    * and a task that was handed out but not acknowledged is soon handed out again. Blocks
    * indefinitely until Kafka is reachable and permits access.
    *
-   * @param waits receives each new reason for the wait
+   * @param waitListener receives each new reason for the wait
    * @throws IllegalStateException if the broker refuses a necessary setting
    */
   @Override
-  public void awaitAccess(Consumer<String> waits) throws InterruptedException {
+  public void awaitAccess(Consumer<String> waitListener) throws InterruptedException {
     try {
-      new KafkaStartupWait(kafka, waits).until(this::configure);
+      new KafkaStartupWait(kafka, waitListener).retryUntilSuccess(this::configure);
     } catch (KafkaException e) {
       throw new IllegalStateException(
           "cannot configure share group %s: %s".formatted(name(), e.getMessage()), e);
@@ -104,26 +104,26 @@ public record ShareGroup(KafkaSettings kafka, RegionId region) implements AgentK
   }
 
   private void configure(Admin admin) throws InterruptedException {
-    setNecessary(admin);
-    for (Map.Entry<String, String> setting : PROMPT_ASSIGNMENT.entrySet()) {
+    applyRequiredSettings(admin);
+    for (Map.Entry<String, String> setting : FAST_ASSIGNMENT_SETTINGS.entrySet()) {
       setIfAllowed(admin, setting.getKey(), setting.getValue());
     }
-    ShareGroupLimits.log(admin, 1);
+    ShareGroupLimits.logProblems(admin, 1);
   }
 
-  private void setNecessary(Admin admin) throws InterruptedException {
+  private void applyRequiredSettings(Admin admin) throws InterruptedException {
     try {
-      change(admin, NECESSARY, Set.of());
+      alterConfig(admin, REQUIRED_SETTINGS, Set.of());
     } catch (InvalidConfigurationException e) {
       // The broker also validates the settings stored earlier, and may now reject the optional
       // ones. So try again, and delete those in the same request.
-      change(admin, NECESSARY, PROMPT_ASSIGNMENT.keySet());
+      alterConfig(admin, REQUIRED_SETTINGS, FAST_ASSIGNMENT_SETTINGS.keySet());
     }
   }
 
   private void setIfAllowed(Admin admin, String name, String value) throws InterruptedException {
     try {
-      change(admin, Map.of(name, value), Set.of());
+      alterConfig(admin, Map.of(name, value), Set.of());
     } catch (InvalidConfigurationException | InvalidRequestException | PolicyViolationException e) {
       LOGGER
           .atInfo()
@@ -132,12 +132,13 @@ public record ShareGroup(KafkaSettings kafka, RegionId region) implements AgentK
     }
   }
 
-  private void change(Admin admin, Map<String, String> set, Set<String> deleted)
+  private void alterConfig(Admin admin, Map<String, String> settings, Set<String> deletedKeys)
       throws InterruptedException {
     List<AlterConfigOp> changes = new ArrayList<>();
-    set.forEach(
+    settings.forEach(
         (key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value), OpType.SET)));
-    deleted.forEach(key -> changes.add(new AlterConfigOp(new ConfigEntry(key, ""), OpType.DELETE)));
+    deletedKeys.forEach(
+        key -> changes.add(new AlterConfigOp(new ConfigEntry(key, ""), OpType.DELETE)));
     ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, name());
 
     AdminFutures.await(admin.incrementalAlterConfigs(Map.of(group, changes)).all());

@@ -36,35 +36,35 @@ import org.slf4j.LoggerFactory;
  */
 public final class TaskConsumer implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskConsumer.class);
-  private static final Duration HAND_BACK_TIMEOUT = Duration.ofSeconds(30);
-  private static final int AHEAD = 1;
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
+  private static final int PREFETCH_COUNT = 1;
 
   /**
    * The maximum number of hung attempts that have their slots freed for new tasks. There is a limit
    * because each of them keeps a thread and a few MiB.
    */
-  private static final int MOST_STUCK = 16;
+  private static final int MAX_HUNG_ATTEMPTS = 16;
 
   /**
    * How often this agent hands a task back to Kafka, for another agent to take, while its own
    * earlier attempt at that task hangs. Must stay below five, because Kafka drops a record after
    * five deliveries.
    */
-  private static final int RELEASES = 3;
+  private static final int MAX_RELEASES = 3;
 
-  private final TaskRunner work;
+  private final TaskRunner runner;
   private final int slots;
-  private final TaskRecordDecoder reader;
+  private final TaskRecordDecoder decoder;
   private final TraceParentFactory traces = new TraceParentFactory();
   private final CountDownLatch stopped = new CountDownLatch(1);
-  private final CopySlots places;
+  private final CopySlots copySlots;
   private final RoleRuntime runtime;
-  private final IdleState pace;
+  private final IdleState idleState;
   private final Executor workers;
-  private final TaskFetcher fetching;
-  private volatile CompletableFuture<?> fetcher = CompletableFuture.completedFuture(null);
-  private final Predicate<TaskId> hangsAt;
-  private final Semaphore stuck = new Semaphore(MOST_STUCK);
+  private final TaskFetcher fetcher;
+  private volatile CompletableFuture<?> fetcherEnded = CompletableFuture.completedFuture(null);
+  private final Predicate<TaskId> hasHungAttempt;
+  private final Semaphore hungPermits = new Semaphore(MAX_HUNG_ATTEMPTS);
 
   /** Runs a single task. */
   @FunctionalInterface
@@ -83,11 +83,14 @@ public final class TaskConsumer implements AutoCloseable {
    *
    * @param isLimited whether a job has a rate limit now. A fixed number of tasks of such jobs can
    *     run in addition to {@code slots}
-   * @param hangsAt whether an earlier attempt at a task hangs in this agent
-   * @param pace the agent's idle state; no tasks are fetched while the agent rests
+   * @param hasHungAttempt whether an earlier attempt at a task hangs in this agent
+   * @param idleState the agent's idle state; no tasks are fetched while the agent rests
    */
   public record Capacity(
-      int slots, Predicate<CopyJobId> isLimited, Predicate<TaskId> hangsAt, IdleState pace) {}
+      int slots,
+      Predicate<CopyJobId> isLimited,
+      Predicate<TaskId> hasHungAttempt,
+      IdleState idleState) {}
 
   /**
    * Creates the consumer. {@link AgentKafka#awaitAccess} must have run before {@link #start} is
@@ -96,34 +99,34 @@ public final class TaskConsumer implements AutoCloseable {
   public TaskConsumer(
       AgentKafka kafka,
       RoleRuntime runtime,
-      TaskRunner work,
+      TaskRunner runner,
       Capacity capacity,
       KafkaHealth health,
-      TaskRecordDecoder reader) {
-    this.work = work;
+      TaskRecordDecoder decoder) {
+    this.runner = runner;
     this.slots = capacity.slots();
-    this.hangsAt = capacity.hangsAt();
-    this.reader = reader;
+    this.hasHungAttempt = capacity.hasHungAttempt();
+    this.decoder = decoder;
     this.runtime = runtime;
-    this.pace = capacity.pace();
-    this.places =
+    this.idleState = capacity.idleState();
+    this.copySlots =
         new CopySlots(
             runtime,
-            capacity.slots() + AHEAD,
-            AgentMessage.LIMITED_BESIDE_SLOTS,
+            capacity.slots() + PREFETCH_COUNT,
+            AgentMessage.EXTRA_RATE_LIMITED_ATTEMPTS,
             capacity.isLimited());
     this.workers = runtime.threads("slot");
-    this.fetching = new TaskFetcher(kafka, runtime, new SlotWorkers(), stopped, health, pace);
+    this.fetcher = new TaskFetcher(kafka, runtime, new SlotWorkers(), stopped, health, idleState);
   }
 
   public void start() {
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    fetcher = ended;
+    fetcherEnded = ended;
     runtime.start(
         "task-fetcher",
         () -> {
           try {
-            fetching.run();
+            fetcher.run();
           } finally {
             ended.complete(null);
           }
@@ -132,7 +135,7 @@ public final class TaskConsumer implements AutoCloseable {
 
   /** Notifies the consumer that the task topic was deleted and created again. Returns at once. */
   public void onTopicRecreated() {
-    fetching.onTopicRecreated();
+    fetcher.onTopicRecreated();
   }
 
   /**
@@ -141,14 +144,14 @@ public final class TaskConsumer implements AutoCloseable {
    * rate-limited tasks can run without a slot.
    */
   public int freeSlots() {
-    boolean takesTasks = stopped.getCount() > 0 && places.free() > AHEAD;
-    return takesTasks ? Math.max(1, slots - places.held()) : 0;
+    boolean takesTasks = stopped.getCount() > 0 && copySlots.free() > PREFETCH_COUNT;
+    return takesTasks ? Math.max(1, slots - copySlots.held()) : 0;
   }
 
   /** Takes no more tasks. Running tasks continue. */
   public void stop() {
     stopped.countDown();
-    pace.wake();
+    idleState.wake();
   }
 
   /**
@@ -159,14 +162,14 @@ public final class TaskConsumer implements AutoCloseable {
   public boolean awaitEnd(Duration timeout) {
     RetryLoop polls = new RetryLoop(runtime, Backoff.NEARBY, timeout);
     try {
-      if (!runtime.awaitDone(fetcher, timeout)) {
+      if (!runtime.awaitDone(fetcherEnded, timeout)) {
         return false;
       }
 
       // Wait for the slots to be released, not for the threads to end, because a hung thread may
       // never end.
-      polls.pauseWhile(() -> places.held() > 0);
-      return places.held() == 0;
+      polls.pauseWhile(() -> copySlots.held() > 0);
+      return copySlots.held() == 0;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -174,13 +177,13 @@ public final class TaskConsumer implements AutoCloseable {
   }
 
   /**
-   * Stops taking tasks, and waits up to {@link #HAND_BACK_TIMEOUT} for running tasks to end. The
+   * Stops taking tasks, and waits up to {@link #SHUTDOWN_TIMEOUT} for running tasks to end. The
    * engine gives unfinished ones to another agent.
    */
   @Override
   public void close() {
     stop();
-    if (!awaitEnd(HAND_BACK_TIMEOUT)) {
+    if (!awaitEnd(SHUTDOWN_TIMEOUT)) {
       LOGGER.atWarn().log("a task did not end; the engine gives it to another agent");
     }
   }
@@ -192,24 +195,24 @@ public final class TaskConsumer implements AutoCloseable {
   private final class SlotWorkers implements TaskFetcher.Workers {
     @Override
     public boolean awaitSlot(Duration timeout) throws InterruptedException {
-      return places.awaitFree(timeout);
+      return copySlots.awaitFree(timeout);
     }
 
     @Override
     public AcknowledgeType start(ConsumerRecord<String, byte[]> record) {
       TraceParent trace = traces.next(TraceHeader.text(record.headers()));
-      Optional<TaskMessage> read = TraceScope.within(trace, () -> reader.read(record));
-      if (read.isEmpty()) {
+      Optional<TaskMessage> decodedTask = TraceScope.within(trace, () -> decoder.read(record));
+      if (decodedTask.isEmpty()) {
         return AcknowledgeType.REJECT;
       }
-      TaskMessage task = read.get();
-      if (hangsAt.test(task.head().taskId())
-          && record.deliveryCount().filter(count -> count <= RELEASES).isPresent()) {
+      TaskMessage task = decodedTask.get();
+      if (hasHungAttempt.test(task.head().taskId())
+          && record.deliveryCount().filter(count -> count <= MAX_RELEASES).isPresent()) {
         return AcknowledgeType.RELEASE;
       }
-      TaskSlot place = new TaskSlot();
-      places.take(task.head().jobId(), place);
-      workers.execute(() -> TraceScope.run(trace, () -> run(task, trace, place)));
+      TaskSlot slot = new TaskSlot();
+      copySlots.take(task.head().jobId(), slot);
+      workers.execute(() -> TraceScope.run(trace, () -> run(task, trace, slot)));
       return AcknowledgeType.ACCEPT;
     }
   }
@@ -220,18 +223,18 @@ public final class TaskConsumer implements AutoCloseable {
     private volatile boolean isFree;
 
     synchronized void free() {
-      isFree = isFree || (!hasEnded && stuck.tryAcquire());
+      isFree = isFree || (!hasEnded && hungPermits.tryAcquire());
     }
 
     synchronized void end() {
       hasEnded = true;
       if (isFree) {
-        stuck.release();
+        hungPermits.release();
       }
     }
 
     @Override
-    public boolean isGivenUp() {
+    public boolean isAbandoned() {
       return isFree;
     }
 
@@ -239,9 +242,9 @@ public final class TaskConsumer implements AutoCloseable {
     public void check() {}
   }
 
-  private void run(TaskMessage task, TraceParent trace, TaskSlot place) {
+  private void run(TaskMessage task, TraceParent trace, TaskSlot slot) {
     try {
-      work.run(task, trace, place::free);
+      runner.run(task, trace, slot::free);
     } catch (ReportFailedException e) {
       LOGGER
           .atWarn()
@@ -249,8 +252,8 @@ public final class TaskConsumer implements AutoCloseable {
           .setCause(e)
           .log("result not reported; the engine publishes the task again");
     } finally {
-      places.release(task.head().jobId(), place);
-      place.end();
+      copySlots.release(task.head().jobId(), slot);
+      slot.end();
     }
   }
 }

@@ -20,15 +20,15 @@ public final class TaskFetcher implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskFetcher.class);
   // How long a task's acknowledgement may wait to be sent with the next poll, before it is
   // committed separately.
-  private static final Duration ACKNOWLEDGE = Duration.ofMillis(200);
+  private static final Duration MAX_ACKNOWLEDGE_DELAY = Duration.ofMillis(200);
   // How long to wait for a free slot before checking the broker connections again.
-  private static final Duration BUSY = Duration.ofSeconds(1);
+  private static final Duration SLOT_WAIT_TIMEOUT = Duration.ofSeconds(1);
 
   // A resting agent needs no short timeout, because stopping wakes it.
-  private static final Duration REST = Duration.ofSeconds(20);
+  private static final Duration REST_WAIT_TIMEOUT = Duration.ofSeconds(20);
 
   private static final long HEALTH_CHECK_MILLIS = 500;
-  private static final String PART = "taking tasks";
+  private static final String HEALTH_COMPONENT = "taking tasks";
   private static final long PAUSE_AFTER_RELEASE_MILLIS = 2_000;
 
   private final AgentKafka kafka;
@@ -36,8 +36,8 @@ public final class TaskFetcher implements Runnable {
   private final Workers workers;
   private final CountDownLatch stopped;
   private final KafkaHealth health;
-  private final IdleState pace;
-  private volatile boolean isTopicNew;
+  private final IdleState idleState;
+  private volatile boolean isTopicRecreated;
 
   /** The worker pool that runs the fetched tasks. */
   public interface Workers {
@@ -62,8 +62,8 @@ public final class TaskFetcher implements Runnable {
       Workers workers,
       CountDownLatch stopped,
       KafkaHealth health,
-      IdleState pace) {
-    this.pace = pace;
+      IdleState idleState) {
+    this.idleState = idleState;
     this.kafka = kafka;
     this.runtime = runtime;
     this.workers = workers;
@@ -77,7 +77,7 @@ public final class TaskFetcher implements Runnable {
       while (stopped.getCount() > 0) {
         // Join the share group only while the agent is not resting, because each member sends a
         // heartbeat every 5 s.
-        if (runtime.awaitDone(pace.busy(), REST) && stopped.getCount() > 0) {
+        if (runtime.awaitDone(idleState.whenBusy(), REST_WAIT_TIMEOUT) && stopped.getCount() > 0) {
           consume();
         }
       }
@@ -92,7 +92,7 @@ public final class TaskFetcher implements Runnable {
    * thread.
    */
   void onTopicRecreated() {
-    isTopicNew = true;
+    isTopicRecreated = true;
   }
 
   // Catch everything, because no other thread fetches tasks. For example, the Kafka client throws
@@ -103,11 +103,15 @@ public final class TaskFetcher implements Runnable {
       pause(HEALTH_CHECK_MILLIS);
       return;
     }
-    isTopicNew = false;
+    isTopicRecreated = false;
     try (TaskQueue queue = kafka.joinQueue()) {
       boolean mustCommit = false;
-      while (stopped.getCount() > 0 && !queue.isLost() && !isTopicNew && !pace.isResting()) {
-        if (workers.awaitSlot(mustCommit ? ACKNOWLEDGE : BUSY) && stopped.getCount() > 0) {
+      while (stopped.getCount() > 0
+          && !queue.isLost()
+          && !isTopicRecreated
+          && !idleState.isResting()) {
+        if (workers.awaitSlot(mustCommit ? MAX_ACKNOWLEDGE_DELAY : SLOT_WAIT_TIMEOUT)
+            && stopped.getCount() > 0) {
           for (ConsumerRecord<String, byte[]> record : queue.poll()) {
             handle(queue, record);
           }
@@ -119,25 +123,25 @@ public final class TaskFetcher implements Runnable {
         }
       }
       if (queue.isLost() || health.isUnreachable()) {
-        health.unreachable();
+        health.markUnreachable();
         queue.abort();
       }
     } catch (RuntimeException | Error e) {
       LOGGER.atWarn().addKeyValue("reason", e.toString()).log("cannot take tasks, trying again");
-      health.report(PART, e.toString());
+      health.report(HEALTH_COMPONENT, e.toString());
       pause(Backoff.CONNECTION.withJitter(Integer.MAX_VALUE, runtime.random()).toMillis());
     }
   }
 
   private void pause(long millis) throws InterruptedException {
-    boolean stop = runtime.await(stopped::await, Duration.ofMillis(millis));
-    LOGGER.atTrace().addKeyValue("stopped", stop).log("taking tasks again");
+    boolean isStopped = runtime.await(stopped::await, Duration.ofMillis(millis));
+    LOGGER.atTrace().addKeyValue("stopped", isStopped).log("taking tasks again");
   }
 
   private void handle(TaskQueue queue, ConsumerRecord<String, byte[]> record)
       throws InterruptedException {
-    health.resolved(PART);
-    pace.wake();
+    health.markResolved(HEALTH_COMPONENT);
+    idleState.wake();
     AcknowledgeType outcome =
         stopped.getCount() > 0 ? workers.start(record) : AcknowledgeType.RELEASE;
     queue.acknowledge(record, outcome);

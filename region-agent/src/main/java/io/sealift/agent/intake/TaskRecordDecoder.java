@@ -22,15 +22,15 @@ public final class TaskRecordDecoder {
   private final JsonMessageCodec<TaskMessage> codec = JsonMessageCodec.lenient(TaskMessage.class);
 
   private final RegionId region;
-  private final Counter rejected;
-  private final Timer wait;
+  private final Counter rejectedCounter;
+  private final Timer waitTimer;
   private final InstantSource clock;
 
   public TaskRecordDecoder(RegionId region, MeterRegistry meters, InstantSource clock) {
     this.clock = clock;
     this.region = region;
-    this.rejected = meters.counter(MetricNames.ATTEMPT_FAILURES, "code", "UNSUPPORTED");
-    this.wait = meters.timer(MetricNames.TASK_WAIT);
+    this.rejectedCounter = meters.counter(MetricNames.ATTEMPT_FAILURES, "code", "UNSUPPORTED");
+    this.waitTimer = meters.timer(MetricNames.TASK_WAIT);
   }
 
   /**
@@ -47,10 +47,10 @@ public final class TaskRecordDecoder {
         throw new MessageFormatException("task is for another region");
       }
       // Clamp the task's queueing time at 0, as its timestamp is from another machine's clock.
-      wait.record(Math.max(0, clock.millis() - record.timestamp()), TimeUnit.MILLISECONDS);
+      waitTimer.record(Math.max(0, clock.millis() - record.timestamp()), TimeUnit.MILLISECONDS);
       return Optional.of(task);
     } catch (MessageFormatException e) {
-      rejected.increment();
+      rejectedCounter.increment();
       LOGGER
           .atWarn()
           .addKeyValue("partition", record.partition())
@@ -71,9 +71,10 @@ public final class TaskRecordDecoder {
     try {
       return codec.decode(value);
     } catch (MessageFormatException e) {
-      String needs = String.valueOf(e.newer().orElseThrow(() -> e).getMessage());
+      String upgradeMessage =
+          String.valueOf(e.newerReleaseCause().orElseThrow(() -> e).getMessage());
       return new TaskMessage.UnknownTask(
-          JsonMessageCodec.outline(value, StableTaskFields.class).head(), needs);
+          JsonMessageCodec.decodePartially(value, StableTaskFields.class).head(), upgradeMessage);
     }
   }
 }

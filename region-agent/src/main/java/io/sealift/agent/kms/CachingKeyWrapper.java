@@ -17,23 +17,23 @@ import io.sealift.runtime.schedule.Time;
  * Safe for use by many threads.
  */
 public final class CachingKeyWrapper implements KeyWrapper {
-  private record CacheKey(WrappedKey wrapped, EncryptionContext context, String user) {}
+  private record CacheKey(WrappedKey wrapped, EncryptionContext context, String cacheScope) {}
 
-  private final KeyWrapper wrapper;
+  private final KeyWrapper delegate;
   private final KeyCatalog catalog;
   private final DataKeyCache<CacheKey> cache;
-  private final String user;
+  private final String cacheScope;
 
-  public CachingKeyWrapper(KeyWrapper wrapper, KeyCatalog catalog, Time clock) {
-    this(wrapper, catalog, DataKeyCache.whileUsed(clock), "");
+  public CachingKeyWrapper(KeyWrapper delegate, KeyCatalog catalog, Time clock) {
+    this(delegate, catalog, DataKeyCache.expiringAfterAccess(clock), "");
   }
 
   private CachingKeyWrapper(
-      KeyWrapper wrapper, KeyCatalog catalog, DataKeyCache<CacheKey> cache, String user) {
-    this.wrapper = wrapper;
+      KeyWrapper delegate, KeyCatalog catalog, DataKeyCache<CacheKey> cache, String cacheScope) {
+    this.delegate = delegate;
     this.catalog = catalog;
     this.cache = cache;
-    this.user = user;
+    this.cacheScope = cacheScope;
   }
 
   /**
@@ -45,36 +45,40 @@ public final class CachingKeyWrapper implements KeyWrapper {
   }
 
   @Override
-  public KeyWrapper on(KeyAuditContext work) {
-    String other = work.job().map(CopyJobId::value).orElse(work.purpose() + " " + work.account());
-    return new CachingKeyWrapper(wrapper.on(work), catalog, cache, other);
+  public KeyWrapper on(KeyAuditContext auditContext) {
+    String scope =
+        auditContext
+            .job()
+            .map(CopyJobId::value)
+            .orElse(auditContext.purpose() + " " + auditContext.account());
+    return new CachingKeyWrapper(delegate.on(auditContext), catalog, cache, scope);
   }
 
   @Override
   public KeyWrapper uncached() {
-    return wrapper;
+    return delegate;
   }
 
   @Override
   public GeneratedDataKey generateDataKey(
       KeyReference key, AccountId caller, EncryptionContext context) throws KmsException {
-    return wrapper.generateDataKey(key, caller, context);
+    return delegate.generateDataKey(key, caller, context);
   }
 
   @Override
   public DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException {
-    CacheKey name = new CacheKey(wrapped, context, user);
-    DataKeyCache.KeyLoader<KmsException> source = () -> wrapper.unwrap(wrapped, context);
+    CacheKey key = new CacheKey(wrapped, context, cacheScope);
+    DataKeyCache.KeyLoader<KmsException> loader = () -> delegate.unwrap(wrapped, context);
     // If the key is not usable, bypass the cache and let the key service refuse the call, so that
     // the reason is exact and is in the audit log.
     return catalog.isUsable(wrapped.keyId(), wrapped.keyVersion()) && isConfirmed(wrapped, context)
-        ? cache.get(name, source)
-        : cache.renew(name, source);
+        ? cache.get(key, loader)
+        : cache.reload(key, loader);
   }
 
   @Override
   public void confirm(WrappedKey wrapped, EncryptionContext context) throws KmsException {
-    wrapper.confirm(wrapped, context);
+    delegate.confirm(wrapped, context);
   }
 
   private boolean isConfirmed(WrappedKey wrapped, EncryptionContext context) {

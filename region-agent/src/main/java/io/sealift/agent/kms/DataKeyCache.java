@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * @param <N> the name of a key
  */
 public final class DataKeyCache<N> implements AutoCloseable {
-  private static final Duration KEPT = Duration.ofMinutes(5);
+  private static final Duration TTL = Duration.ofMinutes(5);
   private static final int MAX_KEYS = 10_000;
 
   /** How long to wait for another thread that loads the same key, because that load may hang. */
-  private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
   /**
    * Loads a data key for the cache. Each call must return its own copy, because the cache wipes the
@@ -43,7 +43,7 @@ public final class DataKeyCache<N> implements AutoCloseable {
 
   /** Creates a cache in which a key expires five minutes after it was loaded. */
   public DataKeyCache(Time clock) {
-    this(clock, Expiry.writing((name, key) -> KEPT));
+    this(clock, Expiry.writing((name, key) -> TTL));
   }
 
   private DataKeyCache(Time clock, Expiry<N, DataKey> expiry) {
@@ -59,49 +59,49 @@ public final class DataKeyCache<N> implements AutoCloseable {
   }
 
   /** Creates a cache in which a key expires five minutes after its last use. */
-  static <N> DataKeyCache<N> whileUsed(Time clock) {
-    return new DataKeyCache<>(clock, Expiry.accessing((name, key) -> KEPT));
+  static <N> DataKeyCache<N> expiringAfterAccess(Time clock) {
+    return new DataKeyCache<>(clock, Expiry.accessing((name, key) -> TTL));
   }
 
   /**
-   * Returns the cached key, or loads it from {@code source}. If another thread is already loading
+   * Returns the cached key, or loads it from {@code loader}. If another thread is already loading
    * that key, waits up to five seconds for its result, to avoid a duplicate audit record.
    *
    * @throws E if the source fails; the failure is not cached
    */
-  public <E extends FailureException> DataKey get(N name, KeyLoader<E> source) throws E {
-    CompletableFuture<DataKey> own = new CompletableFuture<>();
-    @Nullable CompletableFuture<DataKey> other = keys.asMap().putIfAbsent(name, own);
-    if (other != null) {
-      Optional<DataKey> known =
-          await(other.thenApply(key -> Optional.ofNullable(key).flatMap(DataKey::copy)));
-      return known.isPresent() ? known.get() : renew(name, source);
+  public <E extends FailureException> DataKey get(N name, KeyLoader<E> loader) throws E {
+    CompletableFuture<DataKey> future = new CompletableFuture<>();
+    @Nullable CompletableFuture<DataKey> existingFuture = keys.asMap().putIfAbsent(name, future);
+    if (existingFuture != null) {
+      Optional<DataKey> cachedKey =
+          await(existingFuture.thenApply(key -> Optional.ofNullable(key).flatMap(DataKey::copy)));
+      return cachedKey.isPresent() ? cachedKey.get() : reload(name, loader);
     }
     try {
-      DataKey key = source.get();
-      own.complete(key.copy().orElseThrow());
+      DataKey key = loader.get();
+      future.complete(key.copy().orElseThrow());
       return key;
     } finally {
       // If loading failed, completing the future with null removes it from the cache.
-      own.complete(null);
+      future.complete(null);
     }
   }
 
   /**
-   * Loads the key again from {@code source}, and caches it. The previously cached key is wiped
+   * Loads the key again from {@code loader}, and caches it. The previously cached key is wiped
    * first.
    *
    * @throws E if the source fails; the old key is then no longer cached
    */
-  public <E extends FailureException> DataKey renew(N name, KeyLoader<E> source) throws E {
+  public <E extends FailureException> DataKey reload(N name, KeyLoader<E> loader) throws E {
     keys.synchronous().invalidate(name);
-    DataKey key = source.get();
+    DataKey key = loader.get();
     keys.put(name, CompletableFuture.completedFuture(key.copy().orElseThrow()));
     return key;
   }
 
   /** Wipes expired keys. Must be called regularly, so that no key stays in memory much longer. */
-  public void dropExpired() {
+  public void evictExpired() {
     keys.synchronous().cleanUp();
   }
 
@@ -112,7 +112,7 @@ public final class DataKeyCache<N> implements AutoCloseable {
 
   private Optional<DataKey> await(CompletableFuture<Optional<DataKey>> copy) {
     try {
-      boolean unused = clock.awaitDone(copy, LONGEST_WAIT);
+      boolean unused = clock.awaitDone(copy, MAX_WAIT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

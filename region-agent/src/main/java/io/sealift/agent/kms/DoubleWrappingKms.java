@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  * threads.
  */
 public final class DoubleWrappingKms implements Kms {
-  private static final Duration KEPT = Duration.ofMinutes(1);
+  private static final Duration CACHE_TTL = Duration.ofMinutes(1);
   private static final int MAX_BLOBS = 100_000;
 
   private record CacheKey(String blob, EncryptionContext context) {}
@@ -38,60 +38,61 @@ public final class DoubleWrappingKms implements Kms {
    */
   private final class CachedWrappedKey {
     private String blob = "";
-    private Instant until = Instant.MIN;
+    private Instant expiresAt = Instant.MIN;
 
-    synchronized void keep(String opened) {
-      blob = opened;
-      until = clock.instant().plus(KEPT);
+    synchronized void set(String innerBlob) {
+      blob = innerBlob;
+      expiresAt = clock.instant().plus(CACHE_TTL);
     }
 
-    synchronized String get(CacheKey name) throws KmsException {
+    synchronized String get(CacheKey key) throws KmsException {
       // Bypass the cache while Vault is unavailable, so that all keys fail together. Otherwise a
       // copy could get its own key but not the older version's, and would transfer whole blocks.
-      if (outer.isUnavailable() || !clock.instant().isBefore(until)) {
-        keep(opened(name.blob(), name.context().canonicalBytes()));
+      if (masterKey.isUnavailable() || !clock.instant().isBefore(expiresAt)) {
+        set(openOuterLayer(key.blob(), key.context().canonicalBytes()));
       }
       return blob;
     }
   }
 
-  private final Kms inner;
-  private final ExternalMasterKey outer;
+  private final Kms delegate;
+  private final ExternalMasterKey masterKey;
   private final InstantSource clock;
-  private final LoadingCache<CacheKey, CachedWrappedKey> blobs;
+  private final LoadingCache<CacheKey, CachedWrappedKey> blobCache;
 
-  /** Decorates {@code inner}. The clock must be monotonic. */
-  public DoubleWrappingKms(Kms inner, ExternalMasterKey outer, InstantSource clock) {
-    this.inner = inner;
-    this.outer = outer;
+  /** Decorates {@code delegate}. The clock must be monotonic. */
+  public DoubleWrappingKms(Kms delegate, ExternalMasterKey masterKey, InstantSource clock) {
+    this.delegate = delegate;
+    this.masterKey = masterKey;
     this.clock = clock;
-    this.blobs =
+    this.blobCache =
         Caffeine.newBuilder()
             .ticker(() -> TimeUnit.MILLISECONDS.toNanos(clock.millis()))
             .maximumSize(MAX_BLOBS)
-            .expireAfterAccess(KEPT)
+            .expireAfterAccess(CACHE_TTL)
             .executor(Runnable::run)
-            .build(name -> new CachedWrappedKey());
+            .build(key -> new CachedWrappedKey());
   }
 
   @Override
   public GeneratedDataKey generateDataKey(
       KeyReference key, AccountId caller, EncryptionContext context) throws KmsException {
-    try (GeneratedDataKey pair = inner.generateDataKey(key, caller, context)) {
-      WrappedKey twice = wrappedAgain(pair.wrapped(), context);
-      return new GeneratedDataKey(pair.dataKey().copy().orElseThrow(), twice);
+    try (GeneratedDataKey dataKey = delegate.generateDataKey(key, caller, context)) {
+      WrappedKey wrappedTwice = wrapAgain(dataKey.wrapped(), context);
+      return new GeneratedDataKey(dataKey.dataKey().copy().orElseThrow(), wrappedTwice);
     }
   }
 
-  private WrappedKey wrappedAgain(WrappedKey once, EncryptionContext context) throws KmsException {
-    String blob = sealed(once.blob(), context.canonicalBytes());
-    blobs.get(new CacheKey(blob, context)).keep(once.blob());
-    return new WrappedKey(once.keyId(), once.keyVersion(), blob);
+  private WrappedKey wrapAgain(WrappedKey wrappedOnce, EncryptionContext context)
+      throws KmsException {
+    String blob = sealOuterLayer(wrappedOnce.blob(), context.canonicalBytes());
+    blobCache.get(new CacheKey(blob, context)).set(wrappedOnce.blob());
+    return new WrappedKey(wrappedOnce.keyId(), wrappedOnce.keyVersion(), blob);
   }
 
   @Override
   public DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException {
-    return inner.unwrap(
+    return delegate.unwrap(
         new WrappedKey(wrapped.keyId(), wrapped.keyVersion(), innerBlob(wrapped, context)),
         context);
   }
@@ -102,12 +103,12 @@ public final class DoubleWrappingKms implements Kms {
   }
 
   private String innerBlob(WrappedKey wrapped, EncryptionContext context) throws KmsException {
-    CacheKey name = new CacheKey(wrapped.blob(), context);
-    return blobs.get(name).get(name);
+    CacheKey key = new CacheKey(wrapped.blob(), context);
+    return blobCache.get(key).get(key);
   }
 
-  private String sealed(String blob, byte[] context) throws KmsException {
-    String text = outer.seal(Base64.getDecoder().decode(blob), context);
+  private String sealOuterLayer(String blob, byte[] context) throws KmsException {
+    String text = masterKey.seal(Base64.getDecoder().decode(blob), context);
     return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
   }
 
@@ -115,31 +116,31 @@ public final class DoubleWrappingKms implements Kms {
    * Decrypts a wrapped key with the {@link ExternalMasterKey}. A blob that was not encrypted with
    * it, or is malformed, is returned unchanged.
    */
-  private String opened(String blob, byte[] context) throws KmsException {
+  private String openOuterLayer(String blob, byte[] context) throws KmsException {
     byte[] text;
     try {
       text = Base64.getDecoder().decode(blob);
     } catch (IllegalArgumentException e) {
       return blob;
     }
-    return ExternalMasterKey.hasSealed(text)
+    return ExternalMasterKey.isCiphertext(text)
         ? Base64.getEncoder()
-            .encodeToString(outer.open(new String(text, StandardCharsets.US_ASCII), context))
+            .encodeToString(masterKey.open(new String(text, StandardCharsets.US_ASCII), context))
         : blob;
   }
 
   @Override
   public boolean isUsable(KeyId keyId, int version) {
-    return inner.isUsable(keyId, version);
+    return delegate.isUsable(keyId, version);
   }
 
   @Override
   public KeyDescription change(TaskMessage.ChangeKey task) throws KmsException {
-    return inner.change(task);
+    return delegate.change(task);
   }
 
   @Override
   public List<KeyDescription> list() throws KmsException {
-    return inner.list();
+    return delegate.list();
   }
 }

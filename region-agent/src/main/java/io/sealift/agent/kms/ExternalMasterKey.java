@@ -17,7 +17,7 @@ public interface ExternalMasterKey {
    * @throws KmsException with {@code KEY_NOT_FOUND} if the key does not exist, or else {@code
    *     KEY_SERVICE_UNAVAILABLE}
    */
-  String seal(byte[] plain, byte[] context) throws KmsException;
+  String seal(byte[] plaintext, byte[] context) throws KmsException;
 
   /**
    * Decrypts the result of {@link #seal}.
@@ -38,11 +38,11 @@ public interface ExternalMasterKey {
    * The result is cached for up to a minute. While this check fails, failures to decrypt other
    * ciphertexts are treated as an outage.
    */
-  Optional<String> problem(String sealed, byte[] context);
+  Optional<String> findProblem(String sealed, byte[] context);
 
   /** Whether these bytes start like a result of {@link #seal}. */
-  static boolean hasSealed(byte[] bytes) {
-    byte[] start = WrappedKey.VAULT_START.getBytes(StandardCharsets.US_ASCII);
-    return Arrays.equals(start, Arrays.copyOf(bytes, start.length));
+  static boolean isCiphertext(byte[] bytes) {
+    byte[] prefix = WrappedKey.VAULT_PREFIX.getBytes(StandardCharsets.US_ASCII);
+    return Arrays.equals(prefix, Arrays.copyOf(bytes, prefix.length));
   }
 }

@@ -57,7 +57,7 @@ public record KeyAuditContext(
             "download", account, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
-  public KeyAuditContext in(TraceParent its) {
-    return new KeyAuditContext(purpose, account, job, taskId, Optional.of(its));
+  public KeyAuditContext in(TraceParent trace) {
+    return new KeyAuditContext(purpose, account, job, taskId, Optional.of(trace));
   }
 }

@@ -19,7 +19,7 @@ import java.util.List;
  */
 public interface KeyCatalog {
   /** Returns a view of this catalogue that writes the given context into its audit records. */
-  KeyCatalog on(KeyAuditContext work);
+  KeyCatalog on(KeyAuditContext auditContext);
 
   /**
    * Whether this version of the key exists and is enabled now. False if that is not known. Must be

@@ -21,7 +21,7 @@ import io.sealift.protocol.message.WrappedKey;
  */
 public interface KeyWrapper {
   /** Returns a view of this wrapper that writes the given context into its audit records. */
-  KeyWrapper on(KeyAuditContext work);
+  KeyWrapper on(KeyAuditContext auditContext);
 
   /** Returns the same wrapper without a cache: each call asks the key service and is audited. */
   default KeyWrapper uncached() {

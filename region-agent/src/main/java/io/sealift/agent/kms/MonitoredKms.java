@@ -50,17 +50,17 @@ public final class MonitoredKms implements Kms {
           "key_foreign",
           "key_disabled",
           "key_pending_deletion");
-  private static final Set<FailureCode> DENIALS =
+  private static final Set<FailureCode> DENIAL_CODES =
       EnumSet.of(
           FailureCode.KEY_FOREIGN, FailureCode.KEY_DISABLED, FailureCode.KEY_PENDING_DELETION);
 
-  private final Kms kms;
+  private final Kms delegate;
   private final RegionId region;
-  private final AuditTrail trail;
-  private final KeyAuditContext work;
+  private final AuditTrail auditTrail;
+  private final KeyAuditContext auditContext;
 
   private final MeterRegistry meters;
-  private final Sleeper pause;
+  private final Sleeper sleeper;
 
   /** Sleeps before a failed key service call is retried. An interrupt ends the wait early. */
   @FunctionalInterface
@@ -73,12 +73,18 @@ public final class MonitoredKms implements Kms {
   }
 
   /**
-   * Decorates {@code kms}, the key service of {@code region}. Audit records show the purpose
+   * Decorates {@code delegate}, the key service of {@code region}. Audit records show the purpose
    * "unknown" unless {@link #on} supplies one.
    */
   public MonitoredKms(
-      Kms kms, RegionId region, AuditTrail trail, MeterRegistry meters, Sleeper pause) {
-    this(kms, region, trail, KeyAuditContext.of("unknown", Optional.empty()), meters, pause);
+      Kms delegate, RegionId region, AuditTrail auditTrail, MeterRegistry meters, Sleeper sleeper) {
+    this(
+        delegate,
+        region,
+        auditTrail,
+        KeyAuditContext.of("unknown", Optional.empty()),
+        meters,
+        sleeper);
     // Register each timer at zero, or monitoring would miss its first increase.
     for (String operation : List.of("generate", "unwrap", "change", "list")) {
       OUTCOMES.forEach(
@@ -88,23 +94,23 @@ public final class MonitoredKms implements Kms {
   }
 
   private MonitoredKms(
-      Kms kms,
+      Kms delegate,
       RegionId region,
-      AuditTrail trail,
-      KeyAuditContext work,
+      AuditTrail auditTrail,
+      KeyAuditContext auditContext,
       MeterRegistry meters,
-      Sleeper pause) {
-    this.kms = kms;
+      Sleeper sleeper) {
+    this.delegate = delegate;
     this.region = region;
-    this.trail = trail;
-    this.work = work;
+    this.auditTrail = auditTrail;
+    this.auditContext = auditContext;
     this.meters = meters;
-    this.pause = pause;
+    this.sleeper = sleeper;
   }
 
   @Override
-  public Kms on(KeyAuditContext other) {
-    return new MonitoredKms(kms, region, trail, other, meters, pause);
+  public Kms on(KeyAuditContext newContext) {
+    return new MonitoredKms(delegate, region, auditTrail, newContext, meters, sleeper);
   }
 
   /** The parts of an audit record that are known before the call. */
@@ -114,90 +120,94 @@ public final class MonitoredKms implements Kms {
   @Override
   public GeneratedDataKey generateDataKey(
       KeyReference key, AccountId caller, EncryptionContext context) throws KmsException {
-    return recorded(
-        use("generate", key, caller, context),
+    return callWithAudit(
+        keyUsage("generate", key, caller, context),
         "generate",
-        () -> kms.generateDataKey(key, caller, context),
-        pair -> pair.wrapped().keyId());
+        () -> delegate.generateDataKey(key, caller, context),
+        dataKey -> dataKey.wrapped().keyId());
   }
 
-  private static KeyUsage use(
+  private static KeyUsage keyUsage(
       String action, KeyReference key, AccountId caller, EncryptionContext context) {
     return new KeyUsage(action, key.toString(), Optional.of(caller), context.resource());
   }
 
   @Override
   public DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException {
-    return recorded(
-        new KeyUsage("unwrap", wrapped.keyId().value(), work.account(), context.resource()),
+    return callWithAudit(
+        new KeyUsage("unwrap", wrapped.keyId().value(), auditContext.account(), context.resource()),
         "unwrap",
-        () -> kms.unwrap(wrapped, context),
-        opened -> wrapped.keyId());
+        () -> delegate.unwrap(wrapped, context),
+        dataKey -> wrapped.keyId());
   }
 
   @Override
   public KeyDescription change(TaskMessage.ChangeKey task) throws KmsException {
     String action = task.action().name().toLowerCase(Locale.ROOT).replace('_', '-');
-    return recorded(
+    return callWithAudit(
         new KeyUsage(action, task.keyId().value(), Optional.of(task.account()), ""),
         "change",
-        () -> kms.change(task),
+        () -> delegate.change(task),
         KeyDescription::keyId);
   }
 
   @Override
   public void confirm(WrappedKey wrapped, EncryptionContext context) throws KmsException {
-    kms.confirm(wrapped, context);
+    delegate.confirm(wrapped, context);
   }
 
   @Override
   public boolean isUsable(KeyId keyId, int version) {
-    return kms.isUsable(keyId, version);
+    return delegate.isUsable(keyId, version);
   }
 
   @Override
   public List<KeyDescription> list() throws KmsException {
-    return repeated("list", kms::list);
+    return callWithRetry("list", delegate::list);
   }
 
-  private <T> T recorded(KeyUsage use, String operation, Call<T> call, Function<T, KeyId> usedKey)
+  private <T> T callWithAudit(
+      KeyUsage usage, String operation, Call<T> call, Function<T, KeyId> usedKey)
       throws KmsException {
     try {
-      T answer = repeated(operation, call);
-      record(use, usedKey.apply(answer).value(), Outcome.ACCEPTED, Optional.empty());
-      return answer;
+      T result = callWithRetry(operation, call);
+      audit(usage, usedKey.apply(result).value(), Outcome.ACCEPTED, Optional.empty());
+      return result;
     } catch (KmsException e) {
-      Outcome outcome = DENIALS.contains(e.code()) ? Outcome.DENIED : Outcome.FAILED;
-      record(use, use.keyId(), outcome, Optional.of(e.code().name()));
+      Outcome outcome = DENIAL_CODES.contains(e.code()) ? Outcome.DENIED : Outcome.FAILED;
+      audit(usage, usage.keyId(), outcome, Optional.of(e.code().name()));
       throw e;
     }
   }
 
-  private <T> T repeated(String operation, Call<T> call) throws KmsException {
+  private <T> T callWithRetry(String operation, Call<T> call) throws KmsException {
 
-    for (int made = 1; ; made++) {
+    for (int callCount = 1; ; callCount++) {
       try {
-        return timed(operation, call);
+        return callWithTimer(operation, call);
       } catch (KmsException e) {
-        if (!e.code().retryable() || e.isOutage() || made == MAX_CALLS || !waited(made)) {
+        if (!e.code().retryable()
+            || e.isOutage()
+            || callCount == MAX_CALLS
+            || !sleepBeforeRetry(callCount)) {
           throw e;
         }
         LOGGER
             .atWarn()
             .addKeyValue("failureCode", e.code())
-            .addKeyValue("calls", made)
+            .addKeyValue("calls", callCount)
             .log("key service call failed");
       }
     }
   }
 
-  private <T> T timed(String operation, Call<T> call) throws KmsException {
+  private <T> T callWithTimer(String operation, Call<T> call) throws KmsException {
     Timer.Sample sample = Timer.start(meters);
     String outcome = "defect";
     try {
-      T answer = call.run();
+      T result = call.run();
       outcome = "ok";
-      return answer;
+      return result;
     } catch (KmsException e) {
       outcome = e.code().name().toLowerCase(Locale.ROOT);
       throw e;
@@ -210,9 +220,9 @@ public final class MonitoredKms implements Kms {
    * Waits before the next call. Returns false if the wait was interrupted. The call then fails with
    * its last error.
    */
-  private boolean waited(int failedCalls) {
+  private boolean sleepBeforeRetry(int failedCalls) {
     try {
-      pause.await(failedCalls);
+      sleeper.await(failedCalls);
       return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -220,18 +230,18 @@ public final class MonitoredKms implements Kms {
     }
   }
 
-  private void record(KeyUsage use, String keyId, Outcome outcome, Optional<String> code) {
-    trail.record(
+  private void audit(KeyUsage usage, String keyId, Outcome outcome, Optional<String> code) {
+    auditTrail.record(
         new AuditEntry(
-            Who.of(use.account().map(AccountId::value)),
+            Who.of(usage.account().map(AccountId::value)),
             new What(
-                "key:" + use.action(),
-                Optional.of(work.purpose()),
+                "key:" + usage.action(),
+                Optional.of(auditContext.purpose()),
                 Optional.empty(),
-                work.trace().map(TraceParent::traceId),
-                work.job().map(CopyJobId::value),
-                work.taskId(),
-                use.resource().isEmpty() ? List.of() : List.of(use.resource()),
+                auditContext.trace().map(TraceParent::traceId),
+                auditContext.job().map(CopyJobId::value),
+                auditContext.taskId(),
+                usage.resource().isEmpty() ? List.of() : List.of(usage.resource()),
                 List.of(region.value()),
                 Optional.empty()),
             List.of(new UsedKey(keyId, Optional.of(region.value()))),

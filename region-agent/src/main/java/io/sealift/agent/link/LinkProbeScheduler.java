@@ -41,34 +41,34 @@ import org.jspecify.annotations.Nullable;
  * other region. Probes run in a thread pool, because an unreachable port takes seconds.
  */
 public final class LinkProbeScheduler implements AutoCloseable {
-  private static final Duration CHECK = Duration.ofSeconds(2);
-  private static final Duration UNUSED = Duration.ofDays(1);
-  private static final int AGENTS_TRIED = 3;
-  private static final int THREADS = 16;
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration HEALTHY_PROBE_INTERVAL = Duration.ofDays(1);
+  private static final int MAX_AGENTS_TRIED = 3;
+  private static final int MAX_THREADS = 16;
 
   /** A report lists all links, so this pause for each link caps the traffic of long reports. */
-  private static final Duration REPORT_PAUSE = Duration.ofMillis(50);
+  private static final Duration REPORT_DELAY_PER_LINK = Duration.ofMillis(50);
 
   /** The factor by which a link's rate must change to be worth a report. */
-  private static final double RATE_CHANGE = 1.5;
+  private static final double RATE_CHANGE_FACTOR = 1.5;
 
   private record Result(LinkProbeResult probe, Instant at, int failures) {}
 
-  private final QualifiedAgentId own;
+  private final QualifiedAgentId self;
   private final SourceAgentSelector sources;
   private final Predicate<RegionId> isNeeded;
   private final Function<RegionId, Optional<Long>> rates;
   private final Map<RegionId, Result> results = new ConcurrentSkipListMap<>();
-  private final Set<RegionId> running = ConcurrentHashMap.newKeySet();
+  private final Set<RegionId> runningProbes = ConcurrentHashMap.newKeySet();
   private final Worker timer;
-  private final BiFunction<AgentRegistered, Boolean, LinkProbeResult> ports;
-  private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
-  private final Semaphore threads = new Semaphore(THREADS);
-  private final AtomicBoolean isReportWanted = new AtomicBoolean(true);
+  private final BiFunction<AgentRegistered, Boolean, LinkProbeResult> portProbe;
+  private final Queue<Runnable> pendingProbes = new ConcurrentLinkedQueue<>();
+  private final Semaphore threadPermits = new Semaphore(MAX_THREADS);
+  private final AtomicBoolean isReportDue = new AtomicBoolean(true);
   private volatile Optional<ViewMessage.PeerList> peers = Optional.empty();
-  private List<LinkProbeResult> reported = List.of();
+  private List<LinkProbeResult> lastReported = List.of();
   private Instant reportedAt = Instant.MIN;
-  private long knownLosses;
+  private long lastLossCount;
 
   /**
    * Creates the scheduler, which is idle until {@link #start}.
@@ -78,16 +78,16 @@ public final class LinkProbeScheduler implements AutoCloseable {
    * @param rates how fast this agent last received from a region
    */
   public LinkProbeScheduler(
-      BiFunction<AgentRegistered, Boolean, LinkProbeResult> ports,
-      QualifiedAgentId own,
+      BiFunction<AgentRegistered, Boolean, LinkProbeResult> portProbe,
+      QualifiedAgentId self,
       SourceAgentSelector sources,
       Predicate<RegionId> isNeeded,
       Function<RegionId, Optional<Long>> rates) {
-    this.own = own;
+    this.self = self;
     this.sources = sources;
     this.isNeeded = isNeeded;
     this.rates = rates;
-    this.ports = ports;
+    this.portProbe = portProbe;
     this.timer = sources.runtime().worker("link-probes");
   }
 
@@ -98,7 +98,7 @@ public final class LinkProbeScheduler implements AutoCloseable {
   public void onMessage(ViewMessage message) {
     if (message instanceof ViewMessage.PeerList list) {
       peers = Optional.of(list);
-      isReportWanted.set(true);
+      isReportDue.set(true);
     }
   }
 
@@ -110,27 +110,32 @@ public final class LinkProbeScheduler implements AutoCloseable {
   public void start(
       Consumer<AgentMessage.LinksProbed> reporter, BooleanSupplier isResting, LongSupplier losses) {
     timer.repeat(
-        CHECK,
-        CHECK,
+        CHECK_INTERVAL,
+        CHECK_INTERVAL,
         () -> {
-          if (knownLosses != losses.getAsLong()) {
-            knownLosses = losses.getAsLong();
-            isReportWanted.set(true);
+          if (lastLossCount != losses.getAsLong()) {
+            lastLossCount = losses.getAsLong();
+            isReportDue.set(true);
           }
-          boolean rests = isResting.getAsBoolean();
-          check(agent -> ports.apply(agent, !rests || hasBadBlockPort(agent)), waiting::add, rests)
+          boolean resting = isResting.getAsBoolean();
+          check(
+                  agent -> portProbe.apply(agent, !resting || hasBadBlockPort(agent)),
+                  pendingProbes::add,
+                  resting)
               .ifPresent(reporter);
-          for (int left = waiting.size(); left > 0 && threads.tryAcquire(); left--) {
-            sources.runtime().start("link-probe", this::probeWaiting);
+          for (int remaining = pendingProbes.size();
+              remaining > 0 && threadPermits.tryAcquire();
+              remaining--) {
+            sources.runtime().start("link-probe", this::runPendingProbes);
           }
         });
   }
 
-  private void probeWaiting() {
+  private void runPendingProbes() {
     try {
-      Stream.generate(waiting::poll).takeWhile(Objects::nonNull).forEach(Runnable::run);
+      Stream.generate(pendingProbes::poll).takeWhile(Objects::nonNull).forEach(Runnable::run);
     } finally {
-      threads.release();
+      threadPermits.release();
     }
   }
 
@@ -141,7 +146,10 @@ public final class LinkProbeScheduler implements AutoCloseable {
   private boolean hasBadBlockPort(AgentRegistered agent) {
     return Optional.ofNullable(results.get(agent.region()))
         .map(Result::probe)
-        .filter(last -> last.problem().isPresent() && last.address().equals(agent.blockEndpoint()))
+        .filter(
+            lastResult ->
+                lastResult.problem().isPresent()
+                    && lastResult.address().equals(agent.blockEndpoint()))
         .isPresent();
   }
 
@@ -151,82 +159,93 @@ public final class LinkProbeScheduler implements AutoCloseable {
    */
   Optional<AgentMessage.LinksProbed> check(
       Function<AgentRegistered, LinkProbeResult> probe, Executor executor, boolean isResting) {
-    if (!sources.hasLowestId(own)) {
+    if (!sources.hasLowestId(self)) {
       results.clear();
-      isReportWanted.set(true);
+      isReportDue.set(true);
       return Optional.empty();
     }
-    Map<RegionId, List<AgentRegistered>> needed = new TreeMap<>();
+    Map<RegionId, List<AgentRegistered>> candidatesByRegion = new TreeMap<>();
     peers
         .map(ViewMessage.PeerList::probed)
         .orElseGet(() -> sources.agents().regions().stream().filter(isNeeded).toList())
-        .forEach(region -> needed.put(region, sources.candidates(region)));
-    needed.values().removeIf(List::isEmpty);
-    results.keySet().retainAll(needed.keySet());
-    needed.forEach(
+        .forEach(region -> candidatesByRegion.put(region, sources.candidates(region)));
+    candidatesByRegion.values().removeIf(List::isEmpty);
+    results.keySet().retainAll(candidatesByRegion.keySet());
+    candidatesByRegion.forEach(
         (region, agents) -> {
-          if (isDue(results.get(region), agents, isResting) && running.add(region)) {
+          if (isDue(results.get(region), agents, isResting) && runningProbes.add(region)) {
             executor.execute(() -> probe(region, agents, probe));
           }
         });
 
     List<LinkProbeResult> links =
         results.values().stream()
-            .map(result -> result.probe().with(rates.apply(result.probe().source())))
+            .map(result -> result.probe().withRate(rates.apply(result.probe().source())))
             .toList();
     Instant now = sources.clock().instant();
-    if (reportedAt.plus(REPORT_PAUSE.multipliedBy(links.size())).isAfter(now)) {
+    if (reportedAt.plus(REPORT_DELAY_PER_LINK.multipliedBy(links.size())).isAfter(now)) {
       return Optional.empty();
     }
     // A coordinator of 0.1.0 sends no peers, so it depends on repetitions after a takeover.
-    Duration repeat = isResting ? AgentMessage.RESTING_REPEAT : LinkProbeResult.INTERVAL;
-    boolean isRepeated = peers.isEmpty() && !reportedAt.plus(repeat).isAfter(now);
-    if (!isReportWanted.getAndSet(false) && !isRepeated && isReported(links)) {
+    Duration repeatInterval =
+        isResting ? AgentMessage.RESTING_REPEAT_INTERVAL : LinkProbeResult.INTERVAL;
+    boolean isRepeatDue = peers.isEmpty() && !reportedAt.plus(repeatInterval).isAfter(now);
+    if (!isReportDue.getAndSet(false) && !isRepeatDue && isReported(links)) {
       return Optional.empty();
     }
-    reported = links;
+    lastReported = links;
     reportedAt = now;
-    return Optional.of(new AgentMessage.LinksProbed(own.agentId(), own.region(), links));
+    return Optional.of(new AgentMessage.LinksProbed(self.agentId(), self.region(), links));
   }
 
   private boolean isReported(List<LinkProbeResult> links) {
-    return links.size() == reported.size()
-        && IntStream.range(0, links.size()).allMatch(i -> isAlike(links.get(i), reported.get(i)));
+    return links.size() == lastReported.size()
+        && IntStream.range(0, links.size())
+            .allMatch(i -> isSimilar(links.get(i), lastReported.get(i)));
   }
 
   // The round-trip time is ignored, because it differs at each probe.
-  private static boolean isAlike(LinkProbeResult one, LinkProbeResult other) {
-    long rate = one.bytesPerSecond().orElse(0L);
+  private static boolean isSimilar(LinkProbeResult link, LinkProbeResult other) {
+    long rate = link.bytesPerSecond().orElse(0L);
     long otherRate = other.bytesPerSecond().orElse(0L);
-    return one.source().equals(other.source())
-        && one.certificateSha256().equals(other.certificateSha256())
-        && one.address().equals(other.address())
-        && one.problem().equals(other.problem())
-        && one.tunnel().equals(other.tunnel())
-        && Math.max(rate, otherRate) <= RATE_CHANGE * Math.min(rate, otherRate);
+    return link.source().equals(other.source())
+        && link.certificateSha256().equals(other.certificateSha256())
+        && link.address().equals(other.address())
+        && link.problem().equals(other.problem())
+        && link.tunnel().equals(other.tunnel())
+        && Math.max(rate, otherRate) <= RATE_CHANGE_FACTOR * Math.min(rate, otherRate);
   }
 
-  private boolean isDue(@Nullable Result last, List<AgentRegistered> agents, boolean isResting) {
-    return last == null
+  private boolean isDue(
+      @Nullable Result lastResult, List<AgentRegistered> agents, boolean isResting) {
+    return lastResult == null
         || agents.stream()
             .noneMatch(
                 agent ->
-                    agent.certificateSha256().equals(last.probe().certificateSha256())
-                        && agent.controlEndpoint().host().equals(last.probe().address().host()))
-        || !last.at().plus(interval(last, isResting)).isAfter(sources.clock().instant());
+                    agent.certificateSha256().equals(lastResult.probe().certificateSha256())
+                        && agent
+                            .controlEndpoint()
+                            .host()
+                            .equals(lastResult.probe().address().host()))
+        || !lastResult
+            .at()
+            .plus(interval(lastResult, isResting))
+            .isAfter(sources.clock().instant());
   }
 
-  private Duration interval(Result last, boolean isResting) {
-    RegionId source = last.probe().source();
-    if (last.probe().problem().isPresent()) {
+  private Duration interval(Result lastResult, boolean isResting) {
+    RegionId source = lastResult.probe().source();
+    if (lastResult.probe().problem().isPresent()) {
       boolean isUsed = peers.map(list -> list.used().contains(source)).orElse(true);
       return isResting
-          ? AgentMessage.RESTING_REPEAT
+          ? AgentMessage.RESTING_REPEAT_INTERVAL
           : Backoff.PROBE.withStableJitter(
-              isUsed ? 1 : last.failures(), own.region() + ">" + source);
+              isUsed ? 1 : lastResult.failures(), self.region() + ">" + source);
     }
     // A failed request marks the source's agents as down. Copies that succeed need no probe.
-    return sources.live(source).isEmpty() && !isResting ? LinkProbeResult.INTERVAL : UNUSED;
+    return sources.liveAgents(source).isEmpty() && !isResting
+        ? LinkProbeResult.INTERVAL
+        : HEALTHY_PROBE_INTERVAL;
   }
 
   private void probe(
@@ -236,21 +255,28 @@ public final class LinkProbeScheduler implements AutoCloseable {
     try {
       LinkProbeResult first = probe.apply(agents.get(0));
       Stream<LinkProbeResult> others =
-          agents.stream().limit(first.problem().isEmpty() ? 0 : AGENTS_TRIED).skip(1).map(probe);
+          agents.stream()
+              .limit(first.problem().isEmpty() ? 0 : MAX_AGENTS_TRIED)
+              .skip(1)
+              .map(probe);
       LinkProbeResult best =
           others.filter(other -> other.problem().isEmpty()).findFirst().orElse(first);
-      int before = Optional.ofNullable(results.get(region)).map(Result::failures).orElse(0);
+      int previousFailures =
+          Optional.ofNullable(results.get(region)).map(Result::failures).orElse(0);
       results.put(
           region,
-          new Result(best, sources.clock().instant(), best.problem().isEmpty() ? 0 : before + 1));
+          new Result(
+              best,
+              sources.clock().instant(),
+              best.problem().isEmpty() ? 0 : previousFailures + 1));
     } finally {
-      running.remove(region);
+      runningProbes.remove(region);
     }
   }
 
   @Override
   public void close() {
     timer.close();
-    waiting.clear();
+    pendingProbes.clear();
   }
 }

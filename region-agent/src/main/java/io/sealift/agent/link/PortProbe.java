@@ -22,7 +22,7 @@ import java.util.function.Function;
 import javax.net.ssl.SSLException;
 
 /** Tests whether another agent's control port and block port are reachable. Sends no ticket. */
-public record PortProbe(Function<AgentRegistered, AgentDialers> routes) {
+public record PortProbe(Function<AgentRegistered, AgentDialers> dialers) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /**
@@ -31,10 +31,10 @@ public record PortProbe(Function<AgentRegistered, AgentDialers> routes) {
    *
    * @param isThorough also sends large packets, which doubles the traffic
    */
-  public LinkProbeResult of(AgentRegistered agent, boolean isThorough) {
+  public LinkProbeResult probe(AgentRegistered agent, boolean isThorough) {
     Dialer blockPort;
     try {
-      blockPort = BlockClient.findBlockPort(agent, routes.apply(agent), TIMEOUT, () -> {});
+      blockPort = BlockClient.findBlockPort(agent, dialers.apply(agent), TIMEOUT, () -> {});
     } catch (IOException e) {
       return result(
           agent,
@@ -44,13 +44,16 @@ public record PortProbe(Function<AgentRegistered, AgentDialers> routes) {
     }
     // Report the agent's primary address even if another one was dialed, because users and
     // LinkProbeScheduler identify the agent by it.
-    try (DialedConnection block = blockPort.open(TIMEOUT)) {
+    try (DialedConnection connection = blockPort.open(TIMEOUT)) {
       Optional<NetworkPathFault> fault =
           isThorough
-              ? PathFaultDetector.of(blockPort, PortKind.BLOCK, Optional.empty())
+              ? PathFaultDetector.detect(blockPort, PortKind.BLOCK, Optional.empty())
               : Optional.empty();
       return result(
-          agent, agent.blockEndpoint(), fault, Optional.of(block).filter(any -> fault.isEmpty()));
+          agent,
+          agent.blockEndpoint(),
+          fault,
+          Optional.of(connection).filter(ignored -> fault.isEmpty()));
     } catch (IOException e) {
       return result(
           agent,
@@ -58,7 +61,7 @@ public record PortProbe(Function<AgentRegistered, AgentDialers> routes) {
           Optional.of(
               e instanceof TunnelException tunnel
                   ? tunnel.fault()
-                  : NetworkPathProbe.unconnected(e)),
+                  : NetworkPathProbe.connectFault(e)),
           Optional.empty());
     }
   }
@@ -72,32 +75,35 @@ public record PortProbe(Function<AgentRegistered, AgentDialers> routes) {
     boolean wasAccepted =
         e instanceof SSLException || String.valueOf(e.getMessage()).matches("Read.*|.*reset.*");
     if (!wasAccepted) {
-      return NetworkPathProbe.unconnected(e);
+      return NetworkPathProbe.connectFault(e);
     }
     // In a quick probe, assume that a TLS error means another machine at this address. That is
     // common, because sites often use the same private addresses.
     if (!isThorough && e instanceof SSLException) {
       return NetworkPathFault.otherMachine("it lacks the agent's certificate");
     }
-    var trust = LeafCertificateChecker.pinned(agent.certificateSha256()).getSocketFactory();
-    return new NetworkPathProbe(agent.controlEndpoint(), PortKind.CONTROL, Optional.of(trust))
-        .fault()
+    var socketFactory = LeafCertificateChecker.pinned(agent.certificateSha256()).getSocketFactory();
+    return new NetworkPathProbe(
+            agent.controlEndpoint(), PortKind.CONTROL, Optional.of(socketFactory))
+        .findFault()
         .orElse(new NetworkPathFault(NetworkPathFault.Cause.SILENT, "no answer"));
   }
 
   private static LinkProbeResult result(
       AgentRegistered agent,
-      Endpoint tried,
+      Endpoint endpoint,
       Optional<NetworkPathFault> fault,
       Optional<DialedConnection> open) {
     return new LinkProbeResult(
         agent.region(),
         agent.certificateSha256(),
-        tried,
+        endpoint,
         fault.map(
-            found -> new UntrustedText(found.isHidden() ? found.toString() : found.finding())),
+            pathFault ->
+                new UntrustedText(
+                    pathFault.isHidden() ? pathFault.toString() : pathFault.finding())),
         TimeUnit.NANOSECONDS.toMicros(open.map(DialedConnection::roundTripNanos).orElse(0L)),
         Optional.empty(),
-        open.flatMap(block -> block.way().tunnel()).map(any -> true));
+        open.flatMap(connection -> connection.route().tunnel()).map(ignored -> true));
   }
 }

@@ -19,7 +19,7 @@ import java.util.Optional;
  * threads.
  */
 final class FingerprintCache implements AutoCloseable {
-  private final DiskHashes disk;
+  private final DiskHashes diskHashes;
   private final int bytesPerBlock;
   private final Optional<SealedCacheFile> file;
 
@@ -28,15 +28,16 @@ final class FingerprintCache implements AutoCloseable {
 
   /** Opens the cache, and closes the snapshot. Without a key, the cache stays empty. */
   FingerprintCache(
-      TransferCache files, Optional<CacheKey> key, UnlockedSnapshot snapshot, int bytesPerBlock) {
+      TransferCache cache, Optional<CacheKey> key, UnlockedSnapshot snapshot, int bytesPerBlock) {
     try (snapshot) {
-      Path path = files.pages(snapshot.manifest().snapshotId());
-      this.disk = snapshot.hashes();
-      this.file = key.map(secret -> new SealedCacheFile(path, secret.fileKey(snapshot.dataKey())));
+      Path path = cache.pagesPath(snapshot.manifest().snapshotId());
+      this.diskHashes = snapshot.hashes();
+      this.file =
+          key.map(cacheKey -> new SealedCacheFile(path, cacheKey.fileKey(snapshot.dataKey())));
     }
     this.bytesPerBlock = bytesPerBlock;
     long position = 0;
-    for (BlockSet blocks : disk.dataBlocks()) {
+    for (BlockSet blocks : diskHashes.dataBlocks()) {
       positions.put(blocks.segment(), position);
       position += SealedCacheFile.storedBytes(blocks.count() * bytesPerBlock);
     }
@@ -46,33 +47,33 @@ final class FingerprintCache implements AutoCloseable {
    * Returns the fingerprints of a segment's data blocks, in order, with zeros for unknown blocks.
    */
   byte[] read(int segment) {
-    int length = disk.dataBlocks(segment).count() * bytesPerBlock;
-    return file.map(cache -> cache.read(position(segment), length))
+    int length = diskHashes.dataBlocks(segment).count() * bytesPerBlock;
+    return file.map(cacheFile -> cacheFile.read(position(segment), length))
         .orElseGet(() -> new byte[length]);
   }
 
   /**
    * Adds the fingerprints of the blocks that this snapshot shares with an older version.
    *
-   * @param prints the fingerprints of all blocks in {@code older}, in order
+   * @param fingerprints the fingerprints of all blocks in {@code baseBlocks}, in order
    */
-  void inherit(BlockSet equal, BlockSet older, byte[] prints) {
-    if (file.isEmpty() || equal.isEmpty()) {
+  void inherit(BlockSet sharedBlocks, BlockSet baseBlocks, byte[] fingerprints) {
+    if (file.isEmpty() || sharedBlocks.isEmpty()) {
       return;
     }
-    int[] from = older.numbers();
-    int[] to = disk.dataBlocks(equal.segment()).numbers();
+    int[] baseNumbers = baseBlocks.numbers();
+    int[] newNumbers = diskHashes.dataBlocks(sharedBlocks.segment()).numbers();
     // A patch against another base may have added other blocks before.
-    byte[] record = read(equal.segment());
-    for (int block : equal.numbers()) {
+    byte[] record = read(sharedBlocks.segment());
+    for (int block : sharedBlocks.numbers()) {
       System.arraycopy(
-          prints,
-          Arrays.binarySearch(from, block) * bytesPerBlock,
+          fingerprints,
+          Arrays.binarySearch(baseNumbers, block) * bytesPerBlock,
           record,
-          Arrays.binarySearch(to, block) * bytesPerBlock,
+          Arrays.binarySearch(newNumbers, block) * bytesPerBlock,
           bytesPerBlock);
     }
-    file.get().write(position(equal.segment()), record);
+    file.get().write(position(sharedBlocks.segment()), record);
   }
 
   private long position(int segment) {

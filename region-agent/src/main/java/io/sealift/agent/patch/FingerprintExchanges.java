@@ -38,45 +38,45 @@ final class FingerprintExchanges implements AutoCloseable {
    * The maximum number of fingerprint exchanges that are kept. It exceeds the usual number of
    * sites.
    */
-  private static final int MAX = 64;
+  private static final int MAX_EXCHANGES = 64;
 
   /** How long an unused exchange is kept, for example while the site's link is down. */
-  private static final Duration KEPT = Duration.ofHours(1);
+  private static final Duration IDLE_EXPIRY = Duration.ofHours(1);
 
   /**
    * Bounds the disk space of a fingerprint table. The table covers at most this multiple of the
    * newer version's data size.
    */
-  private static final int TABLE_FACTOR = 16;
+  private static final int MAX_TABLE_FACTOR = 16;
 
   /**
    * The state of one fingerprint exchange. Until the exchange is complete, only one request at a
    * time accesses it.
    */
   @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
-  record Entry(FingerprintExchange survey, byte[] secret, AtomicBoolean isComplete) {}
+  record Entry(FingerprintExchange exchange, byte[] secret, AtomicBoolean isComplete) {}
 
-  private final TransferCache spare;
+  private final TransferCache cache;
 
   /**
    * The regions from which a fingerprint reply is being processed. A concurrent reply from the same
    * region is refused, because waiting would block a server thread.
    */
-  private final Set<RegionId> busy = ConcurrentHashMap.newKeySet();
+  private final Set<RegionId> busyRegions = ConcurrentHashMap.newKeySet();
 
   private final Cache<PatchService.VersionPair, Entry> entries;
 
-  FingerprintExchanges(Time time, TransferCache spare) {
+  FingerprintExchanges(Time time, TransferCache cache) {
     this.entries =
         Caffeine.newBuilder()
             .ticker(time::nanoTime)
-            .maximumSize(MAX)
-            .expireAfterAccess(KEPT)
+            .maximumSize(MAX_EXCHANGES)
+            .expireAfterAccess(IDLE_EXPIRY)
             .executor(Runnable::run)
             .<PatchService.VersionPair, Entry>removalListener(
-                (pair, entry, cause) -> Objects.requireNonNull(entry).survey().close())
+                (pair, entry, cause) -> Objects.requireNonNull(entry).exchange().close())
             .build();
-    this.spare = spare;
+    this.cache = cache;
   }
 
   /**
@@ -90,14 +90,14 @@ final class FingerprintExchanges implements AutoCloseable {
       FingerprintReply reply,
       CommittedSnapshots snapshots)
       throws FailureException, MessageFormatException {
-    if (!busy.add(site)) {
+    if (!busyRegions.add(site)) {
       throw new PatchPendingException(
-          PatchPendingException.MAKING, "another reply of the region is under way");
+          PatchPendingException.STATUS_COMPUTING, "another reply of the region is under way");
     }
     try {
       return accept(pair, reuse, reply, snapshots);
     } finally {
-      busy.remove(site);
+      busyRegions.remove(site);
     }
   }
 
@@ -107,39 +107,39 @@ final class FingerprintExchanges implements AutoCloseable {
       FingerprintReply reply,
       CommittedSnapshots snapshots)
       throws FailureException, MessageFormatException {
-    UnlockedSnapshot opened = snapshots.openCached(pair.newer());
-    try (StoredDisk newer = snapshots.disk(opened)) {
+    UnlockedSnapshot snapshot = snapshots.openCached(pair.snapshotId());
+    try (StoredDisk newDisk = snapshots.disk(snapshot)) {
       @Nullable Entry entry = entries.getIfPresent(pair);
       if (entry == null) {
-        Path directory = directory(opened.hashes());
-        FingerprintExchange fresh =
+        Path directory = reserveDirectory(snapshot.hashes());
+        FingerprintExchange newExchange =
             new FingerprintExchange(
-                opened.hashes(),
+                snapshot.hashes(),
                 PageHasher.of(reply.secret()),
                 reuse,
                 directory,
                 FingerprintReply.MAX_ANSWER_BYTES);
-        entry = new Entry(fresh, reply.secret(), new AtomicBoolean());
+        entry = new Entry(newExchange, reply.secret(), new AtomicBoolean());
         entries.put(pair, entry);
       }
-      FingerprintExchange survey = entry.survey();
-      if (survey.nextRequest().filter(reply::answers).isPresent()) {
-        survey.accept(reply.answer(), newer::hashes);
+      FingerprintExchange exchange = entry.exchange();
+      if (exchange.nextRequest().filter(reply::answers).isPresent()) {
+        exchange.accept(reply.answer(), newDisk::hashes);
       }
-      Optional<byte[]> next = survey.nextRequest();
-      entry.isComplete().set(next.isEmpty());
-      return next;
+      Optional<byte[]> nextRequest = exchange.nextRequest();
+      entry.isComplete().set(nextRequest.isEmpty());
+      return nextRequest;
     }
   }
 
-  private Path directory(DiskHashes newer) throws FailureException {
+  private Path reserveDirectory(DiskHashes newHashes) throws FailureException {
     try {
-      if (!spare.makeRoom(FingerprintTable.bytesFor(TABLE_FACTOR * newer.dataBytes()))) {
+      if (!cache.makeRoom(FingerprintTable.bytesFor(MAX_TABLE_FACTOR * newHashes.dataBytes()))) {
         throw new IOException("the disk is too full");
       }
-      return spare.directory();
+      return cache.directory();
     } catch (IOException e) {
-      throw PatchInputs.notStored(e);
+      throw PatchInputs.storageFailure(e);
     }
   }
 
@@ -147,23 +147,24 @@ final class FingerprintExchanges implements AutoCloseable {
    * Returns the inputs for computing the patch of {@code pair} from a site's fingerprints. Throws
    * {@link PatchPendingException} if the site has not sent all of them yet.
    */
-  PatchInputs order(PatchService.VersionPair pair, CommittedSnapshots snapshots)
+  PatchInputs patchInputs(PatchService.VersionPair pair, CommittedSnapshots snapshots)
       throws FailureException {
     @Nullable Entry entry = entries.getIfPresent(pair);
     if (entry == null || !entry.isComplete().get()) {
       throw new PatchPendingException(
-          PatchPendingException.NEEDS_SURVEY, "the patch needs the prints of the older version");
+          PatchPendingException.STATUS_NEEDS_FINGERPRINTS,
+          "the patch needs the prints of the older version");
     }
-    if (entry.survey().table().isEmpty()) {
+    if (entry.exchange().table().isEmpty()) {
       throw new FailureException(FailureCode.UNSUPPORTED, "the site cannot read its older version");
     }
     return new PatchInputs(
         snapshots,
-        pair.newer(),
-        pair.older(),
+        pair.snapshotId(),
+        pair.baseName(),
         entry.secret(),
         Optional.empty(),
-        Optional.of(entry.survey()));
+        Optional.of(entry.exchange()));
   }
 
   /** Keeps an exchange from expiring while its patch is being made. */
@@ -176,7 +177,7 @@ final class FingerprintExchanges implements AutoCloseable {
   }
 
   /** Deletes the fingerprint tables of expired exchanges. */
-  void dropExpired() {
+  void evictExpired() {
     entries.cleanUp();
   }
 

@@ -19,46 +19,46 @@ public final class HubPatchCacheWriter implements AutoCloseable {
   /** Creates the writer of the cache file for the patch that a {@link PatchTable} describes. */
   @FunctionalInterface
   public interface WriterFactory {
-    PatchWriter open(PatchTable head) throws IOException, FailureException;
+    PatchWriter open(PatchTable table) throws IOException, FailureException;
   }
 
-  private record Draft(PatchTable head, PatchWriter file) {}
+  private record Draft(PatchTable table, PatchWriter writer) {}
 
-  private final Optional<WriterFactory> opener;
+  private final Optional<WriterFactory> writerFactory;
   private Optional<Draft> draft = Optional.empty();
 
   /**
    * Prepares to cache a received patch for other regions.
    *
-   * @param opener creates the cache file; empty if this region is not a hub, so that nothing is
-   *     cached
+   * @param writerFactory creates the cache file; empty if this region is not a hub, so that nothing
+   *     is cached
    */
-  public HubPatchCacheWriter(Optional<WriterFactory> opener) {
-    this.opener = opener;
+  public HubPatchCacheWriter(Optional<WriterFactory> writerFactory) {
+    this.writerFactory = writerFactory;
   }
 
   /**
-   * Creates the cache file for the incoming patch that {@code head} describes. Call it at most
+   * Creates the cache file for the incoming patch that {@code table} describes. Call it at most
    * once.
    */
-  public synchronized void begin(PatchTable head) {
+  public synchronized void begin(PatchTable table) {
     try {
-      if (opener.isPresent()) {
-        draft = Optional.of(new Draft(head, opener.get().open(head)));
+      if (writerFactory.isPresent()) {
+        draft = Optional.of(new Draft(table, writerFactory.get().open(table)));
       }
     } catch (IOException | FailureException e) {
-      log(e);
+      logFailure(e);
     }
   }
 
   /** Adds a patch window after its blocks have matched their hashes. */
-  public synchronized void add(PatchTable.WindowLocation place, PatchWindow unit) {
+  public synchronized void add(PatchTable.WindowLocation location, PatchWindow window) {
     try {
-      if (draft.isPresent() && draft.get().head().has(place)) {
-        draft.get().file().write(place, unit);
+      if (draft.isPresent() && draft.get().table().contains(location)) {
+        draft.get().writer().write(location, window);
       }
     } catch (IOException e) {
-      log(e);
+      logFailure(e);
       close();
     }
   }
@@ -67,14 +67,14 @@ public final class HubPatchCacheWriter implements AutoCloseable {
   public synchronized void complete() {
     try {
       if (draft.isPresent()) {
-        draft.get().file().complete(draft.get().head());
+        draft.get().writer().complete(draft.get().table());
       }
     } catch (IOException e) {
-      log(e);
+      logFailure(e);
     }
   }
 
-  private static void log(Exception cause) {
+  private static void logFailure(Exception cause) {
     LOGGER
         .atInfo()
         .addKeyValue("reason", cause.getMessage())
@@ -85,10 +85,10 @@ public final class HubPatchCacheWriter implements AutoCloseable {
   public synchronized void close() {
     try {
       if (draft.isPresent()) {
-        draft.get().file().close();
+        draft.get().writer().close();
       }
     } catch (IOException e) {
-      log(e);
+      logFailure(e);
     }
     draft = Optional.empty();
   }

@@ -21,13 +21,13 @@ final class IndexMemoryBudget {
 
   private final Time time;
   private final int totalKib;
-  private final Semaphore free;
-  private final AtomicInteger waiting = new AtomicInteger();
+  private final Semaphore freeKib;
+  private final AtomicInteger waiterCount = new AtomicInteger();
 
   IndexMemoryBudget(Time time, long bytes) {
     this.time = time;
     this.totalKib = (int) Math.min(Integer.MAX_VALUE, bytes / KIB);
-    this.free = new Semaphore(totalKib);
+    this.freeKib = new Semaphore(totalKib);
   }
 
   /**
@@ -42,24 +42,25 @@ final class IndexMemoryBudget {
    * Blocks until the budget has room for the index of an older version with {@code dataBytes} of
    * data, and reserves that memory. Returns an idempotent action that releases the reservation.
    */
-  Runnable take(long dataBytes, StopSignal stop) throws FailureException {
+  Runnable reserve(long dataBytes, StopSignal stop) throws FailureException {
     int kib =
         (int)
             Math.max(
                 totalKib / MAX_PATCHES,
                 Math.min(maxBytes(), DeltaBaseIndex.bytesFor(dataBytes)) / KIB);
-    waiting.incrementAndGet();
+    waiterCount.incrementAndGet();
     try {
-      InterruptibleWaits.await(time, (timeout, unit) -> free.tryAcquire(kib, timeout, unit), stop);
+      InterruptibleWaits.await(
+          time, (timeout, unit) -> freeKib.tryAcquire(kib, timeout, unit), stop);
     } finally {
-      waiting.decrementAndGet();
+      waiterCount.decrementAndGet();
     }
-    AtomicInteger taken = new AtomicInteger(kib);
-    return () -> free.release(taken.getAndSet(0));
+    AtomicInteger reservedKib = new AtomicInteger(kib);
+    return () -> freeKib.release(reservedKib.getAndSet(0));
   }
 
-  /** Whether any patch computation is blocked in {@link #take}, waiting for memory. */
-  boolean isWanted() {
-    return waiting.get() > 0;
+  /** Whether any patch computation is blocked in {@link #reserve}, waiting for memory. */
+  boolean hasWaiters() {
+    return waiterCount.get() > 0;
   }
 }

@@ -47,7 +47,7 @@ final class PatchComputation {
    * How long an idle computation keeps its page index. The index is needed again if the patch does
    * not fit into the transfer cache, because its segments are then computed on demand.
    */
-  private static final Duration IDLE = Duration.ofMinutes(10);
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
   /** The resources that all patch computations of an agent share. */
   record Dependencies(
@@ -55,22 +55,22 @@ final class PatchComputation {
       SiteCaches caches,
       PatchBufferPool pool,
       IndexMemoryBudget memory,
-      Counter madeSegments) {
-    TransferCache spare() {
-      return caches.files();
+      Counter segmentCounter) {
+    TransferCache cache() {
+      return caches.cache();
     }
   }
 
-  private final PatchInputs order;
-  private final Dependencies tools;
+  private final PatchInputs inputs;
+  private final Dependencies dependencies;
   private final PatchQueue queue = new PatchQueue();
   private final Set<WorkerStopSignal> workers = ConcurrentHashMap.newKeySet();
-  private volatile Runnable freeMemory = () -> {};
+  private volatile Runnable releaseMemory = () -> {};
   private volatile boolean isGivenUp;
 
   /**
    * The stop signal of one worker thread. It also records the thread's activity, so that {@link
-   * #watch} detects a hang.
+   * #checkForHang} detects a hang.
    */
   private final class WorkerStopSignal implements StopSignal {
     private final AtomicInteger silentSeconds = new AtomicInteger();
@@ -82,7 +82,7 @@ final class PatchComputation {
     }
 
     @Override
-    public boolean isGivenUp() {
+    public boolean isAbandoned() {
       return isGivenUp;
     }
   }
@@ -91,9 +91,9 @@ final class PatchComputation {
     void run(StopSignal stop) throws FailureException;
   }
 
-  PatchComputation(PatchInputs order, Dependencies tools) {
-    this.order = order;
-    this.tools = tools;
+  PatchComputation(PatchInputs inputs, Dependencies dependencies) {
+    this.inputs = inputs;
+    this.dependencies = dependencies;
   }
 
   PatchQueue queue() {
@@ -105,29 +105,29 @@ final class PatchComputation {
    * them. Returns when all its threads have ended.
    */
   void run() {
-    work(this::indexAndMake);
-    freeMemory.run();
+    runWorker(this::indexAndCompute);
+    releaseMemory.run();
   }
 
   /**
-   * Aborts the computation if a worker thread has hung for {@code limit}, so that the sites fetch
-   * whole blocks instead. Must be called once a second.
+   * Aborts the computation if a worker thread has hung for {@code hangTimeout}, so that the sites
+   * fetch whole blocks instead. Must be called once a second.
    */
-  void watch(Duration limit) {
+  void checkForHang(Duration hangTimeout) {
     for (WorkerStopSignal worker : workers) {
-      if (worker.silentSeconds.incrementAndGet() == limit.toSeconds()) {
+      if (worker.silentSeconds.incrementAndGet() == hangTimeout.toSeconds()) {
         isGivenUp = true;
         fail(
             new FailureException(
                 FailureCode.UNSUPPORTED, "a read or write for the patch does not return"));
-        freeMemory.run();
+        releaseMemory.run();
       }
     }
   }
 
   // Catches everything: a bug must fail the sites' requests, or they would wait forever.
   @SuppressWarnings("checkstyle:IllegalCatch")
-  private void work(Work work) {
+  private void runWorker(Work work) {
     WorkerStopSignal worker = new WorkerStopSignal();
     workers.add(worker);
     try {
@@ -145,112 +145,121 @@ final class PatchComputation {
   private void fail(FailureException cause) {
     LOGGER
         .atWarn()
-        .addKeyValue("snapshotId", order.newer())
+        .addKeyValue("snapshotId", inputs.snapshotId())
         .addKeyValue("reason", cause.getMessage())
         .log("cannot make a patch");
     queue.fail(cause);
   }
 
-  private void indexAndMake(StopSignal stop) throws FailureException {
-    DiskHashes newer = order.snapshots().hashes(order.newer());
-    if (order.surveyed().isPresent()) {
-      FingerprintTable table = order.surveyed().get().table().orElseThrow();
-      freeMemory = tools.memory().take(table.dataBytes(), stop);
-      makeAll(newer.dataBlocks(), table, stop);
+  private void indexAndCompute(StopSignal stop) throws FailureException {
+    DiskHashes newHashes = inputs.snapshots().hashes(inputs.snapshotId());
+    if (inputs.exchange().isPresent()) {
+      FingerprintTable table = inputs.exchange().get().table().orElseThrow();
+      releaseMemory = dependencies.memory().reserve(table.dataBytes(), stop);
+      computeAll(newHashes.dataBlocks(), table, stop);
       return;
     }
-    DiskHashes older = order.snapshots().hashes(order.held().orElseThrow());
-    freeMemory = tools.memory().take(older.dataBytes(), stop);
-    Optional<CacheKey> key = tools.caches().key().get();
-    try (FingerprintTable table = newTable(older, key)) {
-      try (FingerprintCache ofOlder = cacheOf(order.held().orElseThrow(), key, table);
-          FingerprintCache ofNewer = cacheOf(order.newer(), key, table)) {
-        Queue<BlockSet> unread = new ConcurrentLinkedQueue<>(older.dataBlocks());
-        onAllProcessors(own -> read(unread, table, ofOlder, ofNewer, own), stop);
+    DiskHashes baseHashes = inputs.snapshots().hashes(inputs.localBase().orElseThrow());
+    releaseMemory = dependencies.memory().reserve(baseHashes.dataBytes(), stop);
+    Optional<CacheKey> key = dependencies.caches().key().get();
+    try (FingerprintTable table = newTable(baseHashes, key)) {
+      try (FingerprintCache baseFingerprints =
+              openFingerprintCache(inputs.localBase().orElseThrow(), key, table);
+          FingerprintCache newFingerprints =
+              openFingerprintCache(inputs.snapshotId(), key, table)) {
+        Queue<BlockSet> unread = new ConcurrentLinkedQueue<>(baseHashes.dataBlocks());
+        onAllProcessors(
+            workerStop -> fillTable(unread, table, baseFingerprints, newFingerprints, workerStop),
+            stop);
       }
-      makeAll(newer.changedSince(older), table, stop);
+      computeAll(newHashes.changedSince(baseHashes), table, stop);
     }
   }
 
-  private FingerprintCache cacheOf(
+  private FingerprintCache openFingerprintCache(
       SnapshotId snapshot, Optional<CacheKey> key, FingerprintTable table) throws FailureException {
     return new FingerprintCache(
-        tools.spare(), key, order.snapshots().openCached(snapshot), table.bytesPerBlock());
+        dependencies.cache(), key, inputs.snapshots().openCached(snapshot), table.bytesPerBlock());
   }
 
-  private FingerprintTable newTable(DiskHashes older, Optional<CacheKey> key)
+  private FingerprintTable newTable(DiskHashes baseHashes, Optional<CacheKey> key)
       throws FailureException {
     try {
-      if (!tools.spare().makeRoom(FingerprintTable.bytesFor(older.dataBytes()))) {
+      if (!dependencies.cache().makeRoom(FingerprintTable.bytesFor(baseHashes.dataBytes()))) {
         throw new IOException("the disk is too full");
       }
       return new FingerprintTable(
-          older.geometry(),
-          key.map(CacheKey::pageHasher).orElseGet(() -> PageHasher.of(order.secret())),
+          baseHashes.geometry(),
+          key.map(CacheKey::pageHasher).orElseGet(() -> PageHasher.of(inputs.secret())),
           ReuseGranularity.ANY_BYTES,
-          tools.spare().directory());
+          dependencies.cache().directory());
     } catch (IOException e) {
-      throw PatchInputs.notStored(e);
+      throw PatchInputs.storageFailure(e);
     }
   }
 
   /**
    * Fills the table, and caches the fingerprints of unchanged blocks for the next version's patch.
    */
-  private void read(
+  private void fillTable(
       Queue<BlockSet> unread,
       FingerprintTable table,
-      FingerprintCache ofOlder,
-      FingerprintCache ofNewer,
+      FingerprintCache baseFingerprints,
+      FingerprintCache newFingerprints,
       StopSignal stop)
       throws FailureException {
-    try (StoredDisk newer = order.snapshots().disk(order.newer());
-        DeltaBase older = order.openOlder(newer.geometry())) {
+    try (StoredDisk newDisk = inputs.snapshots().disk(inputs.snapshotId());
+        DeltaBase base = inputs.openBase(newDisk.geometry())) {
       for (BlockSet next = unread.poll(); next != null; next = unread.poll()) {
         BlockSet blocks = next;
-        byte[] prints = ofOlder.read(blocks.segment());
+        byte[] fingerprints = baseFingerprints.read(blocks.segment());
         // Borrow from the buffer pool only as a semaphore, to limit how many processors all patches
         // use together.
-        tools.pool().lenderFor(stop).lend(unused -> table.add(blocks, prints, older, stop));
-        Optional<BlockHashes> hashes = older.hashes(blocks.segment());
+        dependencies
+            .pool()
+            .lenderFor(stop)
+            .lend(unused -> table.add(blocks, fingerprints, base, stop));
+        Optional<BlockHashes> hashes = base.hashes(blocks.segment());
         if (hashes.isPresent()) {
           // A damaged segment of the newer disk must fail only its own patch file.
-          ofNewer.inherit(DeltaBase.of(newer).candidates(hashes.get()), blocks, prints);
+          newFingerprints.inherit(
+              DeltaBase.of(newDisk).candidates(hashes.get()), blocks, fingerprints);
         }
       }
-      if (!older.isPresent()) {
+      if (!base.isPresent()) {
         throw new FailureException(FailureCode.UNSUPPORTED, "the older version cannot be read");
       }
     }
   }
 
-  private void makeAll(List<BlockSet> changed, FingerprintTable table, StopSignal stop)
+  private void computeAll(List<BlockSet> changedBlocks, FingerprintTable table, StopSignal stop)
       throws FailureException {
-    DeltaBaseIndex pages = new DeltaBaseIndex(table, tools.memory().maxBytes(), stop);
-    queue.addAll(changed.stream().map(BlockSet::segment).toList());
-    long segmentBytes = changed.stream().mapToLong(BlockSet::bytes).max().orElse(0);
-    onAllProcessors(own -> makeNext(pages, segmentBytes, own), stop);
+    DeltaBaseIndex baseIndex = new DeltaBaseIndex(table, dependencies.memory().maxBytes(), stop);
+    queue.addAll(changedBlocks.stream().map(BlockSet::segment).toList());
+    long segmentBytes = changedBlocks.stream().mapToLong(BlockSet::bytes).max().orElse(0);
+    onAllProcessors(workerStop -> computeQueuedSegments(baseIndex, segmentBytes, workerStop), stop);
   }
 
-  private void makeNext(DeltaBaseIndex pages, long segmentBytes, StopSignal stop)
+  private void computeQueuedSegments(DeltaBaseIndex baseIndex, long segmentBytes, StopSignal stop)
       throws FailureException {
-    long busyAt = tools.runtime().nanoTime();
+    long lastBusyNanos = dependencies.runtime().nanoTime();
     // Compute unrequested segments ahead only while the transfer cache has room, so that they do
     // not evict patch files that sites have not fetched yet.
-    boolean hasRoom = tools.spare().hasRoom(segmentBytes);
+    boolean hasRoom = dependencies.cache().hasRoom(segmentBytes);
     while (true) {
       stop.check();
       OptionalInt next = queue.take(hasRoom);
       if (next.isPresent()) {
-        queue.finish(next.getAsInt(), make(next.getAsInt(), pages, stop));
-        hasRoom = tools.spare().hasRoom(segmentBytes);
-        busyAt = tools.runtime().nanoTime();
+        queue.finish(next.getAsInt(), computeSegment(next.getAsInt(), baseIndex, stop));
+        hasRoom = dependencies.cache().hasRoom(segmentBytes);
+        lastBusyNanos = dependencies.runtime().nanoTime();
       } else if (queue.endIfIdle(
-          tools.memory().isWanted() || tools.runtime().nanoTime() - busyAt > IDLE.toNanos())) {
+          dependencies.memory().hasWaiters()
+              || dependencies.runtime().nanoTime() - lastBusyNanos > IDLE_TIMEOUT.toNanos())) {
         return;
       } else {
         try {
-          queue.pause(tools.runtime());
+          queue.awaitChange(dependencies.runtime());
         } catch (InterruptedException e) {
           throw InterruptibleWaits.agentStopping(e);
         }
@@ -263,12 +272,13 @@ final class PatchComputation {
    * failure is returned instead of thrown, so that the other segments are still computed. Empty on
    * success.
    */
-  private Optional<FailureException> make(int segment, DeltaBaseIndex pages, StopSignal stop)
-      throws FailureException {
+  private Optional<FailureException> computeSegment(
+      int segment, DeltaBaseIndex baseIndex, StopSignal stop) throws FailureException {
     try {
-      if (!Files.exists(tools.spare().patch(order.newer(), segment, order.older()))) {
-        order.make(segment, pages, tools.spare(), tools.pool(), stop);
-        tools.madeSegments().increment();
+      if (!Files.exists(
+          dependencies.cache().patchPath(inputs.snapshotId(), segment, inputs.baseName()))) {
+        inputs.computeSegment(segment, baseIndex, dependencies.cache(), dependencies.pool(), stop);
+        dependencies.segmentCounter().increment();
       }
       return Optional.empty();
     } catch (FailureException e) {
@@ -284,25 +294,26 @@ final class PatchComputation {
    * page table.
    */
   private void onAllProcessors(Work work, StopSignal stop) throws FailureException {
-    CountDownLatch ended = new CountDownLatch(tools.pool().count());
-    for (int number = 1; number <= tools.pool().count(); number++) {
-      start("patch-" + order.newer() + "-" + number, () -> work(work), ended::countDown);
+    CountDownLatch ended = new CountDownLatch(dependencies.pool().capacity());
+    for (int number = 1; number <= dependencies.pool().capacity(); number++) {
+      startThread(
+          "patch-" + inputs.snapshotId() + "-" + number, () -> runWorker(work), ended::countDown);
     }
     // Wait for all workers, and keep this thread from being reported as hung. After a failure, the
     // workers end when they next check their stop signal.
     InterruptibleWaits.await(
-        tools.runtime(),
+        dependencies.runtime(),
         ended::await,
-        () -> workers.stream().filter(stop::equals).forEach(own -> own.silentSeconds.set(0)));
+        () -> workers.stream().filter(stop::equals).forEach(worker -> worker.silentSeconds.set(0)));
     stop.check();
   }
 
   /**
-   * Starts a daemon thread that runs {@code work} and then {@code afterwards}, even if {@code work}
+   * Starts a daemon thread that runs {@code work} and then {@code onFinished}, even if {@code work}
    * throws.
    */
-  void start(String name, Runnable work, Runnable afterwards) {
-    tools
+  void startThread(String name, Runnable work, Runnable onFinished) {
+    dependencies
         .runtime()
         .start(
             name,
@@ -310,7 +321,7 @@ final class PatchComputation {
               try {
                 work.run();
               } finally {
-                afterwards.run();
+                onFinished.run();
               }
             });
   }

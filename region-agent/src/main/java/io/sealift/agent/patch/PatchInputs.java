@@ -33,81 +33,86 @@ import java.util.Optional;
  *
  * @param snapshots opens the snapshots, and audits key use under the job that first requested the
  *     patch
- * @param older the older version's name in the patch's files
+ * @param baseName the older version's name in the patch's files
  * @param secret the older version's secret, from which the patch's keys are derived
- * @param held this region's copy of the older version
- * @param surveyed a site's completed fingerprint exchange, used if {@code held} is empty. This
+ * @param localBase this region's copy of the older version
+ * @param exchange a site's completed fingerprint exchange, used if {@code localBase} is empty. This
  *     record does not close it
  */
 @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
 record PatchInputs(
     CommittedSnapshots snapshots,
-    SnapshotId newer,
-    String older,
+    SnapshotId snapshotId,
+    String baseName,
     byte[] secret,
-    Optional<SnapshotId> held,
-    Optional<FingerprintExchange> surveyed) {
+    Optional<SnapshotId> localBase,
+    Optional<FingerprintExchange> exchange) {
   /** Opens the older version's bytes, if this region has them. */
-  DeltaBase openOlder(SnapshotGeometry geometry) throws FailureException {
-    return new DeltaBaseProvider(snapshots).open(held, geometry);
+  DeltaBase openBase(SnapshotGeometry geometry) throws FailureException {
+    return new DeltaBaseProvider(snapshots).open(localBase, geometry);
   }
 
   /** Computes and stores the patch file for one segment that holds data. */
-  void make(
-      int segment, DeltaBaseIndex pages, TransferCache spare, PatchBufferPool pool, StopSignal stop)
+  void computeSegment(
+      int segment,
+      DeltaBaseIndex baseIndex,
+      TransferCache cache,
+      PatchBufferPool pool,
+      StopSignal stop)
       throws FailureException {
-    UnlockedSnapshot opened = snapshots.openCached(newer);
-    try (StoredDisk disk = snapshots.disk(opened);
-        DeltaBase bytes = openOlder(disk.geometry())) {
+    UnlockedSnapshot snapshot = snapshots.openCached(snapshotId);
+    try (StoredDisk disk = snapshots.disk(snapshot);
+        DeltaBase base = openBase(disk.geometry())) {
       BlockHashes hashes = disk.hashes(segment);
       BitSet unchanged =
-          surveyed.isPresent()
-              ? surveyed.get().unchangedIn(segment)
-              : bytes.candidates(hashes).toBitSet();
+          exchange.isPresent()
+              ? exchange.get().unchangedIn(segment)
+              : base.candidates(hashes).toBitSet();
       BlockSet changed = hashes.blocks().without(unchanged);
       int headLength = PatchTable.length(disk.geometry(), segment);
       PatchCipher.KeyMaterial keys =
-          new PatchCipher.KeyMaterial(opened.dataKey(), opened.manifest().context(), secret);
-      List<PatchTable.WindowLocation> units = new ArrayList<>();
-      try (PatchWriter file =
+          new PatchCipher.KeyMaterial(snapshot.dataKey(), snapshot.manifest().context(), secret);
+      List<PatchTable.WindowLocation> windows = new ArrayList<>();
+      try (PatchWriter writer =
           new PatchWriter(
-              spare,
-              spare.patch(newer, segment, older),
+              cache,
+              cache.patchPath(snapshotId, segment, baseName),
               keys,
               segment,
               headLength + changed.bytes())) {
-        new PatchEncoder(disk, Optional.of(pages), bytes, stop)
-            .make(
+        new PatchEncoder(disk, Optional.of(baseIndex), base, stop)
+            .encode(
                 changed,
                 pool.lenderFor(stop),
-                unit -> append(file, new PatchTable(hashes, units).fileLength(), unit, units));
+                window ->
+                    append(writer, new PatchTable(hashes, windows).fileLength(), window, windows));
         // Discard the patch if the older version was deleted meanwhile. Opening that version does
         // not detect the deletion while its manifest is cached.
-        if (held.isPresent() && !(bytes.isPresent() && snapshots.exists(held.get()))) {
+        if (localBase.isPresent() && !(base.isPresent() && snapshots.exists(localBase.get()))) {
           throw new FailureException(
               FailureCode.UNSUPPORTED, "the older version can no longer be read");
         }
-        file.complete(new PatchTable(hashes, units));
+        writer.complete(new PatchTable(hashes, windows));
       } catch (IOException e) {
-        throw notStored(e);
+        throw storageFailure(e);
       }
     }
   }
 
   private static void append(
-      PatchWriter file, long offset, PatchWindow unit, List<PatchTable.WindowLocation> units)
+      PatchWriter writer, long offset, PatchWindow window, List<PatchTable.WindowLocation> windows)
       throws FailureException {
-    PatchTable.WindowLocation place =
-        PatchTable.WindowLocation.at(offset, unit.blocks(), unit.bytes().length);
-    units.add(place);
+    PatchTable.WindowLocation location =
+        PatchTable.WindowLocation.at(offset, window.blocks(), window.bytes().length);
+    windows.add(location);
     try {
-      file.write(place, unit);
+      writer.write(location, window);
     } catch (IOException e) {
-      throw notStored(e);
+      throw storageFailure(e);
     }
   }
 
-  static FailureException notStored(IOException cause) {
+  static FailureException storageFailure(IOException cause) {
     return new FailureException(
         FailureCode.UNSUPPORTED, "cannot store a patch: " + StoreException.reason(cause), cause);
   }

@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * that a site waits for come first. Safe for use by many threads.
  */
 final class PatchQueue {
-  private final NavigableSet<Integer> unmade = new TreeSet<>();
+  private final NavigableSet<Integer> pending = new TreeSet<>();
   private final Set<Integer> running = new HashSet<>();
 
   /** The segments that sites wait for, in the order of their first requests. */
-  private final Map<Integer, CompletableFuture<Void>> wanted = new LinkedHashMap<>();
+  private final Map<Integer, CompletableFuture<Void>> requested = new LinkedHashMap<>();
 
   private Optional<FailureException> failure = Optional.empty();
   private boolean hasEnded;
@@ -36,29 +36,30 @@ final class PatchQueue {
    * when the file is written. If the queue has ended, returns empty, or a failed future if it ended
    * with a failure.
    */
-  synchronized Optional<CompletableFuture<Void>> want(int segment) {
+  synchronized Optional<CompletableFuture<Void>> request(int segment) {
     if (hasEnded) {
       return failure.map(CompletableFuture::failedFuture);
     }
     notifyAll();
-    return Optional.of(wanted.computeIfAbsent(segment, number -> new CompletableFuture<>()));
+    return Optional.of(requested.computeIfAbsent(segment, number -> new CompletableFuture<>()));
   }
 
   /**
    * Queues segments to be computed before a site requests them, so that its download need not wait.
    */
   synchronized void addAll(Collection<Integer> segments) {
-    unmade.addAll(segments);
+    pending.addAll(segments);
   }
 
   /**
    * Takes the next segment to compute, which the caller must {@link #finish}.
    *
-   * @param mayMakeAhead whether to also consider segments that no site has requested yet
+   * @param mayPrecompute whether to also consider segments that no site has requested yet
    */
-  synchronized OptionalInt take(boolean mayMakeAhead) {
+  synchronized OptionalInt take(boolean mayPrecompute) {
     OptionalInt next =
-        Stream.concat(wanted.keySet().stream(), mayMakeAhead ? unmade.stream() : Stream.empty())
+        Stream.concat(
+                requested.keySet().stream(), mayPrecompute ? pending.stream() : Stream.empty())
             .filter(segment -> !hasEnded && !running.contains(segment))
             .mapToInt(Integer::intValue)
             .findFirst();
@@ -68,37 +69,37 @@ final class PatchQueue {
 
   /** Marks the segment as done, and completes or fails the future that sites wait on. */
   void finish(int segment, Optional<FailureException> problem) {
-    @Nullable CompletableFuture<Void> waiting;
+    @Nullable CompletableFuture<Void> future;
     synchronized (this) {
       running.remove(segment);
-      unmade.remove(segment);
-      waiting = wanted.remove(segment);
+      pending.remove(segment);
+      future = requested.remove(segment);
       notifyAll();
     }
-    if (waiting != null) {
+    if (future != null) {
       var unused =
-          problem.map(waiting::completeExceptionally).orElseGet(() -> waiting.complete(null));
+          problem.map(future::completeExceptionally).orElseGet(() -> future.complete(null));
     }
   }
 
   /** Waits briefly until a segment is requested or finished. */
-  synchronized void pause(Time time) throws InterruptedException {
-    time.waitOn(this, StopSignal.CHECK);
+  synchronized void awaitChange(Time time) throws InterruptedException {
+    time.waitOn(this, StopSignal.CHECK_INTERVAL);
   }
 
   /**
    * Ends the queue if nothing is left to do. Returns whether it has ended.
    *
-   * @param dropsUnwanted true to end even if segments that no site has requested are still
+   * @param dropsUnrequested true to end even if segments that no site has requested are still
    *     uncomputed
    */
-  synchronized boolean endIfIdle(boolean dropsUnwanted) {
-    hasEnded |= wanted.isEmpty() && running.isEmpty() && (dropsUnwanted || unmade.isEmpty());
+  synchronized boolean endIfIdle(boolean dropsUnrequested) {
+    hasEnded |= requested.isEmpty() && running.isEmpty() && (dropsUnrequested || pending.isEmpty());
     return hasEnded;
   }
 
   synchronized boolean isComplete() {
-    return failure.isEmpty() && unmade.isEmpty();
+    return failure.isEmpty() && pending.isEmpty();
   }
 
   /**
@@ -106,14 +107,14 @@ final class PatchQueue {
    * recorded.
    */
   void fail(FailureException cause) {
-    List<CompletableFuture<Void>> waiting;
+    List<CompletableFuture<Void>> futures;
     synchronized (this) {
       failure = failure.or(() -> Optional.of(cause));
       hasEnded = true;
-      waiting = List.copyOf(wanted.values());
-      wanted.clear();
+      futures = List.copyOf(requested.values());
+      requested.clear();
     }
-    waiting.forEach(site -> site.completeExceptionally(cause));
+    futures.forEach(future -> future.completeExceptionally(cause));
   }
 
   /** Throws the first failure that was passed to {@link #fail}, if any. */

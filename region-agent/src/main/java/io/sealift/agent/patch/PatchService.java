@@ -38,15 +38,15 @@ public final class PatchService implements AutoCloseable {
   /**
    * Identifies a patch by its two versions.
    *
-   * @param older the older version's part of the patch's file names: its snapshot id in this region
-   *     or, for a patch from a site's fingerprints, a name such as {@code pages_south_s-123}
+   * @param baseName the older version's part of the patch's file names: its snapshot id in this
+   *     region or, for a patch from a site's fingerprints, a name such as {@code pages_south_s-123}
    */
-  record VersionPair(SnapshotId newer, String older) {}
+  record VersionPair(SnapshotId snapshotId, String baseName) {}
 
   private final CommittedSnapshots snapshots;
-  private final PatchComputation.Dependencies tools;
-  private final FingerprintExchanges surveys;
-  private final Map<VersionPair, PatchComputation> jobs = new ConcurrentHashMap<>();
+  private final PatchComputation.Dependencies dependencies;
+  private final FingerprintExchanges exchanges;
+  private final Map<VersionPair, PatchComputation> computations = new ConcurrentHashMap<>();
 
   /**
    * Creates a service that keeps its patch files in the transfer cache.
@@ -61,14 +61,14 @@ public final class PatchService implements AutoCloseable {
       long indexBytes,
       MeterRegistry meters) {
     this.snapshots = snapshots;
-    this.tools =
+    this.dependencies =
         new PatchComputation.Dependencies(
             runtime,
             caches,
             pool,
             new IndexMemoryBudget(runtime, indexBytes),
             meters.counter(MetricNames.PATCH_SEGMENTS));
-    this.surveys = new FingerprintExchanges(runtime, caches.files());
+    this.exchanges = new FingerprintExchanges(runtime, caches.cache());
   }
 
   /**
@@ -80,57 +80,74 @@ public final class PatchService implements AutoCloseable {
    */
   public CompletableFuture<Path> get(TransferTicket.Pull ticket, PatchKind kind, int segment)
       throws FailureException {
-    CommittedSnapshots audited = audited(ticket);
-    VersionPair pair = pair(ticket, kind);
+    CommittedSnapshots snapshots = auditedSnapshots(ticket);
+    VersionPair pair = versionPair(ticket, kind);
     // Open the snapshots before looking for a cached patch file, so that disabling the key of
     // either version also blocks access to that file.
-    DiskHashes newer = audited.hashes(pair.newer());
+    DiskHashes newHashes = snapshots.hashes(pair.snapshotId());
     boolean isShared = kind == PatchKind.SHARED;
-    List<BlockSet> changed =
-        isShared ? newer.changedSince(audited.hashes(held(ticket))) : newer.dataBlocks();
+    List<BlockSet> changedBlocks =
+        isShared
+            ? newHashes.changedSince(snapshots.hashes(baseAtSource(ticket)))
+            : newHashes.dataBlocks();
     // Refuse a segment without changed data. No patch file is prepared for it, so each request
     // would make this agent index the older version again.
-    if (changed.stream().noneMatch(blocks -> blocks.segment() == segment)) {
+    if (changedBlocks.stream().noneMatch(blocks -> blocks.segment() == segment)) {
       throw new FailureException(FailureCode.UNSUPPORTED, "the segment holds no changed data");
     }
-    Path file = tools.spare().patch(pair.newer(), segment, pair.older());
+    Path file = dependencies.cache().patchPath(pair.snapshotId(), segment, pair.baseName());
     // Touch the file for the cache's LRU eviction. This fails on a read-only disk.
-    if (file.toFile().setLastModified(tools.runtime().millis()) || Files.exists(file)) {
+    if (file.toFile().setLastModified(dependencies.runtime().millis()) || Files.exists(file)) {
       return CompletableFuture.completedFuture(file);
     }
-    return make(
-            pair, isShared ? sharedOrder(ticket, audited) : surveys.order(pair, audited), segment)
-        .thenApply(made -> file);
+    return requestSegment(
+            pair,
+            isShared
+                ? sharedPatchInputs(ticket, snapshots)
+                : exchanges.patchInputs(pair, snapshots),
+            segment)
+        .thenApply(ignored -> file);
   }
 
-  private static PatchInputs sharedOrder(TransferTicket.Pull ticket, CommittedSnapshots audited)
-      throws FailureException {
-    SnapshotId held = held(ticket);
-    byte[] secret = new DeltaBaseProvider(audited).secret(held, PatchKind.SHARED);
+  private static PatchInputs sharedPatchInputs(
+      TransferTicket.Pull ticket, CommittedSnapshots snapshots) throws FailureException {
+    SnapshotId baseId = baseAtSource(ticket);
+    byte[] secret = new DeltaBaseProvider(snapshots).secret(baseId, PatchKind.SHARED);
     return new PatchInputs(
-        audited, ticket.snapshotId(), held.value(), secret, Optional.of(held), Optional.empty());
+        snapshots,
+        ticket.snapshotId(),
+        baseId.value(),
+        secret,
+        Optional.of(baseId),
+        Optional.empty());
   }
 
-  private synchronized CompletableFuture<Void> make(
-      VersionPair pair, PatchInputs order, int segment) {
-    Optional<CompletableFuture<Void>> joined =
-        Optional.ofNullable(jobs.get(pair)).flatMap(job -> job.queue().want(segment));
-    if (joined.isPresent()) {
-      return joined.get();
+  private synchronized CompletableFuture<Void> requestSegment(
+      VersionPair pair, PatchInputs inputs, int segment) {
+    Optional<CompletableFuture<Void>> existingFuture =
+        Optional.ofNullable(computations.get(pair))
+            .flatMap(computation -> computation.queue().request(segment));
+    if (existingFuture.isPresent()) {
+      return existingFuture.get();
     }
-    PatchComputation job = new PatchComputation(order, tools);
-    CompletableFuture<Void> made = job.queue().want(segment).orElseThrow();
-    jobs.put(pair, job);
-    job.start("patch-" + pair.newer(), job::run, () -> ended(pair, job));
-    return made;
+    PatchComputation computation = new PatchComputation(inputs, dependencies);
+    CompletableFuture<Void> future = computation.queue().request(segment).orElseThrow();
+    computations.put(pair, computation);
+    computation.startThread(
+        "patch-" + pair.snapshotId(),
+        computation::run,
+        () -> onComputationEnded(pair, computation));
+    return future;
   }
 
-  private synchronized void ended(VersionPair pair, PatchComputation job) {
-    if (jobs.remove(pair, job) && job.queue().isComplete()) {
-      surveys.remove(pair);
+  private synchronized void onComputationEnded(VersionPair pair, PatchComputation computation) {
+    if (computations.remove(pair, computation) && computation.queue().isComplete()) {
+      exchanges.remove(pair);
     }
     // Fail any requests that are still waiting, for example after a JVM error.
-    job.queue().fail(new FailureException(FailureCode.INTERNAL, "the patch was not finished"));
+    computation
+        .queue()
+        .fail(new FailureException(FailureCode.INTERNAL, "the patch was not finished"));
   }
 
   /**
@@ -144,32 +161,32 @@ public final class PatchService implements AutoCloseable {
    */
   public Optional<byte[]> exchangeFingerprints(TransferTicket.Pull ticket, FingerprintReply reply)
       throws FailureException, MessageFormatException {
-    VersionPair pair = pair(ticket, PatchKind.SURVEYED);
+    VersionPair pair = versionPair(ticket, PatchKind.SURVEYED);
     ReuseGranularity reuse =
-        older(ticket).atSource().isPresent()
+        patchBase(ticket).atSource().isPresent()
             ? ReuseGranularity.ANY_BYTES
             : ReuseGranularity.WHOLE_PAGES;
-    return surveys.accept(ticket.target(), pair, reuse, reply, audited(ticket));
+    return exchanges.accept(ticket.target(), pair, reuse, reply, auditedSnapshots(ticket));
   }
 
-  private CommittedSnapshots audited(TransferTicket.Pull ticket) {
+  private CommittedSnapshots auditedSnapshots(TransferTicket.Pull ticket) {
     return snapshots.on(KeyAuditContext.of("patch", Optional.of(ticket.jobId())));
   }
 
-  private static VersionPair pair(TransferTicket.Pull ticket, PatchKind kind)
+  private static VersionPair versionPair(TransferTicket.Pull ticket, PatchKind kind)
       throws FailureException {
     if (kind == PatchKind.SHARED) {
-      return new VersionPair(ticket.snapshotId(), held(ticket).value());
+      return new VersionPair(ticket.snapshotId(), baseAtSource(ticket).value());
     }
     // Cache patches that reuse arbitrary bytes apart from those that reuse only whole pages,
     // because a site that allows only whole pages would refuse the former.
-    String reuse = older(ticket).atSource().isPresent() ? "bytes" : "pages";
+    String reuse = patchBase(ticket).atSource().isPresent() ? "bytes" : "pages";
     return new VersionPair(
         ticket.snapshotId(),
-        String.join("_", reuse, ticket.target().value(), older(ticket).atTarget().value()));
+        String.join("_", reuse, ticket.target().value(), patchBase(ticket).atTarget().value()));
   }
 
-  private static TransferTicket.PatchBase older(TransferTicket.Pull ticket)
+  private static TransferTicket.PatchBase patchBase(TransferTicket.Pull ticket)
       throws FailureException {
     return ticket
         .older()
@@ -178,8 +195,8 @@ public final class PatchService implements AutoCloseable {
                 new FailureException(FailureCode.UNSUPPORTED, "the ticket names no older version"));
   }
 
-  private static SnapshotId held(TransferTicket.Pull ticket) throws FailureException {
-    return older(ticket)
+  private static SnapshotId baseAtSource(TransferTicket.Pull ticket) throws FailureException {
+    return patchBase(ticket)
         .atSource()
         .orElseThrow(
             () ->
@@ -188,25 +205,28 @@ public final class PatchService implements AutoCloseable {
   }
 
   /**
-   * Aborts the patch computations that have hung for {@code limit}. Must be called once a second.
+   * Aborts the patch computations that have hung for {@code hangTimeout}. Must be called once a
+   * second.
    */
-  public void watch(Duration limit) {
-    jobs.forEach(
-        (pair, job) -> {
-          job.watch(limit);
-          surveys.touch(pair);
+  public void checkForHangs(Duration hangTimeout) {
+    computations.forEach(
+        (pair, computation) -> {
+          computation.checkForHang(hangTimeout);
+          exchanges.touch(pair);
         });
-    surveys.dropExpired();
+    exchanges.evictExpired();
   }
 
   /** Stops all patch computations at their next block. Finished patch files are kept. */
   @Override
   public void close() {
-    jobs.values()
+    computations
+        .values()
         .forEach(
-            job ->
-                job.queue()
+            computation ->
+                computation
+                    .queue()
                     .fail(new FailureException(FailureCode.AGENT_STOPPING, "the agent stops")));
-    surveys.close();
+    exchanges.close();
   }
 }

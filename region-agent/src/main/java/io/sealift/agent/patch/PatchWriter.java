@@ -18,18 +18,18 @@ import java.util.BitSet;
  * is complete. Thread-safe.
  */
 public final class PatchWriter implements AutoCloseable {
-  private static final int PIECE_BYTES = 256 << 10;
+  private static final int WRITE_CHUNK_BYTES = 256 << 10;
 
   private final Path path;
-  private final Path draft;
+  private final Path tempFile;
   private final FileChannel file;
-  private final PatchCipher key;
+  private final PatchCipher cipher;
 
   /**
    * The blocks that were written. A patch window must not be sealed twice, because its first block
    * number is its nonce.
    */
-  private final BitSet written = new BitSet();
+  private final BitSet writtenBlocks = new BitSet();
 
   /**
    * Creates a temporary file, which {@link #complete} renames to {@code path}. Evicts other files
@@ -39,23 +39,23 @@ public final class PatchWriter implements AutoCloseable {
    * @throws IOException also if it does not fit into the transfer cache
    */
   public PatchWriter(
-      TransferCache spare, Path path, PatchCipher.KeyMaterial keys, int segment, long maxBytes)
+      TransferCache cache, Path path, PatchCipher.KeyMaterial keys, int segment, long maxBytes)
       throws IOException {
-    if (!spare.makeRoom(maxBytes)) {
+    if (!cache.makeRoom(maxBytes)) {
       throw new IOException("the disk is too full");
     }
     this.path = path;
-    this.draft = spare.draftOf(path);
-    this.file = FileChannel.open(draft, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-    this.key = keys.generate(segment);
+    this.tempFile = cache.draftPath(path);
+    this.file = FileChannel.open(tempFile, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    this.cipher = keys.generate(segment);
   }
 
   /** Seals a patch window and writes it at its location, unless it was written before. */
-  public synchronized void write(PatchTable.WindowLocation place, PatchWindow unit)
+  public synchronized void write(PatchTable.WindowLocation location, PatchWindow window)
       throws IOException {
-    if (!written.intersects(unit.blocks().toBitSet())) {
-      written.or(unit.blocks().toBitSet());
-      write(key.seal(unit), place.range().first());
+    if (!writtenBlocks.intersects(window.blocks().toBitSet())) {
+      writtenBlocks.or(window.blocks().toBitSet());
+      write(cipher.seal(window), location.range().first());
     }
   }
 
@@ -63,32 +63,33 @@ public final class PatchWriter implements AutoCloseable {
    * Writes the head, and renames the file to its final name, if all patch windows that the head
    * lists were written. Call it at most once.
    */
-  public synchronized void complete(PatchTable head) throws IOException {
-    if (head.units().stream().allMatch(unit -> written.intersects(unit.blocks().toBitSet()))) {
-      write(key.seal(head), 0);
+  public synchronized void complete(PatchTable table) throws IOException {
+    if (table.windows().stream()
+        .allMatch(window -> writtenBlocks.intersects(window.blocks().toBitSet()))) {
+      write(cipher.seal(table), 0);
       // Sync before the rename: a patch truncated by a power cut would make each site fetch whole
       // blocks.
       file.force(false);
-      Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(tempFile, path, StandardCopyOption.ATOMIC_MOVE);
     }
   }
 
   private void write(byte[] bytes, long position) throws IOException {
-    ByteBuffer left = ByteBuffer.wrap(bytes);
-    while (left.position() < bytes.length) {
+    ByteBuffer buffer = ByteBuffer.wrap(bytes);
+    while (buffer.position() < bytes.length) {
       // Write in small pieces, because the JDK caches a direct buffer per thread that is as large
       // as the largest write.
       file.write(
-          left.limit(Math.min(bytes.length, left.position() + PIECE_BYTES)),
-          position + left.position());
+          buffer.limit(Math.min(bytes.length, buffer.position() + WRITE_CHUNK_BYTES)),
+          position + buffer.position());
     }
   }
 
   /** Wipes the key, and deletes the temporary file if the patch was not completed. */
   @Override
   public synchronized void close() throws IOException {
-    key.close();
-    TransferCache.delete(draft);
+    cipher.close();
+    TransferCache.delete(tempFile);
     file.close();
   }
 }

@@ -24,25 +24,25 @@ public final class InboundLinks {
    * The state that all attempts share about the network link from one source region.
    *
    * @param speeds how fast one connection is, as each job has measured it
-   * @param survey the lock that lets one attempt at a time run a fingerprint exchange
+   * @param exchangeLock the lock that lets one attempt at a time run a fingerprint exchange
    */
   record Link(
       LinkConnectionScaler connections,
       LoadingCache<CopyJobId, LinkSpeedEstimator> speeds,
-      ThroughputEstimator rate,
-      Lock survey) {}
+      ThroughputEstimator throughput,
+      Lock exchangeLock) {}
 
   private static final int MAX_JOBS = 256;
 
   private final Time time;
   private final Map<RegionId, Link> links = new ConcurrentHashMap<>();
-  private final Semaphore further;
+  private final Semaphore extraConnections;
   private final PartialReads partialReads;
 
   public InboundLinks(Time time, TransferMemoryBudget memory) {
     this.time = time;
-    this.further = new Semaphore(memory.furtherConnections());
-    this.partialReads = new PartialReads(memory.partialReads());
+    this.extraConnections = new Semaphore(memory.maxExtraConnections());
+    this.partialReads = new PartialReads(memory.partialReadBytes());
   }
 
   PartialReads partialReads() {
@@ -54,7 +54,7 @@ public final class InboundLinks {
         region,
         id ->
             new Link(
-                new LinkConnectionScaler(further),
+                new LinkConnectionScaler(extraConnections),
                 Caffeine.newBuilder()
                     .maximumSize(MAX_JOBS)
                     .executor(Runnable::run)
@@ -65,7 +65,7 @@ public final class InboundLinks {
 
   /** How fast the last copies from the region arrived, in bytes per second. */
   public Optional<Long> rateFrom(RegionId region) {
-    return from(region).rate().bytesPerSecond();
+    return from(region).throughput().bytesPerSecond();
   }
 
   /**

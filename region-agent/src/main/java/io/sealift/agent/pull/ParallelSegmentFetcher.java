@@ -18,7 +18,7 @@ final class ParallelSegmentFetcher {
    * The most bytes that a thread claims at a time on a high-latency link: few enough that all
    * connections have work until the segment is nearly complete.
    */
-  private static final int LONG_LINK_BYTES = 1 << 20;
+  private static final int HIGH_LATENCY_PART_BYTES = 1 << 20;
 
   /**
    * A strategy for fetching blocks: whole, or as the windows of a patch. Safe for use by many
@@ -26,19 +26,19 @@ final class ParallelSegmentFetcher {
    */
   interface FetchStrategy {
     /** Returns the missing blocks that this strategy should still try to fetch. */
-    BlockSet open();
+    BlockSet remainingBlocks();
 
     /**
      * Returns a prefix of the blocks that costs about {@code maxBytes} of traffic, with at least
      * one block.
      */
-    BlockSet first(BlockSet blocks, long maxBytes);
+    BlockSet firstPart(BlockSet blocks, long maxBytes);
 
     /**
-     * Returns a fetcher that downloads its blocks through {@code pull}, one thread's connection to
-     * the source.
+     * Returns a fetcher that downloads its blocks through {@code downloader}, one thread's
+     * connection to the source.
      */
-    PartFetcher over(SegmentDownloader pull);
+    PartFetcher newFetcher(SegmentDownloader downloader);
   }
 
   /**
@@ -46,43 +46,43 @@ final class ParallelSegmentFetcher {
    */
   @FunctionalInterface
   interface PartFetcher {
-    void get(BlockSet part) throws FailureException;
+    void fetch(BlockSet part) throws FailureException;
   }
 
   private final AttemptContext context;
-  private final SegmentDownloader pull;
-  private final FetchStrategy parts;
-  private final LinkConnectionScaler link;
+  private final SegmentDownloader downloader;
+  private final FetchStrategy strategy;
+  private final LinkConnectionScaler connectionScaler;
   private final SegmentFetchThreads threads;
 
   /** The missing blocks that a thread is pulling. */
-  private final BitSet taken = new BitSet();
+  private final BitSet claimedBlocks = new BitSet();
 
   private ParallelSegmentFetcher(
-      AttemptContext context, SegmentDownloader pull, FetchStrategy parts) {
+      AttemptContext context, SegmentDownloader downloader, FetchStrategy strategy) {
     this.context = context;
-    this.pull = pull;
-    this.parts = parts;
-    this.link = pull.link().connections();
-    this.threads = new SegmentFetchThreads(link, context);
+    this.downloader = downloader;
+    this.strategy = strategy;
+    this.connectionScaler = downloader.link().connections();
+    this.threads = new SegmentFetchThreads(connectionScaler, context);
   }
 
   /**
    * Fetches the segment in parallel parts, until the {@link FetchStrategy} has no blocks left to
    * fetch.
    */
-  static void run(AttemptContext context, SegmentDownloader pull, FetchStrategy parts)
+  static void run(AttemptContext context, SegmentDownloader downloader, FetchStrategy strategy)
       throws FailureException {
-    if (!parts.open().isEmpty()) {
-      new ParallelSegmentFetcher(context, pull, parts).run();
+    if (!strategy.remainingBlocks().isEmpty()) {
+      new ParallelSegmentFetcher(context, downloader, strategy).run();
     }
   }
 
   private void run() throws FailureException {
     try (threads) {
-      PartFetcher own = parts.over(pull);
+      PartFetcher fetcher = strategy.newFetcher(downloader);
       for (BlockSet part = awaitPart(); !part.isEmpty(); part = awaitPart()) {
-        get(part, own);
+        fetch(part, fetcher);
       }
     }
   }
@@ -94,11 +94,11 @@ final class ParallelSegmentFetcher {
    */
   private synchronized BlockSet awaitPart() throws FailureException {
     try {
-      BlockSet part = takePart(ownPartBytes());
-      while (part.isEmpty() && !parts.open().isEmpty()) {
+      BlockSet part = claimPart(mainPartBytes());
+      while (part.isEmpty() && !strategy.remainingBlocks().isEmpty()) {
         context.check();
-        context.runtime().waitOn(this, StopSignal.CHECK);
-        part = takePart(ownPartBytes());
+        context.runtime().waitOn(this, StopSignal.CHECK_INTERVAL);
+        part = claimPart(mainPartBytes());
       }
       return part;
     } catch (InterruptedException e) {
@@ -110,64 +110,66 @@ final class ParallelSegmentFetcher {
    * Assigns about {@code maxBytes} of the missing blocks to the calling thread, and returns them.
    * Empty if all missing blocks are already assigned.
    */
-  private synchronized BlockSet takePart(long maxBytes) {
-    BlockSet part = parts.first(parts.open().without(taken), maxBytes);
-    taken.or(part.toBitSet());
+  private synchronized BlockSet claimPart(long maxBytes) {
+    BlockSet part = strategy.firstPart(strategy.remainingBlocks().without(claimedBlocks), maxBytes);
+    claimedBlocks.or(part.toBitSet());
     if (part.isEmpty()) {
-      threads.isServed();
+      threads.markSaturated();
     }
     return part;
   }
 
-  private synchronized void giveBack(BlockSet part) {
-    taken.andNot(part.toBitSet());
+  private synchronized void releasePart(BlockSet part) {
+    claimedBlocks.andNot(part.toBitSet());
     notifyAll();
   }
 
   /** Returns how many bytes the attempt's main thread may fetch in one request. */
-  private long ownPartBytes() {
-    return link.hasHighLatency() ? furtherPartBytes() : pull.rate().region().requestBytes();
+  private long mainPartBytes() {
+    return connectionScaler.hasHighLatency()
+        ? helperPartBytes()
+        : downloader.rateLimiter().regionLimiter().requestBytes();
   }
 
   /**
    * Returns how many bytes an additional thread may fetch as one part. A rate-limited copy gets
    * small parts, so that it keeps its rate and adapts quickly to a new limit.
    */
-  private long furtherPartBytes() {
+  private long helperPartBytes() {
     return Math.min(
-        Math.min(LONG_LINK_BYTES, pull.rate().region().requestBytes()),
-        context.rateLimiter().bytesPerSecond() / 2 / link.used());
+        Math.min(HIGH_LATENCY_PART_BYTES, downloader.rateLimiter().regionLimiter().requestBytes()),
+        context.rateLimiter().bytesPerSecond() / 2 / connectionScaler.openConnections());
   }
 
   /**
    * Starts helper threads until the link has enough connections, or no unassigned blocks remain.
    */
   private synchronized void startThreads() {
-    long maxBytes = furtherPartBytes();
-    for (BlockSet part = takePart(maxBytes); !part.isEmpty(); part = takePart(maxBytes)) {
-      BlockSet first = part;
-      if (!threads.start(stop -> getParts(first, stop))) {
-        giveBack(part);
+    long maxBytes = helperPartBytes();
+    for (BlockSet part = claimPart(maxBytes); !part.isEmpty(); part = claimPart(maxBytes)) {
+      BlockSet firstPart = part;
+      if (!threads.start(stop -> fetchParts(firstPart, stop))) {
+        releasePart(part);
         return;
       }
     }
   }
 
-  private void getParts(BlockSet first, StopSignal stop) throws FailureException {
-    try (SegmentDownloader another = pull.another(stop)) {
-      PartFetcher getter = parts.over(another);
-      for (BlockSet part = first; !part.isEmpty(); part = takePart(furtherPartBytes())) {
-        get(part, getter);
+  private void fetchParts(BlockSet firstPart, StopSignal stop) throws FailureException {
+    try (SegmentDownloader helperDownloader = downloader.fork(stop)) {
+      PartFetcher fetcher = strategy.newFetcher(helperDownloader);
+      for (BlockSet part = firstPart; !part.isEmpty(); part = claimPart(helperPartBytes())) {
+        fetch(part, fetcher);
       }
     }
   }
 
-  private void get(BlockSet part, PartFetcher getter) throws FailureException {
+  private void fetch(BlockSet part, PartFetcher fetcher) throws FailureException {
     try {
       startThreads();
-      getter.get(part);
+      fetcher.fetch(part);
     } finally {
-      giveBack(part);
+      releasePart(part);
     }
   }
 }

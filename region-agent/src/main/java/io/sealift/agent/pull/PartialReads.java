@@ -26,10 +26,10 @@ final class PartialReads {
 
   private record Position(RemoteFile file, long offset) {}
 
-  private final Map<Position, byte[]> kept;
+  private final Map<Position, byte[]> partials;
 
   PartialReads(long maxBytes) {
-    kept =
+    partials =
         Caffeine.newBuilder()
             .executor(Runnable::run)
             .softValues()
@@ -40,12 +40,12 @@ final class PartialReads {
   }
 
   /** Keeps the buffer's remaining bytes, which start at this offset of the file. */
-  void keep(RemoteFile file, long offset, ByteBuffer bytes) {
+  void put(RemoteFile file, long offset, ByteBuffer bytes) {
     // A file's head is never kept, because only the whole head tells the file's version.
     if (offset > 0 && bytes.hasRemaining()) {
       byte[] copy = new byte[bytes.remaining()];
       bytes.get(copy);
-      kept.put(new Position(file, offset), copy);
+      partials.put(new Position(file, offset), copy);
     }
   }
 
@@ -54,35 +54,38 @@ final class PartialReads {
    * is then fetched whole.
    */
   void take(RemoteFile file, long offset, ByteBuffer target) {
-    byte[] bytes = kept.remove(new Position(file, offset));
+    byte[] bytes = partials.remove(new Position(file, offset));
     if (bytes != null) {
       int count = Math.min(bytes.length, target.remaining());
       target.put(bytes, 0, count);
-      keep(file, offset + count, ByteBuffer.wrap(bytes, count, bytes.length - count));
+      put(file, offset + count, ByteBuffer.wrap(bytes, count, bytes.length - count));
     }
   }
 
   /**
-   * Returns the needed ranges for one request. They start with {@code read}, and end before the
-   * next kept bytes after it.
+   * Returns the needed ranges for one request. They start with {@code currentRange}, and end before
+   * the next kept bytes after it.
    */
-  List<ByteRange> toRequest(RemoteFile file, List<ByteRange> needed, ByteRange read) {
+  List<ByteRange> rangesToRequest(
+      RemoteFile file, List<ByteRange> neededRanges, ByteRange currentRange) {
     long end =
-        kept.keySet().stream()
-            .filter(position -> position.file().equals(file) && position.offset() >= read.end())
+        partials.keySet().stream()
+            .filter(
+                position -> position.file().equals(file) && position.offset() >= currentRange.end())
             .mapToLong(Position::offset)
             .min()
             .orElse(Long.MAX_VALUE);
-    return needed.stream()
-        .filter(range -> range.end() > read.first() && range.first() < end)
+    return neededRanges.stream()
+        .filter(range -> range.end() > currentRange.first() && range.first() < end)
         .map(
             range ->
-                new ByteRange(Math.max(read.first(), range.first()), Math.min(end, range.end())))
+                new ByteRange(
+                    Math.max(currentRange.first(), range.first()), Math.min(end, range.end())))
         .limit(BlockClient.RangeRequest.MAX_RANGES)
         .toList();
   }
 
   void clear() {
-    kept.clear();
+    partials.clear();
   }
 }

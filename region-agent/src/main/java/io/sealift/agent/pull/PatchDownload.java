@@ -54,7 +54,7 @@ public final class PatchDownload implements AutoCloseable {
   private static final int MAX_TRIES = 3;
 
   /** A patch file at the source, with its key and its decrypted head. */
-  record File(PartialReads.RemoteFile remote, PatchCipher key, PatchTable head) {}
+  record File(PartialReads.RemoteFile remote, PatchCipher cipher, PatchTable table) {}
 
   /**
    * The older version in this region, to which the patch is applied.
@@ -62,48 +62,48 @@ public final class PatchDownload implements AutoCloseable {
    * @param reuse whether the patch may reuse any bytes of that version, or only whole pages
    */
   public record LocalDeltaBase(
-      DeltaBaseProvider snapshots, SnapshotId id, DeltaBase version, ReuseGranularity reuse) {}
+      DeltaBaseProvider bases, SnapshotId id, DeltaBase base, ReuseGranularity reuse) {}
 
-  private final SourceControlPortClient control;
+  private final SourceControlPortClient controlClient;
   private final AttemptContext context;
-  private final SegmentDownloader pull;
+  private final SegmentDownloader downloader;
   private final RemoteSegment segment;
-  private final Optional<LocalDeltaBase> older;
+  private final Optional<LocalDeltaBase> localBase;
 
   /**
    * The kinds of patch still to try, in order: the shared patch if it is allowed, then one made
    * from this site's fingerprints.
    */
-  private final Deque<PatchKind> kinds = new ArrayDeque<>();
+  private final Deque<PatchKind> remainingKinds = new ArrayDeque<>();
 
   private Optional<File> file = Optional.empty();
 
   /**
    * Prepares the download of one segment's patch, without sending a request.
    *
-   * @param older the local version to apply the patch to; if empty, no patch is fetched
+   * @param localBase the local version to apply the patch to; if empty, no patch is fetched
    */
   public PatchDownload(
-      SourceControlPortClient control,
+      SourceControlPortClient controlClient,
       AttemptContext context,
-      SegmentDownloader pull,
+      SegmentDownloader downloader,
       RemoteSegment segment,
-      Optional<LocalDeltaBase> older) {
-    this.control = control;
+      Optional<LocalDeltaBase> localBase) {
+    this.controlClient = controlClient;
     this.context = context;
-    this.pull = pull;
+    this.downloader = downloader;
     this.segment = segment;
-    this.older = older;
-    if (older.isPresent()) {
-      if (older.get().reuse() == ReuseGranularity.ANY_BYTES) {
-        kinds.add(PatchKind.SHARED);
+    this.localBase = localBase;
+    if (localBase.isPresent()) {
+      if (localBase.get().reuse() == ReuseGranularity.ANY_BYTES) {
+        remainingKinds.add(PatchKind.SHARED);
       }
-      kinds.add(PatchKind.SURVEYED);
+      remainingKinds.add(PatchKind.SURVEYED);
     }
   }
 
   private LocalDeltaBase base() {
-    return older.orElseThrow();
+    return localBase.orElseThrow();
   }
 
   /**
@@ -114,37 +114,37 @@ public final class PatchDownload implements AutoCloseable {
    *     must stop
    */
   public Optional<BlockHashes> hashes() throws FailureException {
-    return open().map(opened -> opened.head().hashes());
+    return open().map(patchFile -> patchFile.table().hashes());
   }
 
   /**
-   * Fetches and applies the patch windows for the receiver's missing blocks. {@code hub} gets the
-   * windows that matched their hashes.
+   * Fetches and applies the patch windows for the receiver's missing blocks. {@code hubCache} gets
+   * the windows that matched their hashes.
    *
    * @throws FailureException in an outage of the source, if the receiver cannot write, or if the
    *     attempt must stop
    */
-  public void apply(SegmentReceiver receiver, PatchBufferPool pool, HubPatchCacheWriter hub)
+  public void apply(SegmentReceiver receiver, PatchBufferPool pool, HubPatchCacheWriter hubCache)
       throws FailureException {
-    PatchApplier applier = new PatchApplier(base().version(), base().reuse(), context);
-    BitSet tried = new BitSet();
+    PatchApplier applier = new PatchApplier(base().base(), base().reuse(), context);
+    BitSet triedBlocks = new BitSet();
     for (int tries = 1; tries <= MAX_TRIES && open().isPresent(); tries++) {
-      File opened = file.orElseThrow();
-      if (tries == 1 && kinds.peek() == PatchKind.SHARED) {
-        hub.begin(opened.head());
+      File patchFile = file.orElseThrow();
+      if (tries == 1 && remainingKinds.peek() == PatchKind.SHARED) {
+        hubCache.begin(patchFile.table());
       }
-      PatchWindowFetcher.WindowConsumer target =
-          (place, unit) -> {
-            boolean hasMatched = receiver.apply(unit, applier, pool.lenderFor(context));
+      PatchWindowFetcher.WindowConsumer consumer =
+          (location, window) -> {
+            boolean hasMatched = receiver.apply(window, applier, pool.lenderFor(context));
             if (hasMatched) {
-              hub.add(place, unit);
+              hubCache.add(location, window);
             }
             return hasMatched;
           };
-      PatchWindowFetcher units =
-          new PatchWindowFetcher(opened, receiver, target, tried, tries == MAX_TRIES);
-      ParallelSegmentFetcher.run(context, pull, units);
-      if (!units.isReplaced()) {
+      PatchWindowFetcher fetcher =
+          new PatchWindowFetcher(patchFile, receiver, consumer, triedBlocks, tries == MAX_TRIES);
+      ParallelSegmentFetcher.run(context, downloader, fetcher);
+      if (!fetcher.isReplaced()) {
         return;
       }
       close();
@@ -152,17 +152,17 @@ public final class PatchDownload implements AutoCloseable {
   }
 
   private Optional<File> open() throws FailureException {
-    while (file.isEmpty() && !kinds.isEmpty()) {
+    while (file.isEmpty() && !remainingKinds.isEmpty()) {
       try {
-        file = Optional.of(open(kinds.getFirst()));
+        file = Optional.of(open(remainingKinds.getFirst()));
       } catch (FailureException e) {
         if (!(e instanceof EnvelopeException) && !meansNoPatch(e.code())) {
           throw e;
         }
         LOGGER
             .atWarn()
-            .addKeyValue("source", pull.wanted().name())
-            .addKeyValue("kind", kinds.removeFirst())
+            .addKeyValue("source", downloader.request().name())
+            .addKeyValue("kind", remainingKinds.removeFirst())
             .addKeyValue("reason", e.getMessage())
             .log("no patch, transferring more");
       }
@@ -180,21 +180,21 @@ public final class PatchDownload implements AutoCloseable {
   }
 
   private File open(PatchKind kind) throws FailureException {
-    byte[] secret = base().snapshots().secret(base().id(), kind);
+    byte[] secret = base().bases().secret(base().id(), kind);
     String path =
-        pull.path(
+        downloader.path(
             kind == PatchKind.SHARED
                 ? BlockPortUrlPath.Kind.PATCHES
                 : BlockPortUrlPath.Kind.SURVEYED_PATCHES);
     for (int tries = 1; ; tries++) {
-      byte[] bytes = awaitHead(path, secret);
-      PatchCipher key = segment.patchKeys(secret).of(pull.segment(), bytes);
+      byte[] head = awaitHead(path, secret);
+      PatchCipher cipher = segment.patchKeys(secret).of(downloader.segment(), head);
       try {
-        PatchTable head = key.openHead(bytes);
-        segment.require(head.hashes());
-        return new File(new PartialReads.RemoteFile(path, Hashes.sha256Hex(bytes)), key, head);
+        PatchTable table = cipher.openHead(head);
+        segment.require(table.hashes());
+        return new File(new PartialReads.RemoteFile(path, Hashes.sha256Hex(head)), cipher, table);
       } catch (FailureException e) {
-        key.close();
+        cipher.close();
         if (tries == MAX_TRIES) {
           throw e;
         }
@@ -203,20 +203,21 @@ public final class PatchDownload implements AutoCloseable {
   }
 
   private byte[] awaitHead(String path, byte[] secret) throws FailureException {
-    byte[] bytes = new byte[PatchTable.length(pull.wanted().geometry(), pull.segment())];
-    RetryLoop pauses = new RetryLoop(context.runtime(), Backoff.POLL);
-    for (int surveys = 0; ; ) {
+    byte[] head =
+        new byte[PatchTable.length(downloader.request().geometry(), downloader.segment())];
+    RetryLoop retries = new RetryLoop(context.runtime(), Backoff.POLL);
+    for (int exchangeCount = 0; ; ) {
       try {
-        pull.askPatchMaker();
-        pull.need(path, List.of(new ByteRange(0, bytes.length)));
-        pull.readAt(0, ByteBuffer.wrap(bytes));
-        return bytes;
+        downloader.switchToPatchAgent();
+        downloader.expectRanges(path, List.of(new ByteRange(0, head.length)));
+        downloader.readAt(0, ByteBuffer.wrap(head));
+        return head;
       } catch (PatchPendingException e) {
-        if (e.status() == PatchPendingException.MAKING) {
+        if (e.status() == PatchPendingException.STATUS_COMPUTING) {
           // Back off: a hostile source could respond at once and so cause a flood of requests.
-          pause(pauses);
-        } else if (surveys++ < MAX_TRIES) {
-          answerSurvey(secret);
+          pause(retries);
+        } else if (exchangeCount++ < MAX_TRIES) {
+          exchangeFingerprints(secret);
         } else {
           throw e;
         }
@@ -224,9 +225,9 @@ public final class PatchDownload implements AutoCloseable {
     }
   }
 
-  private static void pause(RetryLoop pauses) throws FailureException {
+  private static void pause(RetryLoop retries) throws FailureException {
     try {
-      pauses.pause();
+      retries.pause();
     } catch (InterruptedException e) {
       throw InterruptibleWaits.agentStopping(e);
     }
@@ -237,45 +238,45 @@ public final class PatchDownload implements AutoCloseable {
    * has no more. The answers use the control port's TLS. Encrypting them with the source's data key
    * would not hide them from other regions, which know that key too.
    */
-  private void answerSurvey(byte[] secret) throws FailureException {
-    FingerprintResponder answers =
-        new FingerprintResponder(base().version(), PageHasher.of(secret), base().reuse(), context);
-    Lock turn = pull.link().survey();
-    InterruptibleWaits.lock(context.runtime(), turn, context);
+  private void exchangeFingerprints(byte[] secret) throws FailureException {
+    FingerprintResponder responder =
+        new FingerprintResponder(base().base(), PageHasher.of(secret), base().reuse(), context);
+    Lock exchangeLock = downloader.link().exchangeLock();
+    InterruptibleWaits.lock(context.runtime(), exchangeLock, context);
     try {
       Optional<byte[]> question = send(FingerprintReply.to(new byte[0], new byte[0], secret));
       while (question.isPresent()) {
         question =
-            send(FingerprintReply.to(question.get(), answers.respond(question.get()), secret));
+            send(FingerprintReply.to(question.get(), responder.respond(question.get()), secret));
       }
     } catch (MessageFormatException e) {
       throw new FailureException(FailureCode.UNSUPPORTED, String.valueOf(e.getMessage()), e);
     } finally {
-      turn.unlock();
+      exchangeLock.unlock();
     }
   }
 
   private Optional<byte[]> send(FingerprintReply reply) throws FailureException {
-    SegmentDownloader.SegmentRequest wanted = pull.wanted();
-    pull.rate().read(reply.answer().length);
+    SegmentDownloader.SegmentRequest request = downloader.request();
+    downloader.rateLimiter().acquireForRead(reply.answer().length);
     Optional<byte[]> question =
-        pull.ask(
+        downloader.callSource(
             agent ->
-                control.exchangeFingerprints(
+                controlClient.exchangeFingerprints(
                     agent,
-                    wanted.source().snapshotId(),
-                    wanted.ticket(),
+                    request.source().snapshotId(),
+                    request.ticket(),
                     reply,
                     context.trace(),
                     context));
-    pull.receivedBytes().addAndGet(reply.answer().length);
+    downloader.receivedBytes().addAndGet(reply.answer().length);
     return question;
   }
 
   /** Wipes the file's key. */
   @Override
   public void close() {
-    file.map(File::key).ifPresent(PatchCipher::close);
+    file.map(File::cipher).ifPresent(PatchCipher::close);
     file = Optional.empty();
   }
 }

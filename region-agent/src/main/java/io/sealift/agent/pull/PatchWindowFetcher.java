@@ -30,47 +30,47 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
   private static final int MAX_MISMATCHES = 4;
 
   /** The size of one read, and of one request under a rate limit. */
-  private static final int PIECE_BYTES = 128 << 10;
+  private static final int CHUNK_BYTES = 128 << 10;
 
   /** Applies a decrypted patch window. Returns whether all its blocks have matched their hashes. */
   @FunctionalInterface
   interface WindowConsumer {
-    boolean apply(PatchTable.WindowLocation place, PatchWindow unit) throws FailureException;
+    boolean apply(PatchTable.WindowLocation location, PatchWindow window) throws FailureException;
   }
 
   private final PatchDownload.File file;
   private final SegmentReceiver receiver;
-  private final WindowConsumer target;
+  private final WindowConsumer consumer;
   private final boolean isLastTry;
 
   /**
    * The blocks whose patch windows need no further download. Shared with the fetchers of retries,
    * so that they skip these windows.
    */
-  private final BitSet tried;
+  private final BitSet triedBlocks;
 
-  private final AtomicInteger mismatches = new AtomicInteger();
+  private final AtomicInteger consecutiveMismatches = new AtomicInteger();
   private volatile boolean isReplaced;
-  private volatile boolean isUseless;
+  private volatile boolean isAbandoned;
 
   /**
    * Creates a fetcher for one pass over the patch file's windows. A retry uses a new fetcher.
    *
-   * @param tried the blocks that need no further fetch, shared by all tries. It is guarded by this
-   *     object
+   * @param triedBlocks the blocks that need no further fetch, shared by all tries. It is guarded by
+   *     this object
    * @param isLastTry whether to skip a window that fails to decrypt. If false, such a window ends
    *     the pass, because the source may have recomputed the patch under another key
    */
   PatchWindowFetcher(
       PatchDownload.File file,
       SegmentReceiver receiver,
-      WindowConsumer target,
-      BitSet tried,
+      WindowConsumer consumer,
+      BitSet triedBlocks,
       boolean isLastTry) {
     this.file = file;
     this.receiver = receiver;
-    this.target = target;
-    this.tried = tried;
+    this.consumer = consumer;
+    this.triedBlocks = triedBlocks;
     this.isLastTry = isLastTry;
   }
 
@@ -80,93 +80,96 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
   }
 
   @Override
-  public synchronized BlockSet open() {
-    BlockSet missing = receiver.missing().without(tried);
-    BitSet open = new BitSet();
-    if (!isReplaced && !isUseless) {
-      unitsOf(missing).forEach(unit -> open.or(unit.blocks().toBitSet()));
+  public synchronized BlockSet remainingBlocks() {
+    BlockSet missing = receiver.missing().without(triedBlocks);
+    BitSet remaining = new BitSet();
+    if (!isReplaced && !isAbandoned) {
+      windowsOf(missing).forEach(location -> remaining.or(location.blocks().toBitSet()));
     }
-    return file.head().hashes().blocks().and(open);
+    return file.table().hashes().blocks().and(remaining);
   }
 
-  private List<PatchTable.WindowLocation> unitsOf(BlockSet blocks) {
+  private List<PatchTable.WindowLocation> windowsOf(BlockSet blocks) {
     BitSet numbers = blocks.toBitSet();
-    return file.head().units().stream()
-        .filter(unit -> unit.blocks().toBitSet().intersects(numbers))
+    return file.table().windows().stream()
+        .filter(location -> location.blocks().toBitSet().intersects(numbers))
         .toList();
   }
 
   @Override
-  public BlockSet first(BlockSet blocks, long maxBytes) {
-    BitSet first = new BitSet();
+  public BlockSet firstPart(BlockSet blocks, long maxBytes) {
+    BitSet selected = new BitSet();
     long bytes = 0;
-    for (PatchTable.WindowLocation unit : unitsOf(blocks)) {
-      bytes += unit.range().length();
-      if (!first.isEmpty() && bytes > maxBytes) {
+    for (PatchTable.WindowLocation location : windowsOf(blocks)) {
+      bytes += location.range().length();
+      if (!selected.isEmpty() && bytes > maxBytes) {
         break;
       }
-      first.or(unit.blocks().toBitSet());
+      selected.or(location.blocks().toBitSet());
     }
-    return blocks.and(first);
+    return blocks.and(selected);
   }
 
   @Override
-  public ParallelSegmentFetcher.PartFetcher over(SegmentDownloader pull) {
+  public ParallelSegmentFetcher.PartFetcher newFetcher(SegmentDownloader downloader) {
     return part -> {
-      List<PatchTable.WindowLocation> units = unitsOf(part);
-      pull.need(
+      List<PatchTable.WindowLocation> locations = windowsOf(part);
+      downloader.expectRanges(
           file.remote(),
-          ByteRange.coalesce(units.stream().map(PatchTable.WindowLocation::range).toList()));
-      for (PatchTable.WindowLocation place : units) {
-        if (isUseless) {
+          ByteRange.coalesce(locations.stream().map(PatchTable.WindowLocation::range).toList()));
+      for (PatchTable.WindowLocation location : locations) {
+        if (isAbandoned) {
           return;
         }
-        Optional<PatchWindow> unit = isReplaced ? Optional.empty() : get(pull, place);
-        if (unit.isPresent()) {
-          count(target.apply(place, unit.get()));
+        Optional<PatchWindow> window =
+            isReplaced ? Optional.empty() : fetchWindow(downloader, location);
+        if (window.isPresent()) {
+          recordMatch(consumer.apply(location, window.get()));
         } else if (!isLastTry) {
           isReplaced = true;
           return;
         }
-        markTried(place);
+        markTried(location);
       }
     };
   }
 
-  private void count(boolean hasMatched) {
-    if (mismatches.updateAndGet(before -> hasMatched ? 0 : before + 1) == MAX_MISMATCHES) {
-      isUseless = true;
+  private void recordMatch(boolean hasMatched) {
+    if (consecutiveMismatches.updateAndGet(before -> hasMatched ? 0 : before + 1)
+        == MAX_MISMATCHES) {
+      isAbandoned = true;
     }
   }
 
-  private synchronized void markTried(PatchTable.WindowLocation place) {
-    tried.or(place.blocks().toBitSet());
+  private synchronized void markTried(PatchTable.WindowLocation location) {
+    triedBlocks.or(location.blocks().toBitSet());
   }
 
-  private Optional<PatchWindow> get(SegmentDownloader pull, PatchTable.WindowLocation place)
-      throws FailureException {
-    byte[] sealed = new byte[(int) place.range().length()];
-    int at = 0;
+  private Optional<PatchWindow> fetchWindow(
+      SegmentDownloader downloader, PatchTable.WindowLocation location) throws FailureException {
+    byte[] sealed = new byte[(int) location.range().length()];
+    int position = 0;
     try {
-      for (; at < sealed.length; at += PIECE_BYTES) {
-        int length = Math.min(PIECE_BYTES, sealed.length - at);
-        long offset = place.range().first() + at;
-        if (pull.rate().region().isLimited()) {
+      for (; position < sealed.length; position += CHUNK_BYTES) {
+        int length = Math.min(CHUNK_BYTES, sealed.length - position);
+        long offset = location.range().first() + position;
+        if (downloader.rateLimiter().regionLimiter().isLimited()) {
           // Request one small range: a whole patch window would burst past the rate limit.
-          pull.need(file.remote(), List.of(new ByteRange(offset, offset + length)));
-          pull.rate().request(length);
-        } else if (!pull.needs(offset)) {
-          pull.need(file.remote(), List.of(new ByteRange(offset, place.range().end())));
+          downloader.expectRanges(file.remote(), List.of(new ByteRange(offset, offset + length)));
+          downloader.rateLimiter().acquireForRequest(length);
+        } else if (!downloader.isExpected(offset)) {
+          downloader.expectRanges(
+              file.remote(), List.of(new ByteRange(offset, location.range().end())));
         }
-        pull.readAt(offset, ByteBuffer.wrap(sealed, at, length));
+        downloader.readAt(offset, ByteBuffer.wrap(sealed, position, length));
       }
-      return Optional.of(file.key().open(place, sealed));
+      return Optional.of(file.cipher().open(location, sealed));
     } catch (FailureException e) {
       if (!(e instanceof EnvelopeException)
           && e.code() != FailureCode.UNSUPPORTED
           && e.code() != FailureCode.NEEDS_UPGRADE) {
-        if (at < sealed.length) {
-          pull.unread(place.range().first(), ByteBuffer.wrap(sealed, 0, at));
+        if (position < sealed.length) {
+          downloader.unread(location.range().first(), ByteBuffer.wrap(sealed, 0, position));
         }
         throw e;
       }

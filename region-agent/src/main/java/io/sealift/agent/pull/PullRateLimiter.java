@@ -14,53 +14,54 @@ import io.sealift.model.StopSignal;
  */
 final class PullRateLimiter {
   private final AttemptContext context;
-  private final RegionRateLimiter region;
+  private final RegionRateLimiter regionLimiter;
   private final StageTimer timer;
   private final StopSignal stop;
 
   /** The bytes that have not arrived yet, but are already charged to the region's limit. */
-  private long paid;
+  private long prepaidBytes;
 
   PullRateLimiter(AttemptContext context, RegionId source, StageTimer timer, StopSignal stop) {
     this.context = context;
-    this.region = context.regionLimit(source);
+    this.regionLimiter = context.regionLimit(source);
     this.timer = timer;
     this.stop = stop;
   }
 
-  RegionRateLimiter region() {
-    return region;
+  RegionRateLimiter regionLimiter() {
+    return regionLimiter;
   }
 
   /** Returns the lower of the job's and the region's rate limit. */
   long bytesPerSecond() {
-    return Math.min(context.rateLimiter().bytesPerSecond(), region.bytesPerSecond());
+    return Math.min(context.rateLimiter().bytesPerSecond(), regionLimiter.bytesPerSecond());
   }
 
   /** Waits until the rate limits allow a request for about this many bytes. */
-  void request(long bytes) throws FailureException {
-    paid =
-        region.isLimited()
-            ? Math.min(bytes, Math.max(region.requestBytes(), TransferMemoryBudget.BLOCK_BYTES))
+  void acquireForRequest(long bytes) throws FailureException {
+    prepaidBytes =
+        regionLimiter.isLimited()
+            ? Math.min(
+                bytes, Math.max(regionLimiter.requestBytes(), TransferMemoryBudget.BLOCK_BYTES))
             : 0;
-    book(context.rateLimiter().acquire(0, stop));
-    book(region.acquire(paid, stop));
+    recordWait(context.rateLimiter().acquire(0, stop));
+    recordWait(regionLimiter.acquire(prepaidBytes, stop));
   }
 
   /** Waits until the rate limits allow reading this many bytes of a response. */
-  void read(long bytes) throws FailureException {
-    book(context.rateLimiter().acquire(bytes, stop));
-    if (bytes > paid) {
-      book(region.acquire(bytes - paid, stop));
+  void acquireForRead(long bytes) throws FailureException {
+    recordWait(context.rateLimiter().acquire(bytes, stop));
+    if (bytes > prepaidBytes) {
+      recordWait(regionLimiter.acquire(bytes - prepaidBytes, stop));
     }
-    paid = Math.max(0, paid - bytes);
+    prepaidBytes = Math.max(0, prepaidBytes - bytes);
   }
 
   /**
    * If this thread was throttled, records the time since the timer's last lap as spent on the rate
    * limit. Recording it always would wrongly count other threads' work as throttling.
    */
-  private void book(boolean hasWaited) {
+  private void recordWait(boolean hasWaited) {
     if (hasWaited) {
       timer.lap(StageTimer.Stage.LIMIT);
     }

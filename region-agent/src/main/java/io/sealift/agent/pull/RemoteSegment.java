@@ -22,27 +22,27 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemoteSegment implements AutoCloseable {
   private final DataKey dataKey;
-  private final SealContext content;
-  private final DiskHashes disk;
+  private final SealContext sealContext;
+  private final DiskHashes diskHashes;
   private final BlockBufferPool.Lease buffers;
   private final StageTimer timer;
-  private @Nullable SegmentDecryptor opener;
+  private @Nullable SegmentDecryptor decryptor;
 
   /**
    * Creates a segment that is fetched lazily.
    *
    * @param dataKey the source snapshot's data key, which the caller closes
-   * @param disk the disk's hashes, already checked against the digest
+   * @param diskHashes the disk's hashes, already checked against the digest
    */
   public RemoteSegment(
       DataKey dataKey,
-      SealContext content,
-      DiskHashes disk,
+      SealContext sealContext,
+      DiskHashes diskHashes,
       BlockBufferPool.Lease buffers,
       StageTimer timer) {
     this.dataKey = dataKey;
-    this.content = content;
-    this.disk = disk;
+    this.sealContext = sealContext;
+    this.diskHashes = diskHashes;
     this.buffers = buffers;
     this.timer = timer;
   }
@@ -55,31 +55,31 @@ public final class RemoteSegment implements AutoCloseable {
    *     SOURCE_CORRUPT} or {@code TRANSFER_CORRUPT} if the head is damaged, or {@code
    *     SOURCE_UNREACHABLE}
    */
-  public synchronized SegmentHead head(SegmentDownloader pull) throws FailureException {
-    if (opener == null) {
-      SegmentDecryptor fetched =
-          new SegmentDecryptor(dataKey, content, pull.segment(), pull.head());
+  public synchronized SegmentHead head(SegmentDownloader downloader) throws FailureException {
+    if (decryptor == null) {
+      SegmentDecryptor newDecryptor =
+          new SegmentDecryptor(dataKey, sealContext, downloader.segment(), downloader.fetchHead());
       try {
-        disk.require(fetched.head().hashes());
+        diskHashes.require(newDecryptor.head().hashes());
       } catch (FailureException e) {
-        fetched.close();
+        newDecryptor.close();
         throw e;
       }
-      opener = fetched;
+      decryptor = newDecryptor;
       timer.lap(StageTimer.Stage.OPEN);
     }
-    return opener.head();
+    return decryptor.head();
   }
 
   /**
    * Fails with {@code DIGEST_MISMATCH} unless these block hashes match the disk's verified hashes.
    */
   void require(BlockHashes hashes) throws FailureException {
-    disk.require(hashes);
+    diskHashes.require(hashes);
   }
 
-  PatchCipher.KeyMaterial patchKeys(byte[] olderSecret) {
-    return new PatchCipher.KeyMaterial(dataKey, content, olderSecret);
+  PatchCipher.KeyMaterial patchKeys(byte[] baseSecret) {
+    return new PatchCipher.KeyMaterial(dataKey, sealContext, baseSecret);
   }
 
   BlockBufferPool.Lease buffers() {
@@ -91,16 +91,16 @@ public final class RemoteSegment implements AutoCloseable {
    * Returns the length of the result, which may still be compressed.
    */
   synchronized int open(int block, ByteBuffer sealed, byte[] frame) throws TamperedBlockException {
-    sealed.get(0, buffers.cipher(), 0, sealed.limit());
-    int length = Objects.requireNonNull(opener).open(block, buffers.cipher(), frame);
+    sealed.get(0, buffers.ciphertext(), 0, sealed.limit());
+    int length = Objects.requireNonNull(decryptor).open(block, buffers.ciphertext(), frame);
     timer.lap(StageTimer.Stage.OPEN);
     return length;
   }
 
   @Override
   public synchronized void close() {
-    if (opener != null) {
-      opener.close();
+    if (decryptor != null) {
+      decryptor.close();
     }
   }
 }

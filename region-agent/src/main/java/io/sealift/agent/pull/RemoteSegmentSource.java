@@ -14,40 +14,41 @@ import java.util.Arrays;
  * fetching thread has its own instance and connection.
  */
 final class RemoteSegmentSource implements SegmentSource {
-  private final SegmentDownloader pull;
+  private final SegmentDownloader downloader;
   private final RemoteSegment segment;
-  private ByteBuffer arriving;
+  private ByteBuffer receiveBuffer;
 
   /**
-   * Creates a block source that fetches through {@code pull}.
+   * Creates a block source that fetches through {@code downloader}.
    *
-   * @param arriving the receive buffer for a block that is fetched whole. If it is too small, a
-   *     larger one is created at the first such block
+   * @param receiveBuffer the receive buffer for a block that is fetched whole. If it is too small,
+   *     a larger one is created at the first such block
    */
-  RemoteSegmentSource(SegmentDownloader pull, RemoteSegment segment, ByteBuffer arriving) {
-    this.pull = pull;
+  RemoteSegmentSource(
+      SegmentDownloader downloader, RemoteSegment segment, ByteBuffer receiveBuffer) {
+    this.downloader = downloader;
     this.segment = segment;
-    this.arriving = arriving;
+    this.receiveBuffer = receiveBuffer;
   }
 
   @Override
-  public LinkSpeedEstimator.Sample fetch(BlockSet blocks, BlockConsumer arrivals)
+  public LinkSpeedEstimator.Sample fetch(BlockSet blocks, BlockConsumer consumer)
       throws FailureException {
-    SegmentHead head = segment.head(pull);
-    if (arriving.capacity() < blocks.geometry().blockSizeBytes()) {
-      arriving = ByteBuffer.allocate(blocks.geometry().blockSizeBytes());
+    SegmentHead head = segment.head(downloader);
+    if (receiveBuffer.capacity() < blocks.geometry().blockSizeBytes()) {
+      receiveBuffer = ByteBuffer.allocate(blocks.geometry().blockSizeBytes());
     }
     long bytes = Arrays.stream(blocks.numbers()).mapToLong(head::storedLength).sum();
-    pull.rate().request(bytes);
-    pull.need(head, blocks.toBitSet());
+    downloader.rateLimiter().acquireForRequest(bytes);
+    downloader.expectRanges(head, blocks.toBitSet());
     long nanos = 0;
     for (int block : blocks.numbers()) {
-      ByteBuffer sealed = arriving.clear().limit(head.storedLength(block));
-      VerifiedBlockBuffer.FrameReader frame = into -> segment.open(block, sealed, into);
-      pull.block(head, block, sealed, () -> arrivals.accept(block, frame));
-      nanos += pull.lastReadNanos();
+      ByteBuffer sealed = receiveBuffer.clear().limit(head.storedLength(block));
+      VerifiedBlockBuffer.FrameReader frame = target -> segment.open(block, sealed, target);
+      downloader.fetchBlock(head, block, sealed, () -> consumer.accept(block, frame));
+      nanos += downloader.lastReadNanos();
     }
-    pull.skipPadding(head, arriving);
+    downloader.skipPadding(head, receiveBuffer);
     return new LinkSpeedEstimator.Sample(bytes, nanos);
   }
 }

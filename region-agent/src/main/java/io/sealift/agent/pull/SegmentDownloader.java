@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class SegmentDownloader implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(SegmentDownloader.class);
   private static final int MAX_FETCHES = 4;
-  private static final int MAX_BREAKS = 2;
+  private static final int MAX_RECONNECTS = 2;
 
   /** The segment to pull, and the transfer mode that the user chose. */
   public record SegmentRequest(
@@ -55,67 +55,67 @@ public final class SegmentDownloader implements AutoCloseable {
   private final SourceRegionClients sources;
   private final AttemptContext context;
   private final RoleRuntime runtime;
-  private final SegmentRequest wanted;
+  private final SegmentRequest request;
   private final StageTimer timer;
   private final StopSignal stop;
   private final AtomicLong receivedBytes;
-  private final PullRateLimiter rate;
+  private final PullRateLimiter rateLimiter;
   private RemoteFile file = new RemoteFile("", "");
-  private List<ByteRange> needed;
+  private List<ByteRange> neededRanges;
   private @Nullable SegmentResponseBody body;
-  private @Nullable QualifiedAgentId serving;
+  private @Nullable QualifiedAgentId servingAgent;
   private long lastReadNanos;
-  private boolean needsAll;
+  private boolean needsAllBlocks;
 
   /**
    * A random seed for choosing the source agent. Reusing it sends all requests to the same agent,
    * which then reads the segment from its bucket only once.
    */
-  private long order;
+  private long agentSeed;
 
   private long receivedAtNanos;
 
   public SegmentDownloader(
       SourceRegionClients sources,
       AttemptContext context,
-      SegmentRequest wanted,
+      SegmentRequest request,
       StageTimer timer) {
-    this(sources, context, wanted, timer, context, new AtomicLong());
+    this(sources, context, request, timer, context, new AtomicLong());
   }
 
   private SegmentDownloader(
       SourceRegionClients sources,
       AttemptContext context,
-      SegmentRequest wanted,
+      SegmentRequest request,
       StageTimer timer,
       StopSignal stop,
       AtomicLong receivedBytes) {
     this.sources = sources;
     this.context = context;
-    this.wanted = wanted;
+    this.request = request;
     this.timer = timer;
     this.stop = stop;
-    this.rate = new PullRateLimiter(context, wanted.source().region(), timer, stop);
+    this.rateLimiter = new PullRateLimiter(context, request.source().region(), timer, stop);
     this.receivedBytes = receivedBytes;
-    this.needed = List.of();
+    this.neededRanges = List.of();
     this.runtime = context.runtime();
-    this.order = runtime.random().nextLong();
+    this.agentSeed = runtime.random().nextLong();
     this.receivedAtNanos = runtime.nanoTime();
   }
 
   /** Returns a downloader of the same segment for another thread. Both share a byte counter. */
-  SegmentDownloader another(StopSignal stopAnother) {
-    SegmentDownloader another =
-        new SegmentDownloader(sources, context, wanted, timer, stopAnother, receivedBytes);
-    another.order = order;
-    return another;
+  SegmentDownloader fork(StopSignal forkStop) {
+    SegmentDownloader forked =
+        new SegmentDownloader(sources, context, request, timer, forkStop, receivedBytes);
+    forked.agentSeed = agentSeed;
+    return forked;
   }
 
   InboundLinks.Link link() {
-    return sources.links().from(wanted.source().region());
+    return sources.links().from(request.source().region());
   }
 
-  LinkSpeedEstimator speed() {
+  LinkSpeedEstimator speedEstimator() {
     return link().speeds().get(context.head().jobId());
   }
 
@@ -123,8 +123,8 @@ public final class SegmentDownloader implements AutoCloseable {
    * Returns the choice between a patch and whole blocks, based on the requested transfer mode, the
    * link's measured speed and the rate limit.
    */
-  LinkSpeedEstimator.SendMode way() {
-    return speed().sendMode(wanted.transfer(), rate.bytesPerSecond());
+  LinkSpeedEstimator.SendMode sendMode() {
+    return speedEstimator().sendMode(request.transfer(), rateLimiter.bytesPerSecond());
   }
 
   /**
@@ -132,58 +132,60 @@ public final class SegmentDownloader implements AutoCloseable {
    * caller can then skip the link speed test.
    */
   public boolean prefersPatch() {
-    return way() == LinkSpeedEstimator.SendMode.PATCH;
+    return sendMode() == LinkSpeedEstimator.SendMode.PATCH;
   }
 
-  SegmentRequest wanted() {
-    return wanted;
+  SegmentRequest request() {
+    return request;
   }
 
   /**
    * Switches to the source agent that computes this snapshot's patches. All sites choose the same
    * agent, so each patch is computed only once.
    */
-  void askPatchMaker() {
+  void switchToPatchAgent() {
     disconnect();
-    order = wanted.source().snapshotId().value().hashCode();
+    agentSeed = request.source().snapshotId().value().hashCode();
   }
 
   /** Returns the URL path of the segment's file or patch at the source agent's block port. */
   String path(BlockPortUrlPath.Kind kind) {
-    return BlockPortUrlPath.of(kind, wanted.source().snapshotId(), segment());
+    return BlockPortUrlPath.of(kind, request.source().snapshotId(), segment());
   }
 
   /**
    * Declares which byte ranges of the remote file the caller will read next, so that only those are
    * requested. The caller must read them in ascending order.
    */
-  void need(RemoteFile next, List<ByteRange> ranges) {
-    if (!next.path().equals(file.path())) {
+  void expectRanges(RemoteFile nextFile, List<ByteRange> ranges) {
+    if (!nextFile.path().equals(file.path())) {
       disconnect();
     }
-    file = next;
-    needed = ranges;
+    file = nextFile;
+    neededRanges = ranges;
   }
 
-  void need(String path, List<ByteRange> ranges) {
-    need(new RemoteFile(path, ""), ranges);
+  void expectRanges(String path, List<ByteRange> ranges) {
+    expectRanges(new RemoteFile(path, ""), ranges);
   }
 
-  PullRateLimiter rate() {
-    return rate;
+  PullRateLimiter rateLimiter() {
+    return rateLimiter;
   }
 
   /**
    * Declares which of the segment's blocks the caller will read next, so that only those are
    * requested from the source. The caller must read them in ascending order.
    */
-  void need(SegmentHead head, BitSet blocks) {
-    need(path(BlockPortUrlPath.Kind.SEGMENTS), head.rangesOf(blocks));
+  void expectRanges(SegmentHead head, BitSet blocks) {
+    expectRanges(path(BlockPortUrlPath.Kind.SEGMENTS), head.rangesOf(blocks));
   }
 
-  /** Whether the byte at this position of the file is in the ranges set by {@link #need}. */
-  boolean needs(long offset) {
-    return needed.stream().anyMatch(range -> range.first() <= offset && offset < range.end());
+  /**
+   * Whether the byte at this position of the file is in the ranges set by {@link #expectRanges}.
+   */
+  boolean isExpected(long offset) {
+    return neededRanges.stream().anyMatch(range -> range.first() <= offset && offset < range.end());
   }
 
   /** Counts the bytes that have crossed the link for this segment. */
@@ -191,51 +193,53 @@ public final class SegmentDownloader implements AutoCloseable {
     return receivedBytes;
   }
 
-  private void received(long bytes) {
+  private void recordReceived(long bytes) {
     long now = runtime.nanoTime();
-    link().rate().arrived(bytes, receivedAtNanos, now);
+    link().throughput().recordArrival(bytes, receivedAtNanos, now);
     receivedAtNanos = now;
     timer.lap(StageTimer.Stage.NETWORK);
   }
 
   private int headLength() {
-    return SegmentEncryptor.headLength(wanted.geometry(), wanted.receipt().segment());
+    return SegmentEncryptor.headLength(request.geometry(), request.receipt().segment());
   }
 
   int segment() {
-    return wanted.receipt().segment();
+    return request.receipt().segment();
   }
 
   /**
    * Tells the downloader that all blocks will be fetched, because none can be reused locally. On a
-   * link without a region limit or high latency, {@link #head} then requests the whole file at
+   * link without a region limit or high latency, {@link #fetchHead} then requests the whole file at
    * once.
    */
   public void expectAllBlocks() {
-    needsAll = true;
+    needsAllBlocks = true;
   }
 
   /** Returns the segment's head, checked against its hash in the source's manifest. */
-  byte[] head() throws FailureException {
+  byte[] fetchHead() throws FailureException {
     boolean isOneRequest =
-        needsAll && !rate.region().isLimited() && !link().connections().hasHighLatency();
+        needsAllBlocks
+            && !rateLimiter.regionLimiter().isLimited()
+            && !link().connections().hasHighLatency();
 
     byte[] bytes = new byte[headLength()];
-    need(
+    expectRanges(
         path(BlockPortUrlPath.Kind.SEGMENTS),
-        List.of(new ByteRange(0, isOneRequest ? wanted.receipt().storedBytes() : bytes.length)));
-    for (int fetch = 0; fetch < MAX_FETCHES; fetch++) {
+        List.of(new ByteRange(0, isOneRequest ? request.receipt().storedBytes() : bytes.length)));
+    for (int tries = 0; tries < MAX_FETCHES; tries++) {
       readAt(0, ByteBuffer.wrap(bytes));
-      if (Hashes.sha256Hex(bytes).equals(wanted.receipt().digest())) {
+      if (Hashes.sha256Hex(bytes).equals(request.receipt().digest())) {
         return bytes;
       }
       LOGGER
           .atWarn()
-          .addKeyValue("source", wanted.name())
+          .addKeyValue("source", request.name())
           .log("bad segment head, fetching it again");
-      chooseAgentAgain();
+      reselectAgent();
     }
-    throw new SourceDamageCheck(this, sources.blocks(), stop).failure("the head", 0);
+    throw new SourceDamageCheck(this, sources.blocks(), stop).diagnose("the head", 0);
   }
 
   /**
@@ -245,41 +249,41 @@ public final class SegmentDownloader implements AutoCloseable {
   void skipPadding(SegmentHead head, ByteBuffer buffer) throws FailureException {
     long offset = head.paddingOffset();
     if (offset < head.fileLength() && body != null && body.isAt(offset)) {
-      needed = List.of(new ByteRange(offset, head.fileLength()));
+      neededRanges = List.of(new ByteRange(offset, head.fileLength()));
       readAt(offset, buffer.clear().limit((int) (head.fileLength() - offset)));
     }
   }
 
   /**
-   * Downloads a block's ciphertext into {@code target}, and calls {@code opener} to decrypt and
+   * Downloads a block's ciphertext into {@code target}, and calls {@code decryptor} to decrypt and
    * verify it. A block that fails is fetched again, up to {@link #MAX_FETCHES} times in all.
    */
-  void block(SegmentHead head, int block, ByteBuffer target, BlockDecryptor opener)
+  void fetchBlock(SegmentHead head, int block, ByteBuffer target, BlockDecryptor decryptor)
       throws FailureException {
-    for (int fetch = 0; fetch < MAX_FETCHES; fetch++) {
+    for (int tries = 0; tries < MAX_FETCHES; tries++) {
       readAt(head.offset(block), target.rewind());
       try {
-        opener.open();
+        decryptor.open();
         return;
       } catch (TamperedBlockException e) {
         LOGGER
             .atWarn()
-            .addKeyValue("source", wanted.name())
+            .addKeyValue("source", request.name())
             .addKeyValue("blockIndex", block)
             .log("bad block, fetching it again");
-        chooseAgentAgain();
+        reselectAgent();
       }
     }
-    throw new SourceDamageCheck(this, sources.blocks(), stop).failure("block " + block, block);
+    throw new SourceDamageCheck(this, sources.blocks(), stop).diagnose("block " + block, block);
   }
 
-  <T> T ask(SourceAgentSelector.Call<T> call) throws FailureException {
-    return sources.agents().callAny(wanted.source().region(), order, stop, call);
+  <T> T callSource(SourceAgentSelector.Call<T> call) throws FailureException {
+    return sources.agents().callAny(request.source().region(), agentSeed, stop, call);
   }
 
-  private void chooseAgentAgain() {
+  private void reselectAgent() {
     disconnect();
-    order = runtime.random().nextLong();
+    agentSeed = runtime.random().nextLong();
   }
 
   /** Decrypts and verifies a downloaded block. */
@@ -297,8 +301,8 @@ public final class SegmentDownloader implements AutoCloseable {
   void readAt(long offset, ByteBuffer target) throws FailureException {
     int start = target.position();
     stop.check();
-    PartialReads partial = sources.links().partialReads();
-    partial.take(file, offset, target);
+    PartialReads partialReads = sources.links().partialReads();
+    partialReads.take(file, offset, target);
 
     int length = target.limit() - start;
     try {
@@ -307,7 +311,7 @@ public final class SegmentDownloader implements AutoCloseable {
       }
       receivedBytes.addAndGet(length);
     } catch (FailureException e) {
-      partial.keep(file, offset, target.duplicate().flip().position(start));
+      partialReads.put(file, offset, target.duplicate().flip().position(start));
       throw e;
     }
   }
@@ -315,65 +319,72 @@ public final class SegmentDownloader implements AutoCloseable {
   /** Keeps bytes that were read but not used, for the next {@link #readAt} of any attempt. */
   void unread(long offset, ByteBuffer bytes) {
     receivedBytes.addAndGet(-bytes.remaining());
-    sources.links().partialReads().keep(file, offset, bytes);
+    sources.links().partialReads().put(file, offset, bytes);
   }
 
   /** Fills the rest of the buffer with the last bytes of the range. */
-  private void fetch(ByteRange whole, ByteBuffer target) throws FailureException {
+  private void fetch(ByteRange range, ByteBuffer target) throws FailureException {
     int count = target.remaining();
-    rate.read(count);
-    for (int breaks = 0; ; breaks++) {
-      long tried = runtime.nanoTime();
-      ByteRange rest = new ByteRange(whole.end() - target.remaining(), whole.end());
+    rateLimiter.acquireForRead(count);
+    for (int reconnects = 0; ; reconnects++) {
+      long connectStartNanos = runtime.nanoTime();
+      ByteRange remainingRange = new ByteRange(range.end() - target.remaining(), range.end());
       try {
-        SegmentResponseBody from = connected(rest);
-        long began = runtime.nanoTime();
-        from.readFully(target);
+        SegmentResponseBody response = ensureConnected(remainingRange);
+        long readStartNanos = runtime.nanoTime();
+        response.readFully(target);
         // Scale the time to the whole range, or a resumed read would make the link look fast.
-        lastReadNanos = (runtime.nanoTime() - began) * whole.length() / rest.length();
-        link().connections().arrived(count, from.roundTripNanos(), runtime.nanoTime());
-        received(count);
+        lastReadNanos =
+            (runtime.nanoTime() - readStartNanos) * range.length() / remainingRange.length();
+        link()
+            .connections()
+            .recordBytesReceived(count, response.roundTripNanos(), runtime.nanoTime());
+        recordReceived(count);
         return;
       } catch (FailureException e) {
         // If connecting has timed out, no source agent answers. Then fail now instead of retrying.
-        boolean isSilent =
-            body == null && runtime.nanoTime() - tried > SourceAgentSelector.TIMEOUT.toNanos();
+        boolean hasTimedOut =
+            body == null
+                && runtime.nanoTime() - connectStartNanos > SourceAgentSelector.TIMEOUT.toNanos();
         disconnect();
-        @Nullable QualifiedAgentId failed = serving;
-        if (failed != null) {
+        @Nullable QualifiedAgentId failedAgent = servingAgent;
+        if (failedAgent != null) {
           // Record this source agent's failure, so that the retry prefers another agent.
-          sources.agents().failed(failed, e);
+          sources.agents().recordFailure(failedAgent, e);
         }
-        if (breaks >= MAX_BREAKS || isSilent || !SourceAgentSelector.retryMayHelp(e.code())) {
+        if (reconnects >= MAX_RECONNECTS
+            || hasTimedOut
+            || !SourceAgentSelector.retryMayHelp(e.code())) {
           throw e;
         }
         LOGGER
             .atInfo()
-            .addKeyValue("source", wanted.name())
-            .addKeyValue("offset", whole.end() - target.remaining())
+            .addKeyValue("source", request.name())
+            .addKeyValue("offset", range.end() - target.remaining())
             .addKeyValue("reason", e.getMessage())
             .log("connection lost, continuing at the same byte");
       }
     }
   }
 
-  private SegmentResponseBody connected(ByteRange read) throws FailureException {
+  private SegmentResponseBody ensureConnected(ByteRange range) throws FailureException {
     SegmentResponseBody current = body;
-    if (current != null && current.isAt(read.first())) {
+    if (current != null && current.isAt(range.first())) {
       return current;
     }
     disconnect();
-    List<ByteRange> ranges = sources.links().partialReads().toRequest(file, needed, read);
-    var pull = new BlockClient.RangeRequest(file.path(), ranges, wanted.ticket());
-    SegmentResponseBody opened =
-        ask(
+    List<ByteRange> ranges =
+        sources.links().partialReads().rangesToRequest(file, neededRanges, range);
+    var rangeRequest = new BlockClient.RangeRequest(file.path(), ranges, request.ticket());
+    SegmentResponseBody newBody =
+        callSource(
             agent -> {
-              serving = agent.name();
-              return sources.blocks().pull(agent, pull, stop);
+              servingAgent = agent.qualifiedId();
+              return sources.blocks().pull(agent, rangeRequest, stop);
             });
-    body = opened;
+    body = newBody;
     timer.lap(StageTimer.Stage.SOURCE);
-    return opened;
+    return newBody;
   }
 
   void disconnect() {

@@ -21,7 +21,7 @@ final class SegmentFetchThreads implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(SegmentFetchThreads.class);
 
   /** After this number of failures, no more threads are started. */
-  private static final int MAX_FAILURES = LinkConnectionScaler.MAX;
+  private static final int MAX_FAILURES = LinkConnectionScaler.MAX_CONNECTIONS;
 
   /** The body of one additional thread, which fetches parts of the segment until none is left. */
   @FunctionalInterface
@@ -29,20 +29,20 @@ final class SegmentFetchThreads implements AutoCloseable {
     void run(StopSignal stop) throws FailureException;
   }
 
-  private final LinkConnectionScaler link;
+  private final LinkConnectionScaler connectionScaler;
   private final AttemptContext context;
   private final List<CompletableFuture<Void>> threads = new ArrayList<>();
   private int failures;
   private boolean ended;
 
   /**
-   * Starts no thread yet, but tells {@code link} to count the connection of the attempt's main
-   * thread until {@link #close}.
+   * Starts no thread yet, but tells {@code connectionScaler} to count the connection of the
+   * attempt's main thread until {@link #close}.
    */
-  SegmentFetchThreads(LinkConnectionScaler link, AttemptContext context) {
-    this.link = link;
+  SegmentFetchThreads(LinkConnectionScaler connectionScaler, AttemptContext context) {
+    this.connectionScaler = connectionScaler;
     this.context = context;
-    link.begin(context.head().jobId(), context.attempt(), context.runtime().nanoTime());
+    connectionScaler.begin(context.head().jobId(), context.attempt(), context.runtime().nanoTime());
   }
 
   /**
@@ -50,7 +50,9 @@ final class SegmentFetchThreads implements AutoCloseable {
    * was started.
    */
   synchronized boolean start(Work work) {
-    if (ended || failures >= MAX_FAILURES || !link.add(context.attempt())) {
+    if (ended
+        || failures >= MAX_FAILURES
+        || !connectionScaler.tryAddConnection(context.attempt())) {
       return false;
     }
     String name = "%s-pull-%d".formatted(context.attempt(), threads.size() + 1);
@@ -65,8 +67,8 @@ final class SegmentFetchThreads implements AutoCloseable {
    * Tells the link that this attempt needs no more connections, because all remaining blocks are
    * assigned to threads, or too many helper threads have failed.
    */
-  void isServed() {
-    link.markSaturated(context.attempt());
+  void markSaturated() {
+    connectionScaler.markSaturated(context.attempt());
   }
 
   private void run(Work work) {
@@ -79,14 +81,14 @@ final class SegmentFetchThreads implements AutoCloseable {
           .addKeyValue("reason", e.getMessage())
           .log("a further connection ended early");
     } finally {
-      link.remove();
+      connectionScaler.removeConnection();
     }
   }
 
   private synchronized void countFailure() {
     failures++;
     if (failures == MAX_FAILURES) {
-      isServed();
+      markSaturated();
     }
   }
 
@@ -104,13 +106,13 @@ final class SegmentFetchThreads implements AutoCloseable {
   /** Stops all threads and waits for them, because they use the attempt's file and keys. */
   @Override
   public void close() {
-    List<CompletableFuture<Void>> last;
+    List<CompletableFuture<Void>> startedThreads;
     synchronized (this) {
       ended = true;
-      last = List.copyOf(threads);
+      startedThreads = List.copyOf(threads);
     }
-    link.end(context.attempt());
+    connectionScaler.end(context.attempt());
     // An interrupt must not end this wait, because the threads still use the attempt's buffers.
-    last.forEach(context.runtime()::join);
+    startedThreads.forEach(context.runtime()::join);
   }
 }

@@ -9,32 +9,33 @@ import io.sealift.net.http.ByteRange;
 import java.util.List;
 
 /** Finds out whether bad data comes from the source's store or from the network. */
-record SourceDamageCheck(SegmentDownloader pull, BlockClient blocks, StopSignal stop) {
+record SourceDamageCheck(SegmentDownloader downloader, BlockClient blockClient, StopSignal stop) {
   /**
    * Asks the source to verify its stored copy of data that keeps arriving corrupt. Returns {@code
    * SOURCE_CORRUPT} if its signed response confirms damage, or {@code TRANSFER_CORRUPT} if the copy
    * is intact. Repeated corruption alone proves nothing, because an attacker could alter every
    * transfer.
    */
-  FailureException failure(String part, int block) {
-    SegmentDownloader.SegmentRequest wanted = pull.wanted();
-    String what = part + " of " + wanted.name();
-    BlockClient.RangeRequest check =
+  FailureException diagnose(String part, int block) {
+    SegmentDownloader.SegmentRequest request = downloader.request();
+    String description = part + " of " + request.name();
+    BlockClient.RangeRequest checkRequest =
         new BlockClient.RangeRequest(
-            BlockPortUrlPath.ofCheck(wanted.source().snapshotId(), pull.segment(), block),
+            BlockPortUrlPath.ofCheck(request.source().snapshotId(), downloader.segment(), block),
             List.of(new ByteRange(0, 1)),
-            wanted.ticket());
+            request.ticket());
     try {
-      pull.ask(agent -> blocks.pull(agent, check, stop)).close();
-      return new FailureException(FailureCode.TRANSFER_CORRUPT, what + " was altered on its way");
+      downloader.callSource(agent -> blockClient.pull(agent, checkRequest, stop)).close();
+      return new FailureException(
+          FailureCode.TRANSFER_CORRUPT, description + " was altered on its way");
     } catch (FailureException e) {
       return switch (e.code()) {
         case SOURCE_CORRUPT ->
-            new FailureException(e.code(), what + " is damaged at the source", e);
+            new FailureException(e.code(), description + " is damaged at the source", e);
         case UNSUPPORTED ->
             new FailureException(
                 FailureCode.TRANSFER_CORRUPT,
-                what + " arrived damaged, and the source cannot check it",
+                description + " arrived damaged, and the source cannot check it",
                 e);
         default -> e;
       };

@@ -9,7 +9,7 @@ import io.sealift.agent.transfer.SourceAgentSelector;
 /** Bundles the clients that fetch keys, manifests and blocks from the agents of other regions. */
 public record SourceRegionClients(
     SourceAgentSelector agents,
-    SourceDataKeyProvider grants,
+    SourceDataKeyProvider sourceKeys,
     SourceManifestCache manifests,
     SourceControlPortClient control,
     BlockClient blocks,

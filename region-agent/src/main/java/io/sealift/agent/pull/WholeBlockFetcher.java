@@ -9,10 +9,10 @@ import java.nio.ByteBuffer;
 /**
  * Fetches a segment's missing blocks whole, as the source stores them, without a patch.
  *
- * @param own the connection of the attempt's main thread
+ * @param mainDownloader the connection of the attempt's main thread
  */
 public record WholeBlockFetcher(
-    SegmentDownloader own, RemoteSegment segment, SegmentReceiver receiver)
+    SegmentDownloader mainDownloader, RemoteSegment segment, SegmentReceiver receiver)
     implements ParallelSegmentFetcher.FetchStrategy {
   /**
    * Whether the missing blocks should be fetched as a patch. May first download a few blocks whole,
@@ -21,8 +21,9 @@ public record WholeBlockFetcher(
    * @throws FailureException if those blocks cannot be fetched or stored, for example with {@code
    *     SOURCE_UNREACHABLE}
    */
-  public boolean wantsPatch() throws FailureException {
-    return receiver.wantsPatch(source(own), own.speed(), own.way());
+  public boolean prefersPatch() throws FailureException {
+    return receiver.wantsPatch(
+        source(mainDownloader), mainDownloader.speedEstimator(), mainDownloader.sendMode());
   }
 
   /**
@@ -32,28 +33,30 @@ public record WholeBlockFetcher(
    *     DIGEST_MISMATCH} for a bad block, {@code SOURCE_UNREACHABLE}, or the code of the store or
    *     the stop signal
    */
-  public void getAll(AttemptContext context) throws FailureException {
-    ParallelSegmentFetcher.run(context, own, this);
+  public void fetchAll(AttemptContext context) throws FailureException {
+    ParallelSegmentFetcher.run(context, mainDownloader, this);
   }
 
   @Override
-  public BlockSet open() {
+  public BlockSet remainingBlocks() {
     return receiver.missing();
   }
 
   @Override
-  public BlockSet first(BlockSet blocks, long maxBytes) {
+  public BlockSet firstPart(BlockSet blocks, long maxBytes) {
     return blocks.first(maxBytes);
   }
 
   @Override
-  public ParallelSegmentFetcher.PartFetcher over(SegmentDownloader pull) {
-    RemoteSegmentSource source = source(pull);
+  public ParallelSegmentFetcher.PartFetcher newFetcher(SegmentDownloader downloader) {
+    RemoteSegmentSource source = source(downloader);
     return part -> receiver.fetch(part, source);
   }
 
-  private RemoteSegmentSource source(SegmentDownloader pull) {
+  private RemoteSegmentSource source(SegmentDownloader downloader) {
     return new RemoteSegmentSource(
-        pull, segment, pull == own ? segment.buffers().direct() : ByteBuffer.allocate(0));
+        downloader,
+        segment,
+        downloader == mainDownloader ? segment.buffers().direct() : ByteBuffer.allocate(0));
   }
 }

@@ -21,11 +21,11 @@ public final class RateLimiter {
   private CountDownLatch rateChanged = new CountDownLatch(1);
 
   private long bytesPerSecond;
-  private long freeAtNanos;
+  private long nextFreeNanos;
 
   public RateLimiter(Time time, Optional<Long> bytesPerSecond) {
     this.time = time;
-    this.freeAtNanos = time.nanoTime();
+    this.nextFreeNanos = time.nanoTime();
     this.bytesPerSecond = bytesPerSecond.orElse(Long.MAX_VALUE);
   }
 
@@ -33,15 +33,15 @@ public final class RateLimiter {
    * Sets the limit, or removes it if the argument is empty. Also affects threads that are already
    * waiting.
    */
-  public synchronized void limit(Optional<Long> newBytesPerSecond) {
-    long wanted = Math.max(1, newBytesPerSecond.orElse(Long.MAX_VALUE));
-    if (wanted != bytesPerSecond) {
+  public synchronized void setLimit(Optional<Long> newBytesPerSecond) {
+    long newRate = Math.max(1, newBytesPerSecond.orElse(Long.MAX_VALUE));
+    if (newRate != bytesPerSecond) {
       long now = time.nanoTime();
-      long owedNanos = Math.max(0, freeAtNanos - now);
+      long waitNanos = Math.max(0, nextFreeNanos - now);
       // Rescale the outstanding wait to the new rate: at ten times the rate, it takes a tenth of
       // the time.
-      freeAtNanos = now + (long) (owedNanos * ((double) bytesPerSecond / wanted));
-      bytesPerSecond = wanted;
+      nextFreeNanos = now + (long) (waitNanos * ((double) bytesPerSecond / newRate));
+      bytesPerSecond = newRate;
       rateChanged.countDown();
       rateChanged = new CountDownLatch(1);
     }
@@ -61,13 +61,13 @@ public final class RateLimiter {
    */
   public boolean acquire(long bytes, StopSignal stop) throws FailureException {
     for (boolean waited = false; ; waited = true) {
-      long owedNanos;
+      long waitNanos;
       CountDownLatch changed;
       synchronized (this) {
         long now = time.nanoTime();
-        owedNanos = freeAtNanos - now;
-        if (owedNanos <= 0) {
-          freeAtNanos = now + nanosFor(bytes);
+        waitNanos = nextFreeNanos - now;
+        if (waitNanos <= 0) {
+          nextFreeNanos = now + nanosFor(bytes);
           return waited;
         }
         changed = rateChanged;
@@ -76,7 +76,8 @@ public final class RateLimiter {
       try {
         var unused =
             time.await(
-                changed::await, Duration.ofNanos(Math.min(owedNanos, StopSignal.CHECK.toNanos())));
+                changed::await,
+                Duration.ofNanos(Math.min(waitNanos, StopSignal.CHECK_INTERVAL.toNanos())));
       } catch (InterruptedException e) {
         throw InterruptibleWaits.agentStopping(e);
       }

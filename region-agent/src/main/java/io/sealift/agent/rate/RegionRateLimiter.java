@@ -21,17 +21,17 @@ public final class RegionRateLimiter {
   private static final int REQUESTS_PER_SECOND = 8;
 
   private final RateLimiter limiter;
-  private volatile boolean isOff;
+  private volatile boolean isPaused;
 
   public RegionRateLimiter(Time time) {
     this.limiter = new RateLimiter(time, Optional.empty());
   }
 
   /** Sets the limit in bytes per second: 0 pauses all pulls, and empty means no limit. */
-  public void set(Optional<Long> rate) {
-    isOff = rate.equals(Optional.of(0L));
-    if (!isOff) {
-      limiter.limit(rate);
+  public void setLimit(Optional<Long> rate) {
+    isPaused = rate.equals(Optional.of(0L));
+    if (!isPaused) {
+      limiter.setLimit(rate);
     }
   }
 
@@ -58,21 +58,21 @@ public final class RegionRateLimiter {
    * @throws FailureException {@code PAUSED} while the region's bandwidth limit is 0
    */
   public boolean acquire(long bytes, StopSignal stop) throws FailureException {
-    requireOn();
+    requireNotPaused();
     return limiter.acquire(
-        onWire(bytes),
+        wireBytes(bytes),
         () -> {
-          requireOn();
+          requireNotPaused();
           stop.check();
         });
   }
 
-  static long onWire(long bytes) {
+  static long wireBytes(long bytes) {
     return bytes + bytes / BYTES_PER_HEADER_BYTE;
   }
 
-  private void requireOn() throws FailureException {
-    if (isOff) {
+  private void requireNotPaused() throws FailureException {
+    if (isPaused) {
       throw new FailureException(FailureCode.PAUSED, "the region's bandwidth limit is off");
     }
   }

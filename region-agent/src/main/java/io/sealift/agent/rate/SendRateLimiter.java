@@ -21,8 +21,8 @@ import java.util.function.LongSupplier;
  */
 public final class SendRateLimiter {
 
-  private static final int TURNS_PER_SECOND = 100;
-  private static final int MIN_TURN_BYTES = 8 << 10;
+  private static final int GRANTS_PER_SECOND = 100;
+  private static final int MIN_GRANT_BYTES = 8 << 10;
 
   /**
    * The bucket's depth. It makes up for a late timer, and is too short to fill a router's queue.
@@ -48,7 +48,7 @@ public final class SendRateLimiter {
   private final Map<Flow, Deque<LongConsumer>> waiting = new LinkedHashMap<>();
 
   @GuardedBy("this")
-  private long freeAtNanos;
+  private long nextFreeNanos;
 
   @GuardedBy("this")
   private boolean isScheduled;
@@ -58,13 +58,13 @@ public final class SendRateLimiter {
   /** Creates a limiter without a limit. */
   public SendRateLimiter(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
-    this.freeAtNanos = nanoTime.getAsLong();
+    this.nextFreeNanos = nanoTime.getAsLong();
   }
 
   /** Sets the limit in bytes per second, with packet headers: 0 is off, and empty is no limit. */
-  public synchronized void set(Optional<Long> rate) {
+  public synchronized void setLimit(Optional<Long> rate) {
     bytesPerSecond = rate.orElse(Long.MAX_VALUE);
-    freeAtNanos = nanoTime.getAsLong();
+    nextFreeNanos = nanoTime.getAsLong();
   }
 
   public boolean isLimited() {
@@ -78,19 +78,19 @@ public final class SendRateLimiter {
   /**
    * Queues a connection for one turn.
    *
-   * @param turn gets the most bytes that it may send, or 0 if sending is off. It must {@link
+   * @param onGrant gets the most bytes that it may send, or 0 if sending is off. It must {@link
    *     #charge} the bytes that it sends
    */
-  public synchronized void request(Flow flow, LongConsumer turn, Scheduler scheduler) {
-    waiting.computeIfAbsent(flow, key -> new ArrayDeque<>()).add(turn);
+  public synchronized void request(Flow flow, LongConsumer onGrant, Scheduler scheduler) {
+    waiting.computeIfAbsent(flow, key -> new ArrayDeque<>()).add(onGrant);
     if (!isScheduled) {
       schedule(scheduler);
     }
   }
 
   /** Takes a closed connection out of the queue. */
-  public synchronized void cancel(LongConsumer turn) {
-    waiting.values().forEach(turns -> turns.remove(turn));
+  public synchronized void cancel(LongConsumer onGrant) {
+    waiting.values().forEach(callbacks -> callbacks.remove(onGrant));
     waiting.values().removeIf(Deque::isEmpty);
   }
 
@@ -98,45 +98,47 @@ public final class SendRateLimiter {
   public synchronized void charge(long bytes) {
     if (isLimited() && !isOff()) {
       long now = nanoTime.getAsLong();
-      long cost = TimeUnit.SECONDS.toNanos(RegionRateLimiter.onWire(bytes)) / bytesPerSecond;
-      freeAtNanos = now + Math.max(freeAtNanos - now, -BURST_NANOS) + cost;
+      long costNanos =
+          TimeUnit.SECONDS.toNanos(RegionRateLimiter.wireBytes(bytes)) / bytesPerSecond;
+      nextFreeNanos = now + Math.max(nextFreeNanos - now, -BURST_NANOS) + costNanos;
     }
   }
 
   private synchronized void schedule(Scheduler scheduler) {
     isScheduled = !waiting.isEmpty();
     if (isScheduled) {
-      long pause = Math.max(0, Math.min(MAX_PAUSE_NANOS, freeAtNanos - nanoTime.getAsLong()));
-      scheduler.after(pause, () -> giveTurn(scheduler));
+      long delayNanos =
+          Math.max(0, Math.min(MAX_PAUSE_NANOS, nextFreeNanos - nanoTime.getAsLong()));
+      scheduler.after(delayNanos, () -> grantNext(scheduler));
     }
   }
 
   // Only one turn at a time, so that its connection can queue again before a background transfer is
   // chosen.
-  private void giveTurn(Scheduler scheduler) {
+  private void grantNext(Scheduler scheduler) {
     try {
       // Read the rate after taking the turn, because a change of the rate may have made it due.
       Optional<LongConsumer> next = takeNext();
-      long bytes = isOff() ? 0 : Math.max(MIN_TURN_BYTES, bytesPerSecond / TURNS_PER_SECOND);
-      next.ifPresent(turn -> turn.accept(bytes));
+      long bytes = isOff() ? 0 : Math.max(MIN_GRANT_BYTES, bytesPerSecond / GRANTS_PER_SECOND);
+      next.ifPresent(onGrant -> onGrant.accept(bytes));
     } finally {
       schedule(scheduler);
     }
   }
 
   private synchronized Optional<LongConsumer> takeNext() {
-    if (waiting.isEmpty() || freeAtNanos - nanoTime.getAsLong() > 0) {
+    if (waiting.isEmpty() || nextFreeNanos - nanoTime.getAsLong() > 0) {
       return Optional.empty();
     }
     Flow flow =
         waiting.keySet().stream()
-            .filter(each -> !each.isBackground())
+            .filter(candidate -> !candidate.isBackground())
             .findFirst()
             .orElse(waiting.keySet().iterator().next());
-    Deque<LongConsumer> turns = Objects.requireNonNull(waiting.remove(flow));
-    if (turns.size() > 1) {
-      waiting.put(flow, turns);
+    Deque<LongConsumer> callbacks = Objects.requireNonNull(waiting.remove(flow));
+    if (callbacks.size() > 1) {
+      waiting.put(flow, callbacks);
     }
-    return Optional.of(turns.remove());
+    return Optional.of(callbacks.remove());
   }
 }

@@ -28,8 +28,8 @@ public abstract class AgentHttpServer {
   // The connection limit for all ports together. It is high, because each peer on a high-latency
   // link opens up to 32 connections.
   private static final int MAX_CONNECTIONS = 4096;
-  private static final Duration HEAD = Duration.ofSeconds(20);
-  private static final Duration IDLE = Duration.ofMinutes(1);
+  private static final Duration HEADER_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
   private static final int MAX_INITIAL_LINE_BYTES = 1024;
   // The limit for a request's headers. A ticket has up to 8 KiB, and a bitmap of 4096 blocks has 1
   // KiB in hexadecimal.
@@ -48,11 +48,11 @@ public abstract class AgentHttpServer {
    * Creates the Vert.x instance for an agent's HTTP servers. It prefers Netty's native transport,
    * limits the total number of connections, and times out slow or idle ones.
    */
-  public static Vertx newVertx(KnownClientAddresses known) {
-    return ConnectionLimitingTransport.vertx(
+  public static Vertx newVertx(KnownClientAddresses knownClients) {
+    return ConnectionLimitingTransport.createVertx(
         new VertxOptions().setPreferNativeTransport(true),
-        new ConnectionGuard.Limits(MAX_CONNECTIONS, HEAD, IDLE),
-        known);
+        new ConnectionGuard.Limits(MAX_CONNECTIONS, HEADER_TIMEOUT, IDLE_TIMEOUT),
+        knownClients);
   }
 
   /**
@@ -61,7 +61,7 @@ public abstract class AgentHttpServer {
    */
   static HttpServerOptions serverOptions() {
     return new HttpServerOptions()
-        .setIdleTimeout(Math.toIntExact(IDLE.toSeconds()))
+        .setIdleTimeout(Math.toIntExact(IDLE_TIMEOUT.toSeconds()))
         .setIdleTimeoutUnit(TimeUnit.SECONDS)
         .setMaxInitialLineLength(MAX_INITIAL_LINE_BYTES)
         .setMaxHeaderSize(MAX_HEADER_BYTES)
@@ -83,35 +83,39 @@ public abstract class AgentHttpServer {
    * Installs the request handler, and enforces the connection limit and the timeout for request
    * headers.
    *
-   * @param tune prepares each new connection
+   * @param connectionHandler prepares each new connection
    */
-  final void serve(Handler<HttpConnection> tune, Handler<HttpServerRequest> requests) {
+  final void serve(
+      Handler<HttpConnection> connectionHandler, Handler<HttpServerRequest> requestHandler) {
     server.connectionHandler(
         connection -> {
-          ConnectionGuard.watch(connection);
-          tune.handle(connection);
+          ConnectionGuard.installHandlers(connection);
+          connectionHandler.handle(connection);
         });
     server.requestHandler(
         request -> {
-          ConnectionGuard.GuardedConnection place = ConnectionGuard.connectionOf(request);
+          ConnectionGuard.GuardedConnection connection = ConnectionGuard.connectionOf(request);
           // If the connection may send no more requests, close it without a response, because the
           // block port would have to sign an error response.
-          if (!place.admitsRequest()) {
-            place.abort();
+          if (!connection.admitsRequest()) {
+            connection.abort();
             return;
           }
-          place.requestReceived();
-          limitBuffersOfTunnel(place.channel());
-          request.response().endHandler(ended -> place.responseSent());
+          connection.requestReceived();
+          limitBuffersOfTunnel(connection.channel());
+          request.response().endHandler(ignored -> connection.responseSent());
           if (request.headers().contains(ReleaseHeader.NAME)) {
             // Set the release header last, because building an error response clears the headers.
             request
                 .response()
                 .headersEndHandler(
-                    last ->
-                        request.response().headers().set(ReleaseHeader.NAME, ReleaseHeader.OWN));
+                    ignored ->
+                        request
+                            .response()
+                            .headers()
+                            .set(ReleaseHeader.NAME, ReleaseHeader.CURRENT_VALUE));
           }
-          requests.handle(request);
+          requestHandler.handle(request);
         });
   }
 
@@ -140,7 +144,7 @@ public abstract class AgentHttpServer {
 
   private static void limitBuffersOfTunnel(Channel channel) {
     if (channel.remoteAddress() instanceof InetSocketAddress peer
-        && LoopbackSockets.isOfCaller(peer.getAddress())) {
+        && LoopbackSockets.isCallerAddress(peer.getAddress())) {
       channel.config().setOption(ChannelOption.SO_SNDBUF, LoopbackSockets.BUFFER_BYTES);
     }
   }

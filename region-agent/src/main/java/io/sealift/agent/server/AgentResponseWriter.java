@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /** Writes the response to one HTTP request: a JSON body or an error. */
 final class AgentResponseWriter {
   private static final Logger LOGGER = LoggerFactory.getLogger(AgentResponseWriter.class);
-  private static final long DISCARD_MILLIS = 2000;
+  private static final long DISCARD_TIMEOUT_MILLIS = 2000;
   private final HttpServerRequest request;
   private final TraceParent trace;
   private final Vertx vertx;
@@ -52,8 +52,8 @@ final class AgentResponseWriter {
    * Sends errors as messages of this encrypted channel from now on. The response's status is then
    * always 200.
    */
-  void sealWith(SealedChannel sealed) {
-    channel = Optional.of(sealed);
+  void sealWith(SealedChannel sealedChannel) {
+    channel = Optional.of(sealedChannel);
   }
 
   /** Ends a response that was streamed through the encrypted {@link SealedChannel}. */
@@ -62,16 +62,16 @@ final class AgentResponseWriter {
       request
           .response()
           .end()
-          .onComplete(ended -> context.runOnContext(afterwards -> discardRest()));
+          .onComplete(ended -> context.runOnContext(unused -> discardRequestBody()));
     }
   }
 
-  void json(String body) {
+  void sendJson(String body) {
     end(200, "application/json", body);
   }
 
   void refuse(HttpRefusalException refusal) {
-    TraceScope.run(trace, () -> log(refusal));
+    TraceScope.run(trace, () -> logRefusal(refusal));
     end(refusal.status(), "text/plain; charset=utf-8", refusal.line());
   }
 
@@ -80,13 +80,13 @@ final class AgentResponseWriter {
    * the client could mistake a plain 404 for a missing image.
    */
   void refuseUnknownPath() {
-    ReleaseHeader.advice("this site", request.getHeader(ReleaseHeader.NAME))
+    ReleaseHeader.upgradeHint("this site", request.getHeader(ReleaseHeader.NAME))
         .ifPresentOrElse(
             advice -> fail(RefusedException.invalid("", "the path is unknown" + advice)),
             () -> refuse(new HttpRefusalException(404, "no such resource")));
   }
 
-  private void log(HttpRefusalException refusal) {
+  private void logRefusal(HttpRefusalException refusal) {
     LOGGER
         .atInfo()
         .addKeyValue("path", request.path())
@@ -95,42 +95,43 @@ final class AgentResponseWriter {
         .log("request refused");
   }
 
-  void fail(Throwable problem) {
-    TraceScope.run(trace, () -> failNow(problem));
+  void fail(Throwable error) {
+    TraceScope.run(trace, () -> sendError(error));
   }
 
-  private void failNow(Throwable problem) {
-    if (problem instanceof HttpRefusalException refusal) {
+  private void sendError(Throwable error) {
+    if (error instanceof HttpRefusalException refusal) {
       refuse(refusal);
-    } else if (problem instanceof RefusedException host) {
-      String body = StrictJson.text(ErrorJson.of(host.refusal(), trace.traceId()));
-      end(host.refusal().code().status(), "application/json", body);
-    } else if (problem instanceof KmsException key) {
-      refuse(403, key.code(), key);
-    } else if (problem instanceof StoreException store) {
-      switch (store.code()) {
-        case SOURCE_CORRUPT -> refuse(422, store.code(), store);
-        case STORE_UNAVAILABLE -> refuse(502, store.code(), store);
-        case SOURCE_GONE -> refuse(new HttpRefusalException(404, message(store)));
+    } else if (error instanceof RefusedException refused) {
+      String body = StrictJson.text(ErrorJson.of(refused.refusal(), trace.traceId()));
+      end(refused.refusal().code().status(), "application/json", body);
+    } else if (error instanceof KmsException kmsFailure) {
+      refuse(403, kmsFailure.code(), kmsFailure);
+    } else if (error instanceof StoreException storeFailure) {
+      switch (storeFailure.code()) {
+        case SOURCE_CORRUPT -> refuse(422, storeFailure.code(), storeFailure);
+        case STORE_UNAVAILABLE -> refuse(502, storeFailure.code(), storeFailure);
+        case SOURCE_GONE -> refuse(new HttpRefusalException(404, message(storeFailure)));
         case NEEDS_UPGRADE ->
-            refuse(new HttpRefusalException(NewerReleaseException.HTTP_STATUS, message(store)));
-        case NO_SPACE -> refuse(new HttpRefusalException(507, message(store)));
-        default -> refuse(new HttpRefusalException(500, message(store)));
+            refuse(
+                new HttpRefusalException(NewerReleaseException.HTTP_STATUS, message(storeFailure)));
+        case NO_SPACE -> refuse(new HttpRefusalException(507, message(storeFailure)));
+        default -> refuse(new HttpRefusalException(500, message(storeFailure)));
       }
-    } else if (problem instanceof EnvelopeException) {
-      refuse(new HttpRefusalException(500, message(problem)));
-    } else if (problem instanceof FailureException stopped) {
-      refuse(new HttpRefusalException(status(stopped.code()), message(problem)));
-    } else if (problem instanceof ReportFailedException) {
+    } else if (error instanceof EnvelopeException) {
+      refuse(new HttpRefusalException(500, message(error)));
+    } else if (error instanceof FailureException failure) {
+      refuse(new HttpRefusalException(status(failure.code()), message(error)));
+    } else if (error instanceof ReportFailedException) {
       refuse(new HttpRefusalException(503, "the segment could not be reported"));
     } else {
-      LOGGER.atError().addKeyValue("path", request.path()).setCause(problem).log("request failed");
+      LOGGER.atError().addKeyValue("path", request.path()).setCause(error).log("request failed");
       end(500, "text/plain; charset=utf-8", "internal error\n");
     }
   }
 
-  private static int status(FailureCode stopped) {
-    return switch (stopped) {
+  private static int status(FailureCode code) {
+    return switch (code) {
       case AGENT_STOPPING -> 503;
       case TICKET_REFUSED -> 401;
       case UNSUPPORTED -> 400;
@@ -140,21 +141,18 @@ final class AgentResponseWriter {
     };
   }
 
-  private void refuse(int status, FailureCode code, Throwable problem) {
+  private void refuse(int status, FailureCode code, Throwable error) {
     LOGGER
         .atInfo()
         .addKeyValue("path", request.path())
         .addKeyValue("failureCode", code)
-        .addKeyValue("reason", problem.getMessage())
+        .addKeyValue("reason", error.getMessage())
         .log("request refused");
-    end(
-        status,
-        "application/json",
-        StrictJson.text(new AgentErrorResponse(code, message(problem))));
+    end(status, "application/json", StrictJson.text(new AgentErrorResponse(code, message(error))));
   }
 
-  private static String message(Throwable problem) {
-    return TextSanitizer.printable(String.valueOf(problem.getMessage()));
+  private static String message(Throwable error) {
+    return TextSanitizer.printable(String.valueOf(error.getMessage()));
   }
 
   private void end(int status, String contentType, String body) {
@@ -176,26 +174,26 @@ final class AgentResponseWriter {
     if (!request.isEnded()) {
       response.putHeader(HttpHeaders.CONNECTION, "close");
     }
-    response.end(body).onComplete(ended -> context.runOnContext(afterwards -> discardRest()));
+    response.end(body).onComplete(ended -> context.runOnContext(unused -> discardRequestBody()));
   }
 
   // Drains the unread request body before closing. Closing at once would reset the connection while
   // the client still sends. The client would then
   // never read the response.
-  private void discardRest() {
+  private void discardRequestBody() {
     if (!request.isEnded()) {
       request.handler(buffer -> {});
       request.resume();
-      long timer = vertx.setTimer(DISCARD_MILLIS, late -> request.connection().close());
+      long timer = vertx.setTimer(DISCARD_TIMEOUT_MILLIS, timerId -> request.connection().close());
       LOGGER.atDebug().addKeyValue("timer", timer).log("rest of a request's body discarded");
     }
   }
 
   /** Creates the JSON on a worker thread. An exception becomes an error response. */
-  void jsonOf(Callable<String> body) {
+  void sendJsonFrom(Callable<String> body) {
     vertx
         .executeBlocking(() -> TraceScope.within(trace, body::call), false)
-        .onSuccess(this::json)
+        .onSuccess(this::sendJson)
         .onFailure(this::fail);
   }
 
@@ -203,6 +201,8 @@ final class AgentResponseWriter {
    * Runs the action two seconds after the client has disconnected without waiting for the response.
    */
   void whenAbandoned(Runnable action) {
-    request.response().closeHandler(closed -> vertx.setTimer(DISCARD_MILLIS, late -> action.run()));
+    request
+        .response()
+        .closeHandler(closed -> vertx.setTimer(DISCARD_TIMEOUT_MILLIS, timerId -> action.run()));
   }
 }

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 public record BlockPortContent(
     CommittedSegments segments,
     PatchFiles patches,
-    BlockChecker checks,
+    BlockChecker checker,
     long relayBytes,
     SendRateLimiter sendLimit) {
 
@@ -62,11 +62,11 @@ public record BlockPortContent(
       PatchService patches,
       long relayBytes,
       SendRateLimiter sendLimit) {
-    BlockChecker checks =
+    BlockChecker checker =
         (ticket, segment, block) ->
             snapshots
                 .on(KeyAuditContext.of("check", Optional.of(ticket.jobId())))
                 .check(ticket.snapshotId(), segment, block);
-    return new BlockPortContent(snapshots::find, patches::get, checks, relayBytes, sendLimit);
+    return new BlockPortContent(snapshots::find, patches::get, checker, relayBytes, sendLimit);
   }
 }

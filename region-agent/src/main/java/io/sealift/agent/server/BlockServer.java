@@ -49,53 +49,56 @@ import org.slf4j.event.Level;
 public final class BlockServer extends AgentHttpServer {
   private static final Logger LOGGER = LoggerFactory.getLogger(BlockServer.class);
 
-  private static final int DAMAGED = 422;
-  private static final int KEY_AWAY = 424;
-  private static final int STORE_AWAY = 502;
+  private static final int STATUS_DAMAGED = 422;
+  private static final int STATUS_KEY_SERVICE_UNAVAILABLE = 424;
+  private static final int STATUS_STORE_UNAVAILABLE = 502;
 
   /** The HTTP status if a patch or block check is unavailable. Whole blocks may still be pulled. */
-  private static final int UNABLE = 409;
+  private static final int STATUS_UNSUPPORTED = 409;
 
   /** How long a request waits for a patch: less than the client's read timeout of 15 s. */
-  private static final Duration PATCH_WAIT = Duration.ofSeconds(10);
+  private static final Duration PATCH_TIMEOUT = Duration.ofSeconds(10);
 
   /** The file of a segment, and the part of it that was requested. */
   private record Selection(SnapshotId snapshot, int segment, Path file, ByteRange range) {}
 
-  private final Scheduler timers;
-  private final SendfileWatchdog sends = new SendfileWatchdog();
-  private final TicketAuthorizer gate;
+  private final Scheduler scheduler;
+  private final SendfileWatchdog sendfileWatchdog = new SendfileWatchdog();
+  private final TicketAuthorizer authorizer;
   private final BlockPortContent content;
-  private final Predicate<HttpServerRequest> users;
+  private final Predicate<HttpServerRequest> userTransferHandler;
 
-  private final SendfileByteCounter fileRegions;
+  private final SendfileByteCounter sendfileCounter;
   private final Counter patchBytes;
-  private final BufferedSegmentSender relay;
-  private final TransferFailureCache broken = new TransferFailureCache();
+  private final BufferedSegmentSender sender;
+  private final TransferFailureCache failures = new TransferFailureCache();
 
-  /** Creates the server. {@code users} handles user transfers, and returns false for the rest. */
+  /**
+   * Creates the server. {@code userTransferHandler} handles user transfers, and returns false for
+   * the rest.
+   */
   public BlockServer(
-      Scheduler timers,
+      Scheduler scheduler,
       Vertx vertx,
-      TicketAuthorizer gate,
+      TicketAuthorizer authorizer,
       BlockPortContent content,
-      Predicate<HttpServerRequest> users,
+      Predicate<HttpServerRequest> userTransferHandler,
       MeterRegistry meters) {
     super(vertx, serverOptions());
-    this.timers = timers;
-    this.gate = gate;
+    this.scheduler = scheduler;
+    this.authorizer = authorizer;
     this.content = content;
-    this.users = users;
-    this.fileRegions =
+    this.userTransferHandler = userTransferHandler;
+    this.sendfileCounter =
         new SendfileByteCounter(meters.counter(MetricNames.BYTES, "path", "sendfile"));
     this.patchBytes = meters.counter(MetricNames.BYTES, "path", "patch");
-    this.relay =
+    this.sender =
         new BufferedSegmentSender(
             vertx, new Semaphore((int) Math.min(content.relayBytes(), Integer.MAX_VALUE)), meters);
     serve(
         connection -> {
           new TrafficShaper(content.sendLimit()).addTo(connection);
-          fileRegions.watch(connection);
+          sendfileCounter.addTo(connection);
           CongestionControlTuner.tune(connection);
           BodyReader.allowLargeReads(connection);
         },
@@ -103,24 +106,24 @@ public final class BlockServer extends AgentHttpServer {
   }
 
   private void handle(HttpServerRequest request) {
-    if (!isStopping() && users.test(request)) {
+    if (!isStopping() && userTransferHandler.test(request)) {
       return;
     }
     // Checking signatures and reading manifests would block the event loop.
-    respond(request, vertx.executeBlocking(() -> answer(request), false));
+    respond(request, vertx.executeBlocking(() -> prepareResponse(request), false));
   }
 
-  private void respond(HttpServerRequest request, Future<Runnable> answer) {
-    answer
+  private void respond(HttpServerRequest request, Future<Runnable> responseAction) {
+    responseAction
         .onSuccess(Runnable::run)
         // Send the error from a worker thread, because signing it would block the event loop.
         .onFailure(
-            problem ->
-                vertx.executeBlocking(Executors.callable(() -> refuse(request, problem)), false));
+            error ->
+                vertx.executeBlocking(Executors.callable(() -> refuse(request, error)), false));
   }
 
   /** Validates and authorizes the request, and returns an action that sends the response. */
-  private Runnable answer(HttpServerRequest request) throws HttpRefusalException {
+  private Runnable prepareResponse(HttpServerRequest request) throws HttpRefusalException {
     if (isStopping()) {
       throw new HttpRefusalException(503, "agent is stopping");
     }
@@ -131,60 +134,60 @@ public final class BlockServer extends AgentHttpServer {
     if (!request.method().equals(HttpMethod.GET)) {
       throw new HttpRefusalException(405, "only GET is served here");
     }
-    TransferTicket.Pull ticket = authorized(request, path.snapshot(), path.segment());
+    TransferTicket.Pull ticket = authorize(request, path.snapshot(), path.segment());
     if (ticket.leavesRegion() && content.sendLimit().isOff()) {
       throw new HttpRefusalException(503, "the send limit of the region is off");
     }
-    Optional<String> damage = broken.take(path.snapshot(), path.segment());
+    Optional<String> damage = failures.take(path.snapshot(), path.segment());
     if (damage.isPresent()) {
-      throw new HttpRefusalException(DAMAGED, damage.get());
+      throw new HttpRefusalException(STATUS_DAMAGED, damage.get());
     }
     ByteRange range =
         ByteRange.parse(TicketAuthorizer.header(request, "Range"))
             .orElseThrow(() -> new HttpRefusalException(400, "range must be bytes=<first>-<last>"));
     Runnable response =
         switch (path.kind()) {
-          case SEGMENTS -> unchanged(request, path.snapshot(), path.segment(), range);
-          case PATCHES -> patch(request, ticket, PatchKind.SHARED, path.segment(), range);
+          case SEGMENTS -> prepareSegment(request, path.snapshot(), path.segment(), range);
+          case PATCHES -> preparePatch(request, ticket, PatchKind.SHARED, path.segment(), range);
           case SURVEYED_PATCHES ->
-              patch(request, ticket, PatchKind.SURVEYED, path.segment(), range);
-          case CHECKS -> check(request, ticket, path);
+              preparePatch(request, ticket, PatchKind.SURVEYED, path.segment(), range);
+          case CHECKS -> prepareCheck(request, ticket, path);
         };
-    return TrafficShaper.limited(request, ticket, response);
+    return TrafficShaper.withSendLimit(request, ticket, response);
   }
 
-  private Runnable check(
+  private Runnable prepareCheck(
       HttpServerRequest request, TransferTicket.Pull ticket, BlockPortUrlPath path)
       throws HttpRefusalException {
     try {
-      content.checks().check(ticket, path.segment(), path.block());
-      return () -> partial(request, new ByteRange(0, 1), 1).end("\n");
+      content.checker().check(ticket, path.segment(), path.block());
+      return () -> partialContent(request, new ByteRange(0, 1), 1).end("\n");
     } catch (StoreException e) {
-      throw refused(e);
+      throw toRefusal(e);
     } catch (FailureException e) {
-      throw new HttpRefusalException(UNABLE, String.valueOf(e.getMessage()));
+      throw new HttpRefusalException(STATUS_UNSUPPORTED, String.valueOf(e.getMessage()));
     }
   }
 
   /** Answers with a range of a patch, after a short wait if it is being made. */
-  private Runnable patch(
+  private Runnable preparePatch(
       HttpServerRequest request,
       TransferTicket.Pull ticket,
       PatchKind kind,
       int segment,
       ByteRange range)
       throws HttpRefusalException {
-    CompletableFuture<Path> made;
+    CompletableFuture<Path> patchFile;
     try {
-      made = timers.orTimeout(content.patches().get(ticket, kind, segment), PATCH_WAIT);
+      patchFile = scheduler.orTimeout(content.patches().get(ticket, kind, segment), PATCH_TIMEOUT);
     } catch (FailureException e) {
-      throw noPatch(e);
+      throw toPatchRefusal(e);
     }
     return () ->
         respond(
             request,
-            Future.fromCompletionStage(made, vertx.getOrCreateContext())
-                .recover(problem -> Future.failedFuture(noPatch(problem)))
+            Future.fromCompletionStage(patchFile, vertx.getOrCreateContext())
+                .recover(error -> Future.failedFuture(toPatchRefusal(error)))
                 .compose(
                     file -> vertx.executeBlocking(() -> sendPatch(request, file, range), false)));
   }
@@ -193,24 +196,24 @@ public final class BlockServer extends AgentHttpServer {
       throws HttpRefusalException {
     long length = file.toFile().length();
     if (range.end() > length) {
-      throw new HttpRefusalException(UNABLE, "the patch was deleted or replaced");
+      throw new HttpRefusalException(STATUS_UNSUPPORTED, "the patch was deleted or replaced");
     }
     return () -> {
       if (!request.response().closed()) {
-        var unused = partial(request, range, length);
+        var unused = partialContent(request, range, length);
         TrafficShaper.sendFile(request, file, range)
             .onSuccess(sent -> patchBytes.increment((double) range.length()))
-            .onFailure(problem -> request.connection().close());
+            .onFailure(error -> request.connection().close());
       }
     };
   }
 
   /** Maps a failure to provide a patch to an HTTP error. Outages get a status that is retried. */
-  private static HttpRefusalException noPatch(Throwable problem) {
+  private static HttpRefusalException toPatchRefusal(Throwable error) {
     Throwable cause =
-        problem instanceof CompletionException
-            ? Objects.requireNonNullElse(problem.getCause(), problem)
-            : problem;
+        error instanceof CompletionException
+            ? Objects.requireNonNullElse(error.getCause(), error)
+            : error;
     String reason = String.valueOf(cause.getMessage());
     if (cause instanceof PatchPendingException pending) {
       return new HttpRefusalException(pending.status(), reason);
@@ -218,17 +221,18 @@ public final class BlockServer extends AgentHttpServer {
     if (cause instanceof FailureException failure) {
       return new HttpRefusalException(
           switch (failure.code()) {
-            case KEY_SERVICE_UNAVAILABLE -> KEY_AWAY;
-            case STORE_UNAVAILABLE -> STORE_AWAY;
+            case KEY_SERVICE_UNAVAILABLE -> STATUS_KEY_SERVICE_UNAVAILABLE;
+            case STORE_UNAVAILABLE -> STATUS_STORE_UNAVAILABLE;
             case AGENT_STOPPING -> 503;
-            default -> UNABLE;
+            default -> STATUS_UNSUPPORTED;
           },
           reason);
     }
-    return new HttpRefusalException(PatchPendingException.MAKING, "the patch is being made");
+    return new HttpRefusalException(
+        PatchPendingException.STATUS_COMPUTING, "the patch is being made");
   }
 
-  private static HttpServerResponse partial(
+  private static HttpServerResponse partialContent(
       HttpServerRequest request, ByteRange range, long fileLength) {
     return request
         .response()
@@ -238,7 +242,7 @@ public final class BlockServer extends AgentHttpServer {
   }
 
   /** Returns an action that sends a range of the segment's stored file, rather than a patch. */
-  private Runnable unchanged(
+  private Runnable prepareSegment(
       HttpServerRequest request, SnapshotId snapshot, int segment, ByteRange range)
       throws HttpRefusalException {
     StoredFile file = find(snapshot, segment, range);
@@ -246,28 +250,29 @@ public final class BlockServer extends AgentHttpServer {
       file.close();
       throw new HttpRefusalException(416, "range ends after the segment's end");
     }
-    Runnable body;
+    Runnable sendBody;
     if (file.localFile().isPresent()) {
       file.close();
-      body = () -> send(request, new Selection(snapshot, segment, file.localFile().get(), range));
+      sendBody =
+          () -> send(request, new Selection(snapshot, segment, file.localFile().get(), range));
     } else {
-      body = relay.prepare(request, file, range, content.sendLimit().isLimited());
+      sendBody = sender.prepare(request, file, range, content.sendLimit().isLimited());
     }
     return () -> {
-      var unused = partial(request, range, file.lengthBytes());
-      body.run();
+      var unused = partialContent(request, range, file.lengthBytes());
+      sendBody.run();
     };
   }
 
-  private TransferTicket.Pull authorized(
-      HttpServerRequest request, SnapshotId snapshot, int segment) throws HttpRefusalException {
-    TransferTicket.Pull pull = gate.require(request, TransferTicket.Pull.class);
+  private TransferTicket.Pull authorize(HttpServerRequest request, SnapshotId snapshot, int segment)
+      throws HttpRefusalException {
+    TransferTicket.Pull pull = authorizer.require(request, TransferTicket.Pull.class);
     if (!pull.snapshotId().equals(snapshot)
         || segment < pull.firstSegment()
         || segment >= pull.endSegment()) {
       throw new HttpRefusalException(401, "ticket is for something else");
     }
-    AgentRegistered agent = gate.caller(request, pull.target());
+    AgentRegistered agent = authorizer.authenticateCaller(request, pull.target());
     LOGGER
         .atDebug()
         .addKeyValue("agentId", agent.agentId())
@@ -284,27 +289,28 @@ public final class BlockServer extends AgentHttpServer {
           .find(snapshot, segment, range)
           .orElseThrow(() -> new HttpRefusalException(404, "no such committed segment"));
     } catch (KmsException e) {
-      throw new HttpRefusalException(KEY_AWAY, String.valueOf(e.getMessage()));
+      throw new HttpRefusalException(
+          STATUS_KEY_SERVICE_UNAVAILABLE, String.valueOf(e.getMessage()));
     } catch (StoreException e) {
       LOGGER
           .atWarn()
           .addKeyValue("snapshotId", snapshot)
           .setCause(e)
           .log("segment cannot be served");
-      throw refused(e);
+      throw toRefusal(e);
     }
   }
 
   /** Maps a store's failure to a status, which tells permanent damage from an outage. */
-  private static HttpRefusalException refused(StoreException problem) {
+  private static HttpRefusalException toRefusal(StoreException error) {
     return new HttpRefusalException(
-        switch (problem.code()) {
-          case SOURCE_CORRUPT -> DAMAGED;
+        switch (error.code()) {
+          case SOURCE_CORRUPT -> STATUS_DAMAGED;
           case NEEDS_UPGRADE -> NewerReleaseException.HTTP_STATUS;
-          case STORE_UNAVAILABLE -> STORE_AWAY;
+          case STORE_UNAVAILABLE -> STATUS_STORE_UNAVAILABLE;
           default -> 500;
         },
-        String.valueOf(problem.getMessage()));
+        String.valueOf(error.getMessage()));
   }
 
   private void send(HttpServerRequest request, Selection selection) {
@@ -314,51 +320,57 @@ public final class BlockServer extends AgentHttpServer {
     }
 
     ByteRange range = selection.range();
-    Runnable ended =
-        sends.begin(selection.snapshot(), selection.segment(), vertx.getOrCreateContext());
+    Runnable endWatch =
+        sendfileWatchdog.begin(
+            selection.snapshot(), selection.segment(), vertx.getOrCreateContext());
     TrafficShaper.sendFile(request, selection.file(), range)
-        .onComplete(sent -> ended.run())
+        .onComplete(sent -> endWatch.run())
         .onFailure(
-            problem -> {
+            error -> {
               // Log at debug level, as clients often disconnect. noteDamage handles disk errors.
-              LOGGER.atDebug().setCause(problem).log("segment was not sent to its end");
-              noteDamage(selection, problem);
+              LOGGER.atDebug().setCause(error).log("segment was not sent to its end");
+              recordDamage(selection, error);
               request.connection().close();
             });
   }
 
-  /** Passes each segment whose {@code sendfile} hangs to {@code suspect}. Call every second. */
-  public void watch(ObjIntConsumer<SnapshotId> suspect) {
-    sends.watch(suspect);
+  /** Passes each segment whose {@code sendfile} hangs to {@code onHang}. Call every second. */
+  public void watch(ObjIntConsumer<SnapshotId> onHang) {
+    sendfileWatchdog.checkForHangs(onHang);
   }
 
-  private void noteDamage(Selection selection, Throwable problem) {
-    if (problem instanceof IOException cause) {
+  private void recordDamage(Selection selection, Throwable error) {
+    if (error instanceof IOException cause) {
       String name =
           "segment %d of snapshot %s".formatted(selection.segment(), selection.snapshot());
-      StoreException read = StoreException.ofSegment(name, cause);
-      if (read.code() == FailureCode.SOURCE_CORRUPT) {
-        LOGGER.atWarn().addKeyValue("reason", read.getMessage()).log("segment cannot be served");
-        broken.note(selection.snapshot(), selection.segment(), String.valueOf(read.getMessage()));
+      StoreException readFailure = StoreException.ofSegment(name, cause);
+      if (readFailure.code() == FailureCode.SOURCE_CORRUPT) {
+        LOGGER
+            .atWarn()
+            .addKeyValue("reason", readFailure.getMessage())
+            .log("segment cannot be served");
+        failures.put(
+            selection.snapshot(), selection.segment(), String.valueOf(readFailure.getMessage()));
       }
     }
   }
 
-  private void refuse(HttpServerRequest request, Throwable problem) {
+  private void refuse(HttpServerRequest request, Throwable error) {
     var response = request.response();
     if (response.closed()) {
       return;
     }
-    if (problem instanceof HttpRefusalException refused) {
+    if (error instanceof HttpRefusalException refusal) {
       LOGGER
-          .atLevel(refused.status() == PatchPendingException.MAKING ? Level.DEBUG : Level.INFO)
+          .atLevel(
+              refusal.status() == PatchPendingException.STATUS_COMPUTING ? Level.DEBUG : Level.INFO)
           .addKeyValue("path", request.path())
-          .addKeyValue("reason", refused.getMessage())
+          .addKeyValue("reason", refusal.getMessage())
           .log("pull refused");
-      gate.refuse(request, refused);
+      authorizer.refuse(request, refusal);
     } else {
-      LOGGER.atError().setCause(problem).log("pull failed");
-      gate.refuse(request, new HttpRefusalException(500, "internal error"));
+      LOGGER.atError().setCause(error).log("pull failed");
+      authorizer.refuse(request, new HttpRefusalException(500, "internal error"));
     }
   }
 }

@@ -12,28 +12,28 @@ public final class BlockingFutures {
 
   private BlockingFutures() {}
 
-  public static <T> T await(Future<T> future, String what) {
-    return await(future, TIMEOUT, what);
+  public static <T> T await(Future<T> future, String action) {
+    return await(future, TIMEOUT, action);
   }
 
   /**
    * Waits for the future and returns its result.
    *
-   * @param what the action, for error messages such as "cannot open port 9103"
+   * @param action the action, for error messages such as "cannot open port 9103"
    * @throws IllegalStateException if the future fails or takes longer, or if the thread is
    *     interrupted
    */
-  public static <T> T await(Future<T> future, Duration timeout, String what) {
+  public static <T> T await(Future<T> future, Duration timeout, String action) {
     try {
       return future
           .toCompletionStage()
           .toCompletableFuture()
           .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      throw new IllegalStateException("cannot %s: %s".formatted(what, e.getMessage()), e);
+      throw new IllegalStateException("cannot %s: %s".formatted(action, e.getMessage()), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("cannot %s: interrupted".formatted(what), e);
+      throw new IllegalStateException("cannot %s: interrupted".formatted(action), e);
     }
   }
 }

@@ -36,40 +36,40 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
    * The high-water mark: with more queued bytes, the socket is not read. Netty may still finish its
    * read loop, which adds up to 1 MiB.
    */
-  private static final int MAX_WAITING_BYTES = 1 << 20;
+  private static final int HIGH_WATER_BYTES = 1 << 20;
 
   /** The most bytes in one read. Each read wakes the reading thread, so few reads are cheaper. */
-  static final int MAX_READ_BYTES = MAX_WAITING_BYTES / 4;
+  static final int MAX_READ_BYTES = HIGH_WATER_BYTES / 4;
 
   /** The low-water mark: below it, the socket is read again. */
-  private static final int LOW_WAITING_BYTES = MAX_WAITING_BYTES / 2;
+  private static final int LOW_WATER_BYTES = HIGH_WATER_BYTES / 2;
 
   /**
-   * The time within which the next {@link #MIN_BYTES} of the request body must arrive. A client
-   * that sends slowly must not keep a thread.
+   * The time within which the next {@link #MIN_PROGRESS_BYTES} of the request body must arrive. A
+   * client that sends slowly must not keep a thread.
    */
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(1);
 
-  private static final int MIN_BYTES = 64 << 10;
+  private static final int MIN_PROGRESS_BYTES = 64 << 10;
 
   /**
    * Body chunks below this size are copied, because retaining them would keep Netty's whole receive
    * buffer in memory.
    */
-  private static final int SMALL_BYTES = MAX_READ_BYTES / 4;
+  private static final int COPY_THRESHOLD_BYTES = MAX_READ_BYTES / 4;
 
   /**
    * The bytes counted for each queued chunk of the body in addition to its data: an upper bound for
    * the overhead of its objects.
    */
-  private static final int PART_BYTES = 256;
+  private static final int CHUNK_OVERHEAD_BYTES = 256;
 
   private static final ByteBuf END = Unpooled.EMPTY_BUFFER;
 
   private final Time time;
   private final Channel channel;
-  private final BlockingQueue<ByteBuf> waiting = new LinkedBlockingQueue<>();
-  private final AtomicLong waitingBytes = new AtomicLong();
+  private final BlockingQueue<ByteBuf> queue = new LinkedBlockingQueue<>();
+  private final AtomicLong queuedBytes = new AtomicLong();
   private volatile boolean paused;
   private volatile boolean closed;
   private ByteBuf current = END;
@@ -84,13 +84,13 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
    * Lets the connection's read buffer grow with its traffic. Must be called before the first read.
    */
   static void allowLargeReads(HttpConnection connection) {
-    RecvByteBufAllocator reads =
+    RecvByteBufAllocator allocator =
         new AdaptiveRecvByteBufAllocator(
                 AdaptiveRecvByteBufAllocator.DEFAULT_MINIMUM,
                 AdaptiveRecvByteBufAllocator.DEFAULT_INITIAL,
                 MAX_READ_BYTES)
-            .maxMessagesPerRead(MAX_WAITING_BYTES / MAX_READ_BYTES);
-    ((ConnectionBase) connection).channel().config().setRecvByteBufAllocator(reads);
+            .maxMessagesPerRead(HIGH_WATER_BYTES / MAX_READ_BYTES);
+    ((ConnectionBase) connection).channel().config().setRecvByteBufAllocator(allocator);
   }
 
   /**
@@ -107,11 +107,11 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    if (!(message instanceof HttpContent part)) {
+    if (!(message instanceof HttpContent chunk)) {
       context.fireChannelRead(message);
       return;
     }
-    add(part.content());
+    enqueue(chunk.content());
     if (message instanceof LastHttpContent) {
       context.fireChannelRead(LastHttpContent.EMPTY_LAST_CONTENT);
       end(context);
@@ -124,32 +124,32 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
     end(context);
   }
 
-  private void add(ByteBuf bytes) {
+  private void enqueue(ByteBuf bytes) {
     if (closed || !bytes.isReadable()) {
       bytes.release();
       return;
     }
-    ByteBuf part = bytes;
-    if (bytes.readableBytes() < SMALL_BYTES) {
-      part = channel.alloc().buffer(bytes.readableBytes()).writeBytes(bytes);
+    ByteBuf chunk = bytes;
+    if (bytes.readableBytes() < COPY_THRESHOLD_BYTES) {
+      chunk = channel.alloc().buffer(bytes.readableBytes()).writeBytes(bytes);
       bytes.release();
     }
-    if (waitingBytes.addAndGet(memoryOf(part)) > MAX_WAITING_BYTES) {
+    if (queuedBytes.addAndGet(memoryOf(chunk)) > HIGH_WATER_BYTES) {
       paused = true;
       channel.config().setAutoRead(false);
     }
-    waiting.add(part);
+    queue.add(chunk);
     // Check whether to resume reading the socket, because the consuming thread may have taken or
     // discarded the queued parts in the meantime.
     resume();
   }
 
-  private static int memoryOf(ByteBuf part) {
-    return part.isReadable() ? part.readableBytes() + PART_BYTES : 0;
+  private static int memoryOf(ByteBuf chunk) {
+    return chunk.isReadable() ? chunk.readableBytes() + CHUNK_OVERHEAD_BYTES : 0;
   }
 
   private void end(ChannelHandlerContext context) {
-    waiting.add(END);
+    queue.add(END);
     context.pipeline().remove(this);
     // The body is complete, so undo this reader's pause and leave flow control to Vert.x.
     if (paused) {
@@ -164,17 +164,17 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
    */
   private void resume() {
     if (closed) {
-      discard();
+      discardQueued();
     }
-    if (paused && waitingBytes.get() <= LOW_WAITING_BYTES) {
+    if (paused && queuedBytes.get() <= LOW_WATER_BYTES) {
       paused = false;
       channel.config().setAutoRead(true);
     }
   }
 
-  private void discard() {
-    for (ByteBuf bytes = waiting.poll(); bytes != null; bytes = waiting.poll()) {
-      waitingBytes.addAndGet(-memoryOf(bytes));
+  private void discardQueued() {
+    for (ByteBuf bytes = queue.poll(); bytes != null; bytes = queue.poll()) {
+      queuedBytes.addAndGet(-memoryOf(bytes));
       bytes.release();
     }
   }
@@ -187,10 +187,10 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
    */
   public void readFully(byte[] target, int length, StopSignal stop) throws FailureException {
     int filled = 0;
-    long deadline = time.nanoTime() + TIMEOUT.toNanos();
+    long deadline = time.nanoTime() + PROGRESS_TIMEOUT.toNanos();
     while (filled < length) {
       if (!current.isReadable()) {
-        next(deadline, stop);
+        nextChunk(deadline, stop);
         if (!current.isReadable()) {
           throw new FailureException(
               FailureCode.SOURCE_UNREACHABLE, "the request has ended too early");
@@ -198,18 +198,18 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
       }
       int count = Math.min(length - filled, current.readableBytes());
       current.readBytes(target, filled, count);
-      if (filled / MIN_BYTES != (filled + count) / MIN_BYTES) {
-        deadline = time.nanoTime() + TIMEOUT.toNanos();
+      if (filled / MIN_PROGRESS_BYTES != (filled + count) / MIN_PROGRESS_BYTES) {
+        deadline = time.nanoTime() + PROGRESS_TIMEOUT.toNanos();
       }
       filled += count;
     }
   }
 
-  private void next(long deadline, StopSignal stop) throws FailureException {
+  private void nextChunk(long deadline, StopSignal stop) throws FailureException {
     current.release();
     current = END;
     current = take(deadline, stop);
-    if (waitingBytes.addAndGet(-memoryOf(current)) <= LOW_WAITING_BYTES && paused) {
+    if (queuedBytes.addAndGet(-memoryOf(current)) <= LOW_WATER_BYTES && paused) {
       channel.eventLoop().execute(this::resume);
     }
   }
@@ -217,27 +217,28 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
   private ByteBuf take(long deadline, StopSignal stop) throws FailureException {
     while (true) {
       stop.check();
-      ByteBuf next = poll();
-      if (next != null) {
-        return next;
+      ByteBuf chunk = poll();
+      if (chunk != null) {
+        return chunk;
       }
       if (time.nanoTime() - deadline > 0) {
         throw new FailureException(
             FailureCode.SOURCE_UNREACHABLE,
-            "less than %d KiB arrived within %d s".formatted(MIN_BYTES >> 10, TIMEOUT.toSeconds()));
+            "less than %d KiB arrived within %d s"
+                .formatted(MIN_PROGRESS_BYTES >> 10, PROGRESS_TIMEOUT.toSeconds()));
       }
     }
   }
 
   private @Nullable ByteBuf poll() throws FailureException {
     try {
-      AtomicReference<@Nullable ByteBuf> next = new AtomicReference<>();
+      AtomicReference<@Nullable ByteBuf> chunk = new AtomicReference<>();
       Time.TimedWait arrival =
           (timeout, unit) -> {
-            next.set(waiting.poll(timeout, unit));
-            return next.get() != null;
+            chunk.set(queue.poll(timeout, unit));
+            return chunk.get() != null;
           };
-      return time.await(arrival, StopSignal.CHECK) ? next.get() : null;
+      return time.await(arrival, StopSignal.CHECK_INTERVAL) ? chunk.get() : null;
     } catch (InterruptedException e) {
       throw InterruptibleWaits.agentStopping(e);
     }

@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
 final class BufferedSegmentSender {
   private static final Logger LOGGER = LoggerFactory.getLogger(BufferedSegmentSender.class);
 
-  private static final int PIECES = 32;
-  private static final int MIN_PIECE_BYTES = 64 << 10;
-  private static final int MAX_PIECE_BYTES = 512 << 10;
+  private static final int CHUNKS_PER_RANGE = 32;
+  private static final int MIN_CHUNK_BYTES = 64 << 10;
+  private static final int MAX_CHUNK_BYTES = 512 << 10;
 
   private final Vertx vertx;
   private final Semaphore memory;
@@ -49,16 +49,17 @@ final class BufferedSegmentSender {
    */
   Runnable prepare(HttpServerRequest request, StoredFile file, ByteRange range, boolean isLimited)
       throws HttpRefusalException {
-    int bytes = pieceBytes(isLimited ? Math.min(range.length(), MIN_PIECE_BYTES) : range.length());
-    if (!memory.tryAcquire(bytes)) {
+    int bufferBytes =
+        chunkBytes(isLimited ? Math.min(range.length(), MIN_CHUNK_BYTES) : range.length());
+    if (!memory.tryAcquire(bufferBytes)) {
       file.close();
       throw new HttpRefusalException(503, "agent is sending too many other blocks");
     }
-    RelayedResponse answer =
-        new RelayedResponse(request, file, ByteBuffer.allocate(bytes), range.end());
+    RelayedResponse relay =
+        new RelayedResponse(request, file, ByteBuffer.allocate(bufferBytes), range.end());
     return () -> {
       request.response().putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(range.length()));
-      send(answer, range.first());
+      send(relay, range.first());
     };
   }
 
@@ -67,25 +68,25 @@ final class BufferedSegmentSender {
    * client times it to measure the link. Other short ranges get small buffers, because clients on
    * high-latency links request many at once.
    */
-  private static int pieceBytes(long rangeBytes) {
+  private static int chunkBytes(long rangeBytes) {
     return (int)
-        (rangeBytes <= MAX_PIECE_BYTES
+        (rangeBytes <= MAX_CHUNK_BYTES
             ? rangeBytes
-            : Math.max(MIN_PIECE_BYTES, Math.min(MAX_PIECE_BYTES, rangeBytes / PIECES)));
+            : Math.max(MIN_CHUNK_BYTES, Math.min(MAX_CHUNK_BYTES, rangeBytes / CHUNKS_PER_RANGE)));
   }
 
   private record RelayedResponse(
-      HttpServerRequest request, StoredFile file, ByteBuffer piece, long end) {}
+      HttpServerRequest request, StoredFile file, ByteBuffer buffer, long end) {}
 
-  private void send(RelayedResponse answer, long position) {
-    int length = (int) Math.min(answer.piece().capacity(), answer.end() - position);
-    boolean isLast = position + length == answer.end();
-    HttpServerResponse response = answer.request().response();
+  private void send(RelayedResponse relay, long position) {
+    int length = (int) Math.min(relay.buffer().capacity(), relay.end() - position);
+    boolean isLast = position + length == relay.end();
+    HttpServerResponse response = relay.request().response();
     vertx
         .executeBlocking(
             () -> {
-              answer.file().read(answer.piece().clear().limit(length), position);
-              return ZeroCopyBuffers.written(answer.piece());
+              relay.file().read(relay.buffer().clear().limit(length), position);
+              return ZeroCopyBuffers.wrapWritten(relay.buffer());
             },
             false)
         .compose(bytes -> response.write(bytes))
@@ -96,22 +97,22 @@ final class BufferedSegmentSender {
             sent -> {
               sentBytes.increment(length);
               if (isLast) {
-                release(answer);
+                release(relay);
               } else {
-                send(answer, position + length);
+                send(relay, position + length);
               }
             })
         .onFailure(
-            problem -> {
+            error -> {
               // Only close the connection: the client retries, and then gets the error.
-              LOGGER.atDebug().setCause(problem).log("segment was not sent to its end");
-              answer.request().connection().close();
-              release(answer);
+              LOGGER.atDebug().setCause(error).log("segment was not sent to its end");
+              relay.request().connection().close();
+              release(relay);
             });
   }
 
-  private void release(RelayedResponse answer) {
-    memory.release(answer.piece().capacity());
-    vertx.executeBlocking(Executors.callable(answer.file()::close), false);
+  private void release(RelayedResponse relay) {
+    memory.release(relay.buffer().capacity());
+    vertx.executeBlocking(Executors.callable(relay.file()::close), false);
   }
 }

@@ -19,17 +19,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class CongestionControlTuner {
   /** The round-trip time in microseconds below which BBR is turned off. */
-  private static final long SHORT_MICROS = 1_000;
+  private static final long SHORT_RTT_MICROS = 1_000;
 
   private static final Logger LOGGER = LoggerFactory.getLogger(CongestionControlTuner.class);
-  private static final String PACED = "bbr";
-  private static final String UNPACED = "cubic";
+  private static final String BBR = "bbr";
+  private static final String CUBIC = "cubic";
   // The next three values are from Linux's netinet/in.h, linux/tcp.h and net/tcp.h.
   private static final int IPPROTO_TCP = 6;
   private static final int TCP_CONGESTION = 13;
   private static final int NAME_BYTES = 16;
-  private static final RawUnixChannelOption CURRENT = option(NAME_BYTES);
-  private static final RawUnixChannelOption CHANGED = option(UNPACED.length());
+  private static final RawUnixChannelOption GET_ALGORITHM_OPTION = option(NAME_BYTES);
+  private static final RawUnixChannelOption SET_ALGORITHM_OPTION = option(CUBIC.length());
 
   private CongestionControlTuner() {}
 
@@ -52,10 +52,11 @@ public final class CongestionControlTuner {
       return;
     }
     try {
-      if (socket.tcpInfo().rtt() < SHORT_MICROS && algorithm(socket).equals(PACED)) {
+      if (socket.tcpInfo().rtt() < SHORT_RTT_MICROS && algorithm(socket).equals(BBR)) {
         socket
             .config()
-            .setOption(CHANGED, ByteBuffer.wrap(UNPACED.getBytes(StandardCharsets.US_ASCII)));
+            .setOption(
+                SET_ALGORITHM_OPTION, ByteBuffer.wrap(CUBIC.getBytes(StandardCharsets.US_ASCII)));
       }
     } catch (ChannelException e) {
       // The connection was closed, or the system does not allow the change. Leave it as it is.
@@ -65,7 +66,7 @@ public final class CongestionControlTuner {
 
   /** The name of the connection's congestion control algorithm. */
   static String algorithm(EpollSocketChannel socket) {
-    return Optional.ofNullable(socket.config().getOption(CURRENT))
+    return Optional.ofNullable(socket.config().getOption(GET_ALGORITHM_OPTION))
         .map(name -> StandardCharsets.US_ASCII.decode(name).toString().replace("\0", ""))
         .orElse("");
   }

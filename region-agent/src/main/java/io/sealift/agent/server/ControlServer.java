@@ -49,21 +49,21 @@ public final class ControlServer extends AgentHttpServer {
   public static final class Handlers {
     private final DataKeyGrantHandler grants;
     private final ManifestHandler manifests;
-    private final FingerprintReplyHandler surveys;
-    private final KeyTestHandler keyTrials;
+    private final FingerprintReplyHandler fingerprintReplies;
+    private final KeyTestHandler keyTests;
     private final HostApiHandler hosts;
 
     public Handlers(
-        TicketAuthorizer gate,
+        TicketAuthorizer authorizer,
         CommittedSnapshots snapshots,
         PatchService patches,
         Kms kms,
         HostApiHandler hosts) {
-      this.surveys = new FingerprintReplyHandler(gate, patches);
+      this.fingerprintReplies = new FingerprintReplyHandler(authorizer, patches);
       this.hosts = hosts;
-      this.grants = new DataKeyGrantHandler(gate, snapshots);
-      this.manifests = new ManifestHandler(gate, snapshots);
-      this.keyTrials = new KeyTestHandler(gate, kms);
+      this.grants = new DataKeyGrantHandler(authorizer, snapshots);
+      this.manifests = new ManifestHandler(authorizer, snapshots);
+      this.keyTests = new KeyTestHandler(authorizer, kms);
     }
   }
 
@@ -97,63 +97,72 @@ public final class ControlServer extends AgentHttpServer {
   }
 
   private void handle(HttpServerRequest request) {
-    AgentResponseWriter answers =
+    AgentResponseWriter responseWriter =
         new AgentResponseWriter(
             request, traces.next(request.headers().getAll(TraceParent.HEADER)), vertx);
     String path = String.valueOf(request.path());
     if (isStopping()) {
-      answers.refuse(new HttpRefusalException(503, "agent is stopping"));
+      responseWriter.refuse(new HttpRefusalException(503, "agent is stopping"));
     } else if (request.query() != null) {
-      answers.refuse(new HttpRefusalException(400, "a query is not allowed here"));
-    } else if (path.equals(SourceControlPortClient.GRANTS)
+      responseWriter.refuse(new HttpRefusalException(400, "a query is not allowed here"));
+    } else if (path.equals(SourceControlPortClient.GRANTS_PATH)
         && request.method().equals(HttpMethod.POST)) {
       // Requests for grants and manifests have no body. One that is sent anyway is dropped unread.
-      answers.jsonOf(() -> StrictJson.text(handlers.grants.handle(request, answers.trace())));
-    } else if (path.startsWith(SourceControlPortClient.MANIFESTS)
+      responseWriter.sendJsonFrom(
+          () -> StrictJson.text(handlers.grants.handle(request, responseWriter.trace())));
+    } else if (path.startsWith(SourceControlPortClient.MANIFESTS_PATH)
         && request.method().equals(HttpMethod.GET)) {
-      answers.jsonOf(() -> handlers.manifests.handle(request));
-    } else if (path.startsWith(FingerprintReply.PATH) && request.method().equals(HttpMethod.POST)) {
-      answerShort(request, answers, body -> handlers.surveys.handle(request, body));
+      responseWriter.sendJsonFrom(() -> handlers.manifests.handle(request));
+    } else if (path.startsWith(FingerprintReply.PATH_PREFIX)
+        && request.method().equals(HttpMethod.POST)) {
+      respondToShortBody(
+          request, responseWriter, body -> handlers.fingerprintReplies.handle(request, body));
     } else if (path.equals(KeyTestRequest.PATH) && request.method().equals(HttpMethod.POST)) {
-      answerShort(
-          request, answers, body -> handlers.keyTrials.handle(request, body, answers.trace()));
+      respondToShortBody(
+          request,
+          responseWriter,
+          body -> handlers.keyTests.handle(request, body, responseWriter.trace()));
 
     } else if (HostApiHandler.matches(HostApi.GREET, request)) {
-      answers.jsonOf(
+      responseWriter.sendJsonFrom(
           () ->
               StrictJson.text(
                   handlers.hosts.greet(certificateSha256).withBlockPort(blockPort.get().port())));
     } else if (HostApiHandler.isPost(request)) {
-      answerShort(
+      respondToShortBody(
           request,
-          answers,
-          body -> StrictJson.text(handlers.hosts.answer(request, body, answers.trace())));
+          responseWriter,
+          body ->
+              StrictJson.text(handlers.hosts.handlePost(request, body, responseWriter.trace())));
     } else if (TransferSetupHandler.handles(request)
         || TransferSetupHandler.opensSession(request)) {
-      receiveShort(
-          request, answers, body -> transfers.announce(request, body, answers, blockPort.get()));
-    } else if (!transfers.describe(request, answers)) {
-      answers.refuseUnknownPath();
+      readShortBody(
+          request,
+          responseWriter,
+          body -> transfers.announce(request, body, responseWriter, blockPort.get()));
+    } else if (!transfers.serveHashes(request, responseWriter)) {
+      responseWriter.refuseUnknownPath();
     }
   }
 
   /** Creates a response from a short request body. An exception becomes an error response. */
   private interface BodyHandler {
     @SuppressWarnings("checkstyle:IllegalThrows")
-    String to(byte[] body) throws Exception;
+    String handle(byte[] body) throws Exception;
   }
 
-  private static void answerShort(
-      HttpServerRequest request, AgentResponseWriter answers, BodyHandler answer) {
-    receiveShort(request, answers, body -> answers.jsonOf(() -> answer.to(body)));
+  private static void respondToShortBody(
+      HttpServerRequest request, AgentResponseWriter responseWriter, BodyHandler handler) {
+    readShortBody(
+        request, responseWriter, body -> responseWriter.sendJsonFrom(() -> handler.handle(body)));
   }
 
-  private static void receiveShort(
-      HttpServerRequest request, AgentResponseWriter answers, Consumer<byte[]> receiver) {
+  private static void readShortBody(
+      HttpServerRequest request, AgentResponseWriter responseWriter, Consumer<byte[]> receiver) {
     try {
-      requireShort(request);
+      requireShortBody(request);
     } catch (HttpRefusalException e) {
-      answers.refuse(e);
+      responseWriter.refuse(e);
       return;
     }
     // No failure handler is needed: reading the body fails only if the client has disconnected.
@@ -161,7 +170,7 @@ public final class ControlServer extends AgentHttpServer {
   }
 
   /** Refuses a body that is too long, or that has no declared length. */
-  private static void requireShort(HttpServerRequest request) throws HttpRefusalException {
+  private static void requireShortBody(HttpServerRequest request) throws HttpRefusalException {
     String length = TicketAuthorizer.header(request, "Content-Length");
     if (!length.matches("[0-9]{1,6}") || Integer.parseInt(length) > MAX_BODY_BYTES) {
       throw new HttpRefusalException(413, "the body must have a length of at most 96 KiB");

@@ -22,20 +22,24 @@ import org.slf4j.LoggerFactory;
  * Grants a snapshot's data key to an agent that has a ticket for it. The key is sealed for the
  * public key that this agent registered.
  */
-record DataKeyGrantHandler(TicketAuthorizer gate, CommittedSnapshots snapshots) {
+record DataKeyGrantHandler(TicketAuthorizer authorizer, CommittedSnapshots snapshots) {
   private static final Logger LOGGER = LoggerFactory.getLogger(DataKeyGrantHandler.class);
 
   SealedGrant handle(HttpServerRequest request, TraceParent trace)
       throws HttpRefusalException, StoreException, KmsException {
-    TransferTicket.Grant ticket = gate.require(request, TransferTicket.Grant.class);
-    AgentRegistered agent = gate.caller(request, ticket.target());
+    TransferTicket.Grant ticket = authorizer.require(request, TransferTicket.Grant.class);
+    AgentRegistered agent = authorizer.authenticateCaller(request, ticket.target());
     requireCertificate(request, agent);
-    KeyAuditContext work = KeyAuditContext.of("grant", Optional.of(ticket.jobId())).in(trace);
-    try (UnlockedSnapshot opened = snapshots.on(work).open(ticket.snapshotId())) {
+    KeyAuditContext auditContext =
+        KeyAuditContext.of("grant", Optional.of(ticket.jobId())).in(trace);
+    try (UnlockedSnapshot snapshot = snapshots.on(auditContext).open(ticket.snapshotId())) {
       byte[] grantKey = Base64.getDecoder().decode(agent.grantPublicKey());
       SealedGrant grant =
           SealedGrant.seal(
-              opened.dataKey(), opened.manifest().sealId(), grantKey, gate.text(request));
+              snapshot.dataKey(),
+              snapshot.manifest().sealId(),
+              grantKey,
+              authorizer.ticketText(request));
       LOGGER
           .atInfo()
           .addKeyValue("jobId", ticket.jobId())
@@ -54,8 +58,9 @@ record DataKeyGrantHandler(TicketAuthorizer gate, CommittedSnapshots snapshots) 
    */
   private static void requireCertificate(HttpServerRequest request, AgentRegistered agent)
       throws HttpRefusalException {
-    String shown = ClientCertificates.sha256(request.connection().sslSession()).orElse("");
-    if (!shown.equals(agent.certificateSha256())) {
+    String presentedSha256 =
+        ClientCertificates.sha256(request.connection().sslSession()).orElse("");
+    if (!presentedSha256.equals(agent.certificateSha256())) {
       throw new HttpRefusalException(
           401, "client certificate is not the one that the agent registered");
     }

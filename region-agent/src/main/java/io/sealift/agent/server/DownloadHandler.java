@@ -24,10 +24,10 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
       PendingTransferRegistry.AnnouncedTransfer transfer, int segment, SealedChannel channel)
       throws HttpRefusalException, FailureException {
 
-    try (Disk disk = open(transfer.ticket(), transfer.trace())) {
+    try (Disk disk = openDisk(transfer.ticket(), transfer.trace())) {
       var unused =
           new SegmentSender(disk, hashes(disk, segment), Optional.empty())
-              .serve(channel, transfer.transfer(), meter());
+              .serve(channel, transfer.mode(), meter());
     }
   }
 
@@ -38,29 +38,29 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
       throws FailureException {
     session.stop().check();
     metrics.readRequests().increment();
-    try (Disk disk = open(session.ticket(), session.trace())) {
-      request.answer(disk, channel, session.transfer(), meter());
+    try (Disk disk = openDisk(session.ticket(), session.trace())) {
+      request.respond(disk, channel, session.mode(), meter());
     }
   }
 
   private SegmentSender.Meter meter() {
-    return sent -> metrics.bytes("downloaded").increment((double) sent);
+    return sentBytes -> metrics.bytes("downloaded").increment((double) sentBytes);
   }
 
   /** Returns the hashes of the disk's segments. The client checks them against the digest. */
   SegmentTransferHandshake.SegmentList segments(TransferTicket.OfUser ticket, TraceParent trace)
       throws FailureException {
-    try (UnlockedSnapshot opened = snapshot(ticket, trace)) {
+    try (UnlockedSnapshot snapshot = openSnapshot(ticket, trace)) {
       return new SegmentTransferHandshake.SegmentList(
-          Base64.getEncoder().encodeToString(opened.hashes().encode()));
+          Base64.getEncoder().encodeToString(snapshot.hashes().encode()));
     }
   }
 
-  private Disk open(TransferTicket.OfUser ticket, TraceParent trace) throws FailureException {
-    return snapshots.on(KeyAuditContext.of(ticket).in(trace)).disk(snapshot(ticket, trace));
+  private Disk openDisk(TransferTicket.OfUser ticket, TraceParent trace) throws FailureException {
+    return snapshots.on(KeyAuditContext.of(ticket).in(trace)).disk(openSnapshot(ticket, trace));
   }
 
-  private UnlockedSnapshot snapshot(TransferTicket.OfUser ticket, TraceParent trace)
+  private UnlockedSnapshot openSnapshot(TransferTicket.OfUser ticket, TraceParent trace)
       throws FailureException {
     DiskDigest digest = ((TransferTicket.Download) ticket).digest();
     return snapshots

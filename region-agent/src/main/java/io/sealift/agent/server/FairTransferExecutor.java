@@ -20,16 +20,16 @@ final class FairTransferExecutor implements AutoCloseable {
   private record QueuedTransfer(Object user, Runnable transfer) {}
 
   private final Executor threads;
-  private final Set<Thread> busy = new HashSet<>();
+  private final Set<Thread> busyThreads = new HashSet<>();
   private boolean isClosed;
-  private final FairShareLimiter<Object> runningPlaces;
-  private final FairShareLimiter<Object> waitingPlaces = new FairShareLimiter<>(MAX_WAITING);
+  private final FairShareLimiter<Object> runningLimiter;
+  private final FairShareLimiter<Object> waitingLimiter = new FairShareLimiter<>(MAX_WAITING);
   private final List<QueuedTransfer> waiting = new ArrayList<>();
   private final List<QueuedTransfer> running = new ArrayList<>();
 
-  FairTransferExecutor(Scheduler scheduler, int most) {
+  FairTransferExecutor(Scheduler scheduler, int maxThreads) {
     this.threads = scheduler.threads("user-transfer");
-    this.runningPlaces = new FairShareLimiter<>(most);
+    this.runningLimiter = new FairShareLimiter<>(maxThreads);
   }
 
   /**
@@ -39,7 +39,7 @@ final class FairTransferExecutor implements AutoCloseable {
    * @param user the key for per-user limits, such as an account id
    */
   synchronized void execute(Object user, Runnable transfer) {
-    if (isClosed || !waitingPlaces.tryAcquire(user)) {
+    if (isClosed || !waitingLimiter.tryAcquire(user)) {
       throw new RejectedExecutionException("too many transfers at once");
     }
     waiting.add(new QueuedTransfer(user, transfer));
@@ -47,23 +47,23 @@ final class FairTransferExecutor implements AutoCloseable {
   }
 
   /** Takes a transfer out of the queue. Returns false if it has started. */
-  synchronized boolean withdraw(Object user, Runnable transfer) {
-    boolean waited = waiting.remove(new QueuedTransfer(user, transfer));
-    if (waited) {
-      waitingPlaces.release(user);
+  synchronized boolean cancelQueued(Object user, Runnable transfer) {
+    boolean wasQueued = waiting.remove(new QueuedTransfer(user, transfer));
+    if (wasQueued) {
+      waitingLimiter.release(user);
     }
-    return waited;
+    return wasQueued;
   }
 
   private void startWaiting() {
-    Iterator<QueuedTransfer> oldest = waiting.iterator();
-    while (oldest.hasNext()) {
-      QueuedTransfer next = oldest.next();
-      if (runningPlaces.tryAcquire(next.user())) {
-        oldest.remove();
-        waitingPlaces.release(next.user());
-        running.add(next);
-        threads.execute(() -> run(next));
+    Iterator<QueuedTransfer> iterator = waiting.iterator();
+    while (iterator.hasNext()) {
+      QueuedTransfer queued = iterator.next();
+      if (runningLimiter.tryAcquire(queued.user())) {
+        iterator.remove();
+        waitingLimiter.release(queued.user());
+        running.add(queued);
+        threads.execute(() -> run(queued));
       }
     }
   }
@@ -83,7 +83,7 @@ final class FairTransferExecutor implements AutoCloseable {
     if (!running.remove(new QueuedTransfer(user, transfer))) {
       return;
     }
-    runningPlaces.release(user);
+    runningLimiter.release(user);
     if (!isClosed) {
       startWaiting();
     }
@@ -93,11 +93,14 @@ final class FairTransferExecutor implements AutoCloseable {
   @Override
   public synchronized void close() {
     isClosed = true;
-    busy.forEach(Thread::interrupt);
+    busyThreads.forEach(Thread::interrupt);
   }
 
   private synchronized void setBusy(boolean isBusy) {
-    var unused = isBusy ? busy.add(Thread.currentThread()) : busy.remove(Thread.currentThread());
+    var unused =
+        isBusy
+            ? busyThreads.add(Thread.currentThread())
+            : busyThreads.remove(Thread.currentThread());
     if (isBusy && isClosed) {
       Thread.currentThread().interrupt();
     }

@@ -16,14 +16,14 @@ import io.vertx.core.http.HttpServerRequest;
  * Receives the fingerprints of a site's delta base, for a patch against a version that this region
  * lacks.
  */
-record FingerprintReplyHandler(TicketAuthorizer gate, PatchService patches) {
+record FingerprintReplyHandler(TicketAuthorizer authorizer, PatchService patches) {
   String handle(HttpServerRequest request, byte[] body)
       throws HttpRefusalException, FailureException {
-    TransferTicket.Pull ticket = gate.require(request, TransferTicket.Pull.class);
-    if (!request.path().equals(FingerprintReply.PATH + ticket.snapshotId())) {
+    TransferTicket.Pull ticket = authorizer.require(request, TransferTicket.Pull.class);
+    if (!request.path().equals(FingerprintReply.PATH_PREFIX + ticket.snapshotId())) {
       throw new HttpRefusalException(401, "ticket is for something else");
     }
-    gate.caller(request, ticket.target());
+    authorizer.authenticateCaller(request, ticket.target());
     try {
       return StrictJson.text(
           new SourceControlPortClient.FingerprintQuestion(

@@ -50,11 +50,11 @@ import java.util.stream.Stream;
  */
 public final class HostApiHandler {
 
-  private static final List<ApiRoute<?, ?>> POSTS =
+  private static final List<ApiRoute<?, ?>> POST_ROUTES =
       List.of(HostApi.FIND_IMAGES, HostApi.CREATE_DISK_KEY, HostApi.UNWRAP_DISK_KEY);
-  private static final String READ = "site:read";
+  private static final String READ_ACTION = "site:read";
 
-  private final HostAuthorizer access;
+  private final HostAuthorizer authorizer;
   private final VmDiskPassphraseService diskKeys;
   private final AuditTrail audit;
   private final MeterRegistry meters;
@@ -66,25 +66,27 @@ public final class HostApiHandler {
   private final Cache<List<Object>, Boolean> recordedReads =
       Caffeine.newBuilder().maximumSize(10_000).executor(Runnable::run).build();
 
-  public HostApiHandler(HostAuthorizer access, Kms kms, AuditTrail audit, MeterRegistry meters) {
-    this.access = access;
-    this.diskKeys = new VmDiskPassphraseService(access, kms);
+  public HostApiHandler(
+      HostAuthorizer authorizer, Kms kms, AuditTrail audit, MeterRegistry meters) {
+    this.authorizer = authorizer;
+    this.diskKeys = new VmDiskPassphraseService(authorizer, kms);
     this.audit = audit;
     this.meters = meters;
     // Register the counters now, so that dashboards show zero before the first request.
     for (String action :
-        Stream.concat(Stream.of(READ), POSTS.stream().map(ApiRoute::toString)).toList()) {
+        Stream.concat(Stream.of(READ_ACTION), POST_ROUTES.stream().map(ApiRoute::toString))
+            .toList()) {
       for (String outcome : List.of("accepted", "refused")) {
         meters.counter(MetricNames.HOST_REQUESTS, "action", action, "outcome", outcome);
       }
     }
-    Gauge.builder(MetricNames.AGENT_ALONE, access::secondsAlone)
+    Gauge.builder(MetricNames.AGENT_ALONE, authorizer::secondsOffline)
         .baseUnit("seconds")
         .register(meters);
   }
 
   static boolean isPost(HttpServerRequest request) {
-    return POSTS.stream().anyMatch(route -> matches(route, request));
+    return POST_ROUTES.stream().anyMatch(route -> matches(route, request));
   }
 
   static boolean matches(ApiRoute<?, ?> route, HttpServerRequest request) {
@@ -92,51 +94,54 @@ public final class HostApiHandler {
   }
 
   HostApi.Greeting greet(String certificateSha256) {
-    return access.greet(certificateSha256);
+    return authorizer.greet(certificateSha256);
   }
 
   /**
    * Handles a host's POST request: finds images, or creates or unwraps the key of a VM's disk.
    * Returns the response body.
    */
-  Object answer(HttpServerRequest request, byte[] body, TraceParent trace) {
-    AuditedRequest call = new AuditedRequest(request, "POST " + request.path(), trace);
+  Object handlePost(HttpServerRequest request, byte[] body, TraceParent trace) {
+    AuditedRequest auditedRequest = new AuditedRequest(request, "POST " + request.path(), trace);
     if (matches(HostApi.FIND_IMAGES, request)) {
       // Audit an image lookup only if it is refused, because hosts poll frequently.
-      return call.run(key -> access.find(key, parse(body, HostApi.ImageSelector.class)));
+      return auditedRequest.run(
+          key -> authorizer.find(key, parse(body, HostApi.ImageSelector.class)));
     }
-    HostApi.DiskPassphrase made =
-        call.run(
+    HostApi.DiskPassphrase passphrase =
+        auditedRequest.run(
             key ->
                 matches(HostApi.CREATE_DISK_KEY, request)
                     ? diskKeys.create(key, parse(body, HostApi.NewDiskKey.class), trace)
                     : diskKeys.unwrap(key, parse(body, HostApi.DiskKey.class), trace));
-    call.resources.add(made.wrapped().diskId().toString());
-    call.record(Outcome.ACCEPTED, Optional.empty());
-    return made;
+    auditedRequest.resources.add(passphrase.wrapped().diskId().toString());
+    auditedRequest.record(Outcome.ACCEPTED, Optional.empty());
+    return passphrase;
   }
 
   /**
    * Authenticates a host by its {@link HostAccessKeyProof}, and authorizes it to read the snapshot.
    * Empty if the request has no proof.
    */
-  Optional<TransferSetupHandler.AuthorizedTransfer> admit(
+  Optional<TransferSetupHandler.AuthorizedTransfer> authorize(
       HttpServerRequest request, SnapshotId snapshot, TraceParent trace)
       throws HttpRefusalException {
-    AuditedRequest call = new AuditedRequest(request, READ, trace);
-    if (call.proof.isEmpty()) {
+    AuditedRequest auditedRequest = new AuditedRequest(request, READ_ACTION, trace);
+    if (auditedRequest.proof.isEmpty()) {
       return Optional.empty();
     }
-    call.resources.add(snapshot.value());
+    auditedRequest.resources.add(snapshot.value());
     try {
-      TransferSetupHandler.AuthorizedTransfer admitted = call.run(key -> admitted(key, snapshot));
+      TransferSetupHandler.AuthorizedTransfer transfer =
+          auditedRequest.run(key -> authorizeDownload(key, snapshot));
       if (recordedReads
               .asMap()
-              .putIfAbsent(List.of(call.proof.get(), call.address(), snapshot), true)
+              .putIfAbsent(
+                  List.of(auditedRequest.proof.get(), auditedRequest.address(), snapshot), true)
           == null) {
-        call.record(Outcome.ACCEPTED, Optional.empty());
+        auditedRequest.record(Outcome.ACCEPTED, Optional.empty());
       }
-      return Optional.of(admitted);
+      return Optional.of(transfer);
     } catch (RefusedException e) {
       // Use the same HTTP statuses as for a refused ticket, so that clients handle both cases
       // alike.
@@ -144,19 +149,20 @@ public final class HostApiHandler {
     }
   }
 
-  private TransferSetupHandler.AuthorizedTransfer admitted(HostAccessKey key, SnapshotId snapshot) {
+  private TransferSetupHandler.AuthorizedTransfer authorizeDownload(
+      HostAccessKey key, SnapshotId snapshot) {
     TransferTicket.Download ticket =
         new TransferTicket.Download(
             key.account(),
-            access.region(),
+            authorizer.region(),
             snapshot,
-            access.requireReadable(key, snapshot),
+            authorizer.requireReadable(key, snapshot),
             Set.of(AccessRight.accessKey(key.accessKeyId())),
             Instant.MAX);
     StopSignal stop =
         () -> {
           try {
-            var unused = access.requireReadable(key, snapshot);
+            var unused = authorizer.requireReadable(key, snapshot);
           } catch (RefusedException e) {
             throw new FailureException(
                 isTemporary(e) ? FailureCode.AGENT_STOPPING : FailureCode.TICKET_REFUSED,
@@ -204,21 +210,21 @@ public final class HostApiHandler {
     }
 
     /**
-     * Authenticates the host, and runs {@code work} with its access key. Writes an audit record if
-     * the request is refused.
+     * Authenticates the host, and runs {@code operation} with its access key. Writes an audit
+     * record if the request is refused.
      */
-    <T> T run(Function<HostAccessKey, T> work) {
+    <T> T run(Function<HostAccessKey, T> operation) {
       String outcome = "refused";
       try {
         HostAccessKey key =
-            access.authenticate(
+            authorizer.authenticate(
                 proof.orElseThrow(
                     () ->
                         new RefusedException(
                             RefusalReason.UNAUTHENTICATED, "", "the host's proof is missing")));
         caller = Optional.of(key);
-        ConnectionGuard.connectionOf(request).authenticated(key.accessKeyId());
-        T result = work.apply(key);
+        ConnectionGuard.connectionOf(request).markAuthenticated(key.accessKeyId());
+        T result = operation.apply(key);
         outcome = "accepted";
         return result;
       } catch (RefusedException e) {
@@ -243,14 +249,14 @@ public final class HostApiHandler {
               Optional.empty(),
               caller
                   .map(HostAccessKey::accessKeyId)
-                  .or(() -> proof.map(HostAccessKeyProof::accessKeyId).map(Who::claim)),
+                  .or(() -> proof.map(HostAccessKeyProof::accessKeyId).map(Who::sanitizeKeyId)),
               address());
       What what =
           AuditEntryWhatBuilder.builder()
               .action(action)
               .traceId(Optional.of(trace.traceId()))
               .resources(resources)
-              .regions(List.of(access.region().value()))
+              .regions(List.of(authorizer.region().value()))
               .build();
       audit.record(new AuditEntry(who, what, List.of(), outcome, code, Optional.empty()));
     }

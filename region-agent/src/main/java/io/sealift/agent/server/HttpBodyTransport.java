@@ -44,7 +44,7 @@ final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoClosea
    * Creates a transport that reads the request's body and writes the response's body. Must be
    * called before any other thread uses the request.
    */
-  static HttpBodyTransport bothWays(Time time, HttpServerRequest request, StopSignal stop) {
+  static HttpBodyTransport duplex(Time time, HttpServerRequest request, StopSignal stop) {
     return new HttpBodyTransport(
         time,
         Optional.of(BodyReader.of(time, request)),
@@ -53,7 +53,7 @@ final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoClosea
   }
 
   /** Creates a write-only transport for a request without a body. The connection stays open. */
-  static HttpBodyTransport answerOnly(Time time, HttpServerRequest request, StopSignal stop) {
+  static HttpBodyTransport writeOnly(Time time, HttpServerRequest request, StopSignal stop) {
     return new HttpBodyTransport(time, Optional.empty(), request.response(), stop);
   }
 
@@ -61,40 +61,40 @@ final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoClosea
   // drop the frame, and leave a gap in the stream before the error message that follows.
   @Override
   public void write(ByteBuffer frame) throws FailureException {
-    CompletableFuture<Void> before = lastWrite.toCompletionStage().toCompletableFuture();
+    CompletableFuture<Void> previousWrite = lastWrite.toCompletionStage().toCompletableFuture();
     if (response.closed()) {
-      throw broken("the client closed the connection");
+      throw connectionFailure("the client closed the connection");
     }
-    lastWrite = response.write(ZeroCopyBuffers.written(frame));
+    lastWrite = response.write(ZeroCopyBuffers.wrapWritten(frame));
     long deadline = time.nanoTime() + TimeUnit.SECONDS.toNanos(WRITE_TIMEOUT_SECONDS);
-    while (!isWritten(before)) {
+    while (!isWritten(previousWrite)) {
       stop.check();
       if (time.nanoTime() - deadline > 0) {
-        throw broken("the client does not read");
+        throw connectionFailure("the client does not read");
       }
     }
   }
 
   private boolean isWritten(CompletableFuture<Void> write) throws FailureException {
     try {
-      time.get(write, StopSignal.CHECK);
+      time.get(write, StopSignal.CHECK_INTERVAL);
       return true;
     } catch (TimeoutException e) {
       return false;
     } catch (ExecutionException e) {
-      throw broken("the client closed the connection");
+      throw connectionFailure("the client closed the connection");
     } catch (InterruptedException e) {
       throw InterruptibleWaits.agentStopping(e);
     }
   }
 
-  private static FailureException broken(String reason) {
+  private static FailureException connectionFailure(String reason) {
     return new FailureException(FailureCode.SOURCE_UNREACHABLE, reason);
   }
 
   @Override
-  public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
-    body.orElseThrow().readFully(into, length, waiting);
+  public void read(byte[] target, int length, StopSignal stop) throws FailureException {
+    body.orElseThrow().readFully(target, length, stop);
   }
 
   /**

@@ -19,7 +19,7 @@ import java.util.Optional;
  * Tests, at a coordinator's request, whether a key of this region can wrap and unwrap a data key.
  * Each request needs a ticket. The keys never leave the agent.
  */
-record KeyTestHandler(TicketAuthorizer gate, KeyWrapper keys) {
+record KeyTestHandler(TicketAuthorizer authorizer, KeyWrapper keyWrapper) {
   // A dummy snapshot id for key tests. Real ids are much longer, so no real data key is ever
   // wrapped for this snapshot.
   private static final SnapshotId NO_SNAPSHOT = new SnapshotId("s-0");
@@ -27,13 +27,16 @@ record KeyTestHandler(TicketAuthorizer gate, KeyWrapper keys) {
   /** Tests a key by wrapping and unwrapping a throwaway data key. Returns an empty JSON object. */
   String handle(HttpServerRequest request, byte[] body, TraceParent trace)
       throws HttpRefusalException, KmsException {
-    TransferTicket.TryKey ticket = gate.require(request, TransferTicket.TryKey.class);
-    KeyTestRequest trial = TicketAuthorizer.body(ticket.bodySha256(), body, KeyTestRequest.class);
-    KeyWrapper mine = keys.on(KeyAuditContext.of("key-check", Optional.empty()).in(trace));
+    TransferTicket.TryKey ticket = authorizer.require(request, TransferTicket.TryKey.class);
+    KeyTestRequest testRequest =
+        TicketAuthorizer.parseBody(ticket.bodySha256(), body, KeyTestRequest.class);
+    KeyWrapper auditedWrapper =
+        keyWrapper.on(KeyAuditContext.of("key-check", Optional.empty()).in(trace));
     EncryptionContext context =
         new EncryptionContext(ticket.region(), NO_SNAPSHOT, new DataKeyId("c-0"));
-    try (GeneratedDataKey pair = mine.generateDataKey(trial.key(), trial.account(), context)) {
-      mine.unwrap(pair.wrapped(), context).close();
+    try (GeneratedDataKey dataKey =
+        auditedWrapper.generateDataKey(testRequest.key(), testRequest.account(), context)) {
+      auditedWrapper.unwrap(dataKey.wrapped(), context).close();
     }
     return "{}";
   }

@@ -15,16 +15,16 @@ public final class LocalAddressResolver {
    *
    * @throws UnknownHostException if the name is unknown, or belongs only to other machines
    */
-  public static InetAddress of(String host) throws UnknownHostException {
+  public static InetAddress resolve(String host) throws UnknownHostException {
     for (InetAddress address : InetAddress.getAllByName(host)) {
-      if (isOwn(address)) {
+      if (isLocal(address)) {
         return address;
       }
     }
     throw new UnknownHostException("%s is not an address of this machine".formatted(host));
   }
 
-  private static boolean isOwn(InetAddress address) throws UnknownHostException {
+  private static boolean isLocal(InetAddress address) throws UnknownHostException {
     try {
       return address.isAnyLocalAddress()
           || address.isLoopbackAddress()

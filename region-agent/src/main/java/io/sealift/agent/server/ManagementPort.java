@@ -30,43 +30,46 @@ public final class ManagementPort implements AutoCloseable {
      *
      * @throws UnknownHostException if this machine has no such address
      */
-    InetAddress find() throws UnknownHostException;
+    InetAddress resolve() throws UnknownHostException;
   }
 
-  private final Function<Optional<TlsCertificate>, ManagementServer> servers;
-  private final AddressResolver wanted;
-  private final Optional<CertificateMonitor> watch;
+  private final Function<Optional<TlsCertificate>, ManagementServer> serverFactory;
+  private final AddressResolver addressResolver;
+  private final Optional<CertificateMonitor> certificateMonitor;
   private final int port;
-  private Optional<TlsCertificate> shown;
+  private Optional<TlsCertificate> currentCertificate;
   private InetAddress address;
   private ManagementServer server;
 
   /**
    * Opens the port.
    *
-   * @param servers creates a server with this certificate, which does not listen yet
+   * @param serverFactory creates a server with this certificate, which does not listen yet
    * @param port 0 for any free port
    * @param certificate enables TLS; its files are watched for changes
    * @throws UncheckedIOException if the address does not exist, or the certificate cannot be used
    */
   public ManagementPort(
-      Function<Optional<TlsCertificate>, ManagementServer> servers,
-      AddressResolver wanted,
+      Function<Optional<TlsCertificate>, ManagementServer> serverFactory,
+      AddressResolver addressResolver,
       int port,
       Optional<CertificateFiles> certificate,
       InstantSource clock,
       MeterRegistry meters) {
-    this.servers = servers;
-    this.wanted = wanted;
-    this.shown = certificate.map(ManagementPort::load);
-    this.address = first(wanted);
-    this.server = servers.apply(shown);
+    this.serverFactory = serverFactory;
+    this.addressResolver = addressResolver;
+    this.currentCertificate = certificate.map(ManagementPort::load);
+    this.address = initialAddress(addressResolver);
+    this.server = serverFactory.apply(currentCertificate);
     this.port = BlockingFutures.await(server.listen(address, port), "open the management port");
-    this.watch =
+    this.certificateMonitor =
         certificate.map(
-            files -> CertificateMonitor.start(files, shown.orElseThrow(), clock, this::show));
-    watch.ifPresent(
-        each -> CertificateGauges.register(meters, "agent-management", clock, each::expiresAt));
+            files ->
+                CertificateMonitor.start(
+                    files, currentCertificate.orElseThrow(), clock, this::updateCertificate));
+    certificateMonitor.ifPresent(
+        monitor ->
+            CertificateGauges.register(meters, "agent-management", clock, monitor::expiresAt));
   }
 
   private static TlsCertificate load(CertificateFiles files) {
@@ -77,9 +80,9 @@ public final class ManagementPort implements AutoCloseable {
     }
   }
 
-  private static InetAddress first(AddressResolver wanted) {
+  private static InetAddress initialAddress(AddressResolver addressResolver) {
     try {
-      return wanted.find();
+      return addressResolver.resolve();
     } catch (UnknownHostException e) {
       throw new UncheckedIOException("cannot open the management port: " + e.getMessage(), e);
     }
@@ -90,9 +93,9 @@ public final class ManagementPort implements AutoCloseable {
     return port;
   }
 
-  private synchronized void show(TlsCertificate next) {
-    BlockingFutures.await(server.updateCertificate(next), "show a new certificate");
-    shown = Optional.of(next);
+  private synchronized void updateCertificate(TlsCertificate newCertificate) {
+    BlockingFutures.await(server.updateCertificate(newCertificate), "show a new certificate");
+    currentCertificate = Optional.of(newCertificate);
   }
 
   /**
@@ -101,9 +104,9 @@ public final class ManagementPort implements AutoCloseable {
    */
   public synchronized void rebindIfMoved() {
     try {
-      InetAddress now = wanted.find();
-      if (!now.equals(address)) {
-        move(now);
+      InetAddress newAddress = addressResolver.resolve();
+      if (!newAddress.equals(address)) {
+        rebind(newAddress);
       }
     } catch (UnknownHostException e) {
       LOGGER.atDebug().addKeyValue("reason", e.getMessage()).log("management port has no address");
@@ -112,19 +115,22 @@ public final class ManagementPort implements AutoCloseable {
     }
   }
 
-  private void move(InetAddress now) {
-    ManagementServer next = servers.apply(shown);
-    BlockingFutures.await(next.listen(now, port), "move the management port");
-    ManagementServer old = server;
-    server = next;
-    address = now;
-    LOGGER.atInfo().addKeyValue("address", now.getHostAddress()).log("management port moved");
-    BlockingFutures.await(old.close(), "close the management port");
+  private void rebind(InetAddress newAddress) {
+    ManagementServer newServer = serverFactory.apply(currentCertificate);
+    BlockingFutures.await(newServer.listen(newAddress, port), "move the management port");
+    ManagementServer oldServer = server;
+    server = newServer;
+    address = newAddress;
+    LOGGER
+        .atInfo()
+        .addKeyValue("address", newAddress.getHostAddress())
+        .log("management port moved");
+    BlockingFutures.await(oldServer.close(), "close the management port");
   }
 
   @Override
   public void close() {
-    watch.ifPresent(CertificateMonitor::close);
+    certificateMonitor.ifPresent(CertificateMonitor::close);
     synchronized (this) {
       BlockingFutures.await(server.close(), "close the management port");
     }

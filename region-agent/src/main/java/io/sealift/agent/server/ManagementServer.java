@@ -16,37 +16,37 @@ import java.util.function.Supplier;
 
 /** The HTTP server for metrics and health. */
 public final class ManagementServer extends AgentHttpServer {
-  private final RoleMetricsRegistry telemetry;
-  private final Supplier<Optional<String>> whyNotReady;
+  private final RoleMetricsRegistry metrics;
+  private final Supplier<Optional<String>> notReadyReason;
 
   /**
    * Creates a server that does not listen yet.
    *
-   * @param whyNotReady tells why the agent takes no tasks
+   * @param notReadyReason tells why the agent takes no tasks
    * @param certificate enables TLS
    */
   public ManagementServer(
       Vertx vertx,
-      RoleMetricsRegistry telemetry,
-      Supplier<Optional<String>> whyNotReady,
+      RoleMetricsRegistry metrics,
+      Supplier<Optional<String>> notReadyReason,
       Optional<TlsCertificate> certificate) {
     super(
         vertx,
-        certificate.map(ManagementServer::overTls).orElseGet(AgentHttpServer::serverOptions));
-    this.telemetry = telemetry;
-    this.whyNotReady = whyNotReady;
+        certificate.map(ManagementServer::tlsOptions).orElseGet(AgentHttpServer::serverOptions));
+    this.metrics = metrics;
+    this.notReadyReason = notReadyReason;
     serve(connection -> {}, this::handle);
   }
 
-  private static HttpServerOptions overTls(TlsCertificate shown) {
+  private static HttpServerOptions tlsOptions(TlsCertificate certificate) {
     return serverOptions()
         .setSsl(true)
         .setEnabledSecureTransportProtocols(Set.of("TLSv1.3"))
-        .setKeyCertOptions(KeyCertOptions.wrap(shown.keyManagers()));
+        .setKeyCertOptions(KeyCertOptions.wrap(certificate.keyManagers()));
   }
 
   public Future<Boolean> updateCertificate(TlsCertificate certificate) {
-    return server.updateSSLOptions(overTls(certificate).getSslOptions());
+    return server.updateSSLOptions(tlsOptions(certificate).getSslOptions());
   }
 
   /** Starts to listen at an address of this machine, and returns the port. */
@@ -57,30 +57,31 @@ public final class ManagementServer extends AgentHttpServer {
 
   private void handle(HttpServerRequest request) {
     if (!request.method().equals(HttpMethod.GET)) {
-      answer(request, 405, "only GET is served here\n");
+      respond(request, 405, "only GET is served here\n");
       return;
     }
     switch (String.valueOf(request.path())) {
-      case "/metrics" -> metrics(request);
-      case "/health/live" -> answer(request, 200, "live\n");
+      case "/metrics" -> serveMetrics(request);
+      case "/health/live" -> respond(request, 200, "live\n");
       case "/health/ready" -> {
-        Optional<String> why = whyNotReady.get().map(reason -> "not ready: " + reason + "\n");
-        answer(request, why.isEmpty() ? 200 : 503, why.orElse("ready\n"));
+        Optional<String> notReadyMessage =
+            notReadyReason.get().map(reason -> "not ready: " + reason + "\n");
+        respond(request, notReadyMessage.isEmpty() ? 200 : 503, notReadyMessage.orElse("ready\n"));
       }
-      default -> answer(request, 404, "no such resource\n");
+      default -> respond(request, 404, "no such resource\n");
     }
   }
 
-  private void metrics(HttpServerRequest request) {
+  private void serveMetrics(HttpServerRequest request) {
     // Skip the scrape if the client has disconnected, so that abandoned requests do not occupy the
     // worker threads that all ports share.
     vertx
-        .executeBlocking(() -> request.response().closed() ? "" : telemetry.scrape(), false)
-        .onSuccess(text -> answer(request, 200, text))
-        .onFailure(problem -> answer(request, 500, "metrics cannot be read\n"));
+        .executeBlocking(() -> request.response().closed() ? "" : metrics.scrape(), false)
+        .onSuccess(text -> respond(request, 200, text))
+        .onFailure(problem -> respond(request, 500, "metrics cannot be read\n"));
   }
 
-  private static void answer(HttpServerRequest request, int status, String body) {
+  private static void respond(HttpServerRequest request, int status, String body) {
     request
         .response()
         .setStatusCode(status)

@@ -10,13 +10,13 @@ import io.vertx.core.http.HttpServerRequest;
 import java.nio.charset.StandardCharsets;
 
 /** Sends a snapshot's manifest to an agent that has a ticket for the snapshot's segments. */
-record ManifestHandler(TicketAuthorizer gate, CommittedSnapshots snapshots) {
+record ManifestHandler(TicketAuthorizer authorizer, CommittedSnapshots snapshots) {
   String handle(HttpServerRequest request) throws HttpRefusalException, StoreException {
-    TransferTicket.Pull ticket = gate.require(request, TransferTicket.Pull.class);
-    if (!request.path().equals(SourceControlPortClient.MANIFESTS + ticket.snapshotId())) {
+    TransferTicket.Pull ticket = authorizer.require(request, TransferTicket.Pull.class);
+    if (!request.path().equals(SourceControlPortClient.MANIFESTS_PATH + ticket.snapshotId())) {
       throw new HttpRefusalException(401, "ticket is for something else");
     }
-    gate.caller(request, ticket.target());
+    authorizer.authenticateCaller(request, ticket.target());
     return new String(snapshots.manifestFile(ticket.snapshotId()), StandardCharsets.UTF_8);
   }
 }

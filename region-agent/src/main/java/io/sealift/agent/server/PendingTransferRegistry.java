@@ -22,77 +22,77 @@ import java.util.function.LongSupplier;
  */
 final class PendingTransferRegistry {
   static final Duration TIMEOUT = Duration.ofMinutes(1);
-  private static final int MAX_WAITING = 1024;
+  private static final int MAX_PENDING = 1024;
 
   /**
    * A user's upload, download or read session that the control port has authorized, and whose data
    * will cross the block port.
    *
-   * @param request the path of the only request that may start it
+   * @param requestPath the path of the only request that may start it
    * @param stop ends the transfer when its ticket is withdrawn
    * @param key seals the bytes of this transfer
-   * @param transfer whether blocks are sent whole or as a patch
+   * @param mode whether blocks are sent whole or as a patch
    */
   @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
   record AnnouncedTransfer(
-      String request,
+      String requestPath,
       TransferTicket.OfUser ticket,
       StopSignal stop,
       byte[] key,
-      TransferMode transfer,
+      TransferMode mode,
       TraceParent trace) {
     // Omits the key, which must not be logged.
     @Override
     public String toString() {
-      return request;
+      return requestPath;
     }
   }
 
-  private record Entry(AnnouncedTransfer transfer, long endNanos) {}
+  private record Entry(AnnouncedTransfer transfer, long deadlineNanos) {}
 
   private final LongSupplier nanoTime;
 
   // The transfers that have not started yet, by their Authorization header, oldest first.
-  private final Map<String, Entry> waiting = new LinkedHashMap<>();
-  private final FairShareLimiter<AccountId> places = new FairShareLimiter<>(MAX_WAITING);
+  private final Map<String, Entry> pending = new LinkedHashMap<>();
+  private final FairShareLimiter<AccountId> accountLimiter = new FairShareLimiter<>(MAX_PENDING);
 
   PendingTransferRegistry(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 
   synchronized void add(String id, AnnouncedTransfer transfer) throws HttpRefusalException {
-    dropLate();
-    if (!places.tryAcquire(transfer.ticket().account())) {
+    removeExpired();
+    if (!accountLimiter.tryAcquire(transfer.ticket().account())) {
       throw new HttpRefusalException(503, "too many transfers at once");
     }
-    waiting.put(
+    pending.put(
         SegmentTransferHandshake.SCHEME + id,
         new Entry(transfer, nanoTime.getAsLong() + TIMEOUT.toNanos()));
   }
 
   /**
    * Removes and returns a registered transfer, so that it can start only once. Empty if it is
-   * unknown, has expired, or was registered for a different {@code request}.
+   * unknown, has expired, or was registered for a different {@code requestPath}.
    *
    * @param authorization the request's {@code Authorization} header, which identifies the transfer
    */
-  synchronized Optional<AnnouncedTransfer> start(String authorization, String request) {
-    dropLate();
-    Optional<AnnouncedTransfer> found =
-        Optional.ofNullable(waiting.remove(authorization)).map(Entry::transfer);
-    found.ifPresent(transfer -> places.release(transfer.ticket().account()));
-    return found.filter(transfer -> transfer.request().equals(request));
+  synchronized Optional<AnnouncedTransfer> start(String authorization, String requestPath) {
+    removeExpired();
+    Optional<AnnouncedTransfer> removed =
+        Optional.ofNullable(pending.remove(authorization)).map(Entry::transfer);
+    removed.ifPresent(transfer -> accountLimiter.release(transfer.ticket().account()));
+    return removed.filter(transfer -> transfer.requestPath().equals(requestPath));
   }
 
-  private void dropLate() {
-    Iterator<Entry> oldest = waiting.values().iterator();
-    while (oldest.hasNext()) {
-      Entry entry = oldest.next();
-      if (entry.endNanos() - nanoTime.getAsLong() > 0) {
+  private void removeExpired() {
+    Iterator<Entry> iterator = pending.values().iterator();
+    while (iterator.hasNext()) {
+      Entry entry = iterator.next();
+      if (entry.deadlineNanos() - nanoTime.getAsLong() > 0) {
         return;
       }
-      places.release(entry.transfer().ticket().account());
-      oldest.remove();
+      accountLimiter.release(entry.transfer().ticket().account());
+      iterator.remove();
     }
   }
 }

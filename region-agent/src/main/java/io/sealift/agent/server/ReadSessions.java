@@ -19,19 +19,19 @@ import java.util.concurrent.atomic.AtomicLongArray;
  */
 final class ReadSessions {
   private static final int MAX_SESSIONS = 2048;
-  private static final Duration IDLE = Duration.ofMinutes(10);
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
   /**
    * The size of the anti-replay window: how far out of order request numbers may arrive over
    * parallel connections.
    */
-  private static final int WINDOW = 256;
+  private static final int REPLAY_WINDOW = 256;
 
   /**
    * A read session with its replay protection: {@code used[n % WINDOW]} holds the highest request
    * number {@code n} seen for that index.
    */
-  private record Session(AnnouncedTransfer announced, AtomicLongArray used) {}
+  private record Session(AnnouncedTransfer transfer, AtomicLongArray highestNumbers) {}
 
   private final Cache<String, Session> sessions;
 
@@ -40,30 +40,31 @@ final class ReadSessions {
         Caffeine.newBuilder()
             .ticker(time::nanoTime)
             .maximumSize(MAX_SESSIONS)
-            .expireAfterAccess(IDLE)
+            .expireAfterAccess(IDLE_TIMEOUT)
             .executor(Runnable::run)
             .build();
   }
 
-  void add(String id, AnnouncedTransfer announced) {
-    sessions.put(id, new Session(announced, new AtomicLongArray(WINDOW)));
+  void add(String id, AnnouncedTransfer transfer) {
+    sessions.put(id, new Session(transfer, new AtomicLongArray(REPLAY_WINDOW)));
   }
 
   /**
    * Returns the request's session. Empty if it is unknown, or the request is forged or replayed.
    */
-  Optional<AnnouncedTransfer> admit(BlockReadRequest request, String authorization) {
+  Optional<AnnouncedTransfer> authenticate(BlockReadRequest request, String authorization) {
     Session session = sessions.getIfPresent(request.sessionId());
     if (session == null
         || !MessageDigest.isEqual(
-            request.authorization(session.announced().key()).getBytes(US_ASCII),
+            request.authorization(session.transfer().key()).getBytes(US_ASCII),
             authorization.getBytes(US_ASCII))) {
       return Optional.empty();
     }
-    long before =
+    long previousHighest =
         session
-            .used()
-            .getAndAccumulate((int) (request.number() % WINDOW), request.number(), Math::max);
-    return before < request.number() ? Optional.of(session.announced()) : Optional.empty();
+            .highestNumbers()
+            .getAndAccumulate(
+                (int) (request.number() % REPLAY_WINDOW), request.number(), Math::max);
+    return previousHighest < request.number() ? Optional.of(session.transfer()) : Optional.empty();
   }
 }

@@ -22,7 +22,7 @@ final class SendfileByteCounter extends ChannelOutboundHandlerAdapter {
     this.sendfileBytes = sendfileBytes;
   }
 
-  void watch(HttpConnection connection) {
+  void addTo(HttpConnection connection) {
     if (connection instanceof ConnectionBase base) {
       base.channel().pipeline().addFirst(this);
     }

@@ -21,7 +21,7 @@ final class SendfileWatchdog {
    * How long an event loop may be blocked before the segment that it is sending is reported as
    * suspect. A false alarm costs only a check of that segment.
    */
-  static final int BLOCKED_SECONDS = 20;
+  static final int MAX_BLOCKED_SECONDS = 20;
 
   /**
    * A running {@code sendfile} transfer. Only the watchdog thread accesses {@code blockedSeconds}.
@@ -29,25 +29,25 @@ final class SendfileWatchdog {
   private static final class ActiveSend {
     final SnapshotId snapshot;
     final int segment;
-    final Context loop;
-    final AtomicBoolean hasAnswered = new AtomicBoolean(true);
+    final Context eventLoop;
+    final AtomicBoolean hasResponded = new AtomicBoolean(true);
     int blockedSeconds;
 
-    ActiveSend(SnapshotId snapshot, int segment, Context loop) {
+    ActiveSend(SnapshotId snapshot, int segment, Context eventLoop) {
       this.snapshot = snapshot;
       this.segment = segment;
-      this.loop = loop;
+      this.eventLoop = eventLoop;
     }
   }
 
   private final Set<ActiveSend> sends = ConcurrentHashMap.newKeySet();
 
   /**
-   * Starts monitoring a segment file that is being sent on {@code loop}. Returns an action that
-   * stops the monitoring.
+   * Starts monitoring a segment file that is being sent on {@code eventLoop}. Returns an action
+   * that stops the monitoring.
    */
-  Runnable begin(SnapshotId snapshot, int segment, Context loop) {
-    ActiveSend send = new ActiveSend(snapshot, segment, loop);
+  Runnable begin(SnapshotId snapshot, int segment, Context eventLoop) {
+    ActiveSend send = new ActiveSend(snapshot, segment, eventLoop);
     sends.add(send);
     return () -> sends.remove(send);
   }
@@ -55,19 +55,19 @@ final class SendfileWatchdog {
   /**
    * Detects event loops that are blocked while sending segment files. Must be called every second.
    *
-   * @param suspect called once for each hung transfer, with its snapshot and segment number
+   * @param onHang called once for each hung transfer, with its snapshot and segment number
    */
-  void watch(ObjIntConsumer<SnapshotId> suspect) {
+  void checkForHangs(ObjIntConsumer<SnapshotId> onHang) {
     for (ActiveSend send : sends) {
-      if (send.hasAnswered.getAndSet(false)) {
+      if (send.hasResponded.getAndSet(false)) {
         send.blockedSeconds = 0;
-        send.loop.runOnContext(unused -> send.hasAnswered.set(true));
-      } else if (++send.blockedSeconds == BLOCKED_SECONDS) {
+        send.eventLoop.runOnContext(unused -> send.hasResponded.set(true));
+      } else if (++send.blockedSeconds == MAX_BLOCKED_SECONDS) {
         LOGGER
             .atError()
             .addKeyValue("snapshotId", send.snapshot)
             .log("sending a segment hangs; restart the agent if this lasts");
-        suspect.accept(send.snapshot, send.segment);
+        onHang.accept(send.snapshot, send.segment);
       }
     }
   }

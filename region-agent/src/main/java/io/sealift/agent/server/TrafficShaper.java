@@ -47,7 +47,7 @@ final class TrafficShaper extends ChannelDuplexHandler {
   /**
    * Buffers up to this size do not wait, because a receiver has one deadline for a response's head.
    */
-  private static final int HEAD_BYTES = 1024;
+  private static final int MAX_HEAD_BYTES = 1024;
 
   /**
    * A waiting response sends one byte this often, because a receiver gives up after 15 s without
@@ -61,23 +61,23 @@ final class TrafficShaper extends ChannelDuplexHandler {
 
   private final SendRateLimiter limiter;
   private final Deque<Write> writes = new ArrayDeque<>();
-  private final LongConsumer turn = this::takeTurn;
+  private final LongConsumer onGrant = this::sendGranted;
   private @Nullable ChannelHandlerContext context;
   private @Nullable ScheduledFuture<?> keepAlive;
   private @Nullable FileChannel file;
   private Optional<SendRateLimiter.Flow> flow = Optional.empty();
 
   /** How many bytes of the first write were passed on. */
-  private long sent;
+  private long sentBytes;
 
   /**
    * The bytes sent outside a turn, which the next turn pays for. If they counted at once, a flood
    * of small responses to one site would stop the turns of all others.
    */
-  private long unpaid;
+  private long unchargedBytes;
 
   private boolean isWriting;
-  private boolean awaitsTurn;
+  private boolean awaitsGrant;
 
   TrafficShaper(SendRateLimiter limiter) {
     this.limiter = limiter;
@@ -98,19 +98,19 @@ final class TrafficShaper extends ChannelDuplexHandler {
    * ticket is for a copy inside this region. Connections of hosts and users never come here, so
    * they have no limit.
    */
-  static Runnable limited(
+  static Runnable withSendLimit(
       HttpServerRequest request, TransferTicket.Pull ticket, Runnable response) {
     var flow = new SendRateLimiter.Flow(ticket.target(), ticket.background().orElse(false));
     return () -> {
       if (ticket.leavesRegion()) {
-        of(request).ifPresent(shaper -> shaper.limit(flow));
+        of(request).ifPresent(shaper -> shaper.setFlow(flow));
       }
       response.run();
     };
   }
 
-  void limit(SendRateLimiter.Flow next) {
-    flow = Optional.of(next);
+  void setFlow(SendRateLimiter.Flow newFlow) {
+    flow = Optional.of(newFlow);
   }
 
   /**
@@ -139,19 +139,21 @@ final class TrafficShaper extends ChannelDuplexHandler {
   }
 
   @Override
-  public void handlerAdded(ChannelHandlerContext added) {
-    context = added;
+  public void handlerAdded(ChannelHandlerContext handlerContext) {
+    context = handlerContext;
   }
 
   @Override
-  public void write(ChannelHandlerContext own, Object message, ChannelPromise promise) {
-    if (writes.isEmpty() && (flow.isEmpty() || !limiter.isLimited() || !own.channel().isActive())) {
-      own.write(message, promise);
+  public void write(ChannelHandlerContext handlerContext, Object message, ChannelPromise promise) {
+    if (writes.isEmpty()
+        && (flow.isEmpty() || !limiter.isLimited() || !handlerContext.channel().isActive())) {
+      handlerContext.write(message, promise);
       return;
     }
     if (keepAlive == null) {
       keepAlive =
-          own.executor()
+          handlerContext
+              .executor()
               .scheduleWithFixedDelay(
                   () -> send(1, false), KEEP_ALIVE_SECONDS, KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
     }
@@ -166,20 +168,20 @@ final class TrafficShaper extends ChannelDuplexHandler {
       return;
     }
     if (writes.getFirst().message() instanceof ByteBuf
-        && writes.getFirst().length() <= HEAD_BYTES) {
-      send(HEAD_BYTES, false);
-    } else if (!awaitsTurn) {
-      awaitsTurn = true;
+        && writes.getFirst().length() <= MAX_HEAD_BYTES) {
+      send(MAX_HEAD_BYTES, false);
+    } else if (!awaitsGrant) {
+      awaitsGrant = true;
       ScheduledExecutorService loop = Objects.requireNonNull(context).executor();
       limiter.request(
           flow.orElseThrow(),
-          turn,
+          onGrant,
           (nanos, action) -> loop.schedule(action, nanos, TimeUnit.NANOSECONDS));
     }
   }
 
-  private void takeTurn(long maxBytes) {
-    awaitsTurn = false;
+  private void sendGranted(long maxBytes) {
+    awaitsGrant = false;
     if (maxBytes == 0) {
       Objects.requireNonNull(context).close();
     } else {
@@ -187,27 +189,27 @@ final class TrafficShaper extends ChannelDuplexHandler {
     }
   }
 
-  private void send(long maxBytes, boolean isTurn) {
+  private void send(long maxBytes, boolean isGranted) {
     if (writes.isEmpty() || isWriting) {
       return;
     }
     Write write = writes.getFirst();
-    long length = Math.min(maxBytes, write.length() - sent);
-    Object slice = slice(write, sent, length);
-    sent += length;
+    long length = Math.min(maxBytes, write.length() - sentBytes);
+    Object slice = slice(write, sentBytes, length);
+    sentBytes += length;
     isWriting = true;
-    if (isTurn) {
-      limiter.charge(unpaid + length);
-      unpaid = 0;
+    if (isGranted) {
+      limiter.charge(unchargedBytes + length);
+      unchargedBytes = 0;
     } else {
-      unpaid = Math.min(unpaid + length, 2L * HEAD_BYTES);
+      unchargedBytes = Math.min(unchargedBytes + length, 2L * MAX_HEAD_BYTES);
     }
     Objects.requireNonNull(context)
         .writeAndFlush(slice)
         .addListener(
             done -> {
               if (done.isSuccess()) {
-                sliceSent();
+                onSliceSent();
               } else {
                 fail(done.cause());
               }
@@ -227,16 +229,16 @@ final class TrafficShaper extends ChannelDuplexHandler {
     };
   }
 
-  private void sliceSent() {
+  private void onSliceSent() {
     isWriting = false;
     // The idle timeout sees only whole writes, and one of them can take longer than it allows.
     Optional.ofNullable(Objects.requireNonNull(context).pipeline().get(IdleStateHandler.class))
         .ifPresent(IdleStateHandler::resetWriteTimeout);
-    if (!writes.isEmpty() && sent == writes.getFirst().length()) {
-      sent = 0;
-      Write whole = writes.remove();
-      ReferenceCountUtil.release(whole.message());
-      whole.promise().trySuccess();
+    if (!writes.isEmpty() && sentBytes == writes.getFirst().length()) {
+      sentBytes = 0;
+      Write completed = writes.remove();
+      ReferenceCountUtil.release(completed.message());
+      completed.promise().trySuccess();
     }
     advance();
   }
@@ -251,12 +253,12 @@ final class TrafficShaper extends ChannelDuplexHandler {
   }
 
   @Override
-  public void channelInactive(ChannelHandlerContext own) {
+  public void channelInactive(ChannelHandlerContext handlerContext) {
     if (keepAlive != null) {
       keepAlive.cancel(false);
-      limiter.cancel(turn);
+      limiter.cancel(onGrant);
       fail(new ClosedChannelException());
     }
-    own.fireChannelInactive();
+    handlerContext.fireChannelInactive();
   }
 }

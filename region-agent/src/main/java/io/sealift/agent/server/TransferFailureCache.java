@@ -19,7 +19,7 @@ public final class TransferFailureCache {
   private record Segment(SnapshotId snapshot, int number) {}
 
   /** Records why sending this segment was aborted. If the cache is full, one entry is evicted. */
-  public void note(SnapshotId snapshot, int segment, String reason) {
+  public void put(SnapshotId snapshot, int segment, String reason) {
     reasons.put(new Segment(snapshot, segment), reason);
   }
 

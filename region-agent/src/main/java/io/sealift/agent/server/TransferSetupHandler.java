@@ -30,29 +30,30 @@ import java.util.regex.Pattern;
  * port. Safe for use by many threads.
  */
 public final class TransferSetupHandler {
-  static final Pattern PATH =
+  static final Pattern TRANSFER_PATH =
       Pattern.compile("/v1/(uploads|downloads)/(s-[a-z0-9]{1,32})/(\\d{1,9})");
 
-  private static final Pattern SESSION = Pattern.compile("/v1/(reads)/(s-[a-z0-9]{1,32})");
+  private static final Pattern SESSION_PATH = Pattern.compile("/v1/(reads)/(s-[a-z0-9]{1,32})");
 
   private final ReadSessions sessions;
-  private final TicketAuthorizer gate;
+  private final TicketAuthorizer authorizer;
   private final HostApiHandler hosts;
   private final IdSource ids;
-  private final PendingTransferRegistry announced;
+  private final PendingTransferRegistry pendingTransfers;
 
-  public TransferSetupHandler(TicketAuthorizer gate, HostApiHandler hosts, RoleRuntime runtime) {
-    this.gate = gate;
+  public TransferSetupHandler(
+      TicketAuthorizer authorizer, HostApiHandler hosts, RoleRuntime runtime) {
+    this.authorizer = authorizer;
     this.hosts = hosts;
     this.ids = runtime.ids();
     this.sessions = new ReadSessions(runtime);
-    this.announced = new PendingTransferRegistry(runtime::nanoTime);
+    this.pendingTransfers = new PendingTransferRegistry(runtime::nanoTime);
   }
 
   /** Whether a request, at the control port or the block port, is for the transfer of a segment. */
   static boolean handles(HttpServerRequest request) {
     return request.method().equals(HttpMethod.POST)
-        && PATH.matcher(String.valueOf(request.path())).matches();
+        && TRANSFER_PATH.matcher(String.valueOf(request.path())).matches();
   }
 
   /**
@@ -60,7 +61,7 @@ public final class TransferSetupHandler {
    */
   static boolean opensSession(HttpServerRequest request) {
     return request.method().equals(HttpMethod.POST)
-        && SESSION.matcher(String.valueOf(request.path())).matches();
+        && SESSION_PATH.matcher(String.valueOf(request.path())).matches();
   }
 
   /**
@@ -71,26 +72,26 @@ public final class TransferSetupHandler {
       HttpServerRequest request, byte[] body, TraceParent trace, Endpoint blockPort)
       throws HttpRefusalException {
     boolean isSession = opensSession(request);
-    Matcher path = (isSession ? SESSION : PATH).matcher(request.path());
+    Matcher path = (isSession ? SESSION_PATH : TRANSFER_PATH).matcher(request.path());
     if (!path.matches()) {
       throw new HttpRefusalException(404, "no such resource");
     }
-    AuthorizedTransfer admitted =
-        admit(request, path.group(1), new SnapshotId(path.group(2)), trace);
-    SegmentTransferHandshake.Start start = read(body);
+    AuthorizedTransfer authorized =
+        authorize(request, path.group(1), new SnapshotId(path.group(2)), trace);
+    SegmentTransferHandshake.Start start = parseStart(body);
     String id = ids.next();
-    AnnouncedTransfer accepted =
+    AnnouncedTransfer transfer =
         new AnnouncedTransfer(
             request.path(),
-            admitted.ticket(),
-            admitted.stop(),
-            key(start),
+            authorized.ticket(),
+            authorized.stop(),
+            transferKey(start),
             start.transfer().orElse(TransferMode.FULL),
             trace);
     if (isSession) {
-      sessions.add(id, accepted);
+      sessions.add(id, transfer);
     } else {
-      announced.add(id, accepted);
+      pendingTransfers.add(id, transfer);
     }
     return new SegmentTransferHandshake.Ready(blockPort, id);
   }
@@ -104,26 +105,26 @@ public final class TransferSetupHandler {
    *
    * @param kind as in the path: {@code uploads}, {@code downloads} or {@code reads}
    */
-  AuthorizedTransfer admit(
+  AuthorizedTransfer authorize(
       HttpServerRequest request, String kind, SnapshotId snapshot, TraceParent trace)
       throws HttpRefusalException {
     boolean isUpload = kind.equals("uploads");
-    Optional<AuthorizedTransfer> host =
-        isUpload ? Optional.empty() : hosts.admit(request, snapshot, trace);
-    if (host.isPresent()) {
-      return host.get();
+    Optional<AuthorizedTransfer> hostTransfer =
+        isUpload ? Optional.empty() : hosts.authorize(request, snapshot, trace);
+    if (hostTransfer.isPresent()) {
+      return hostTransfer.get();
     }
     Class<? extends TransferTicket.OfUser> type =
         isUpload ? TransferTicket.Upload.class : TransferTicket.Download.class;
-    TransferTicket.OfUser ticket = gate.require(request, type);
+    TransferTicket.OfUser ticket = authorizer.require(request, type);
     if (!ticket.snapshotId().equals(snapshot)) {
       throw new HttpRefusalException(401, "ticket is for something else");
     }
     return new AuthorizedTransfer(
         ticket,
         kind.equals("reads")
-            ? gate.untilExpiry(request, ticket)
-            : gate.untilWithdrawn(request, ticket));
+            ? authorizer.untilExpiry(request, ticket)
+            : authorizer.untilWithdrawn(request, ticket));
   }
 
   /**
@@ -131,7 +132,7 @@ public final class TransferSetupHandler {
    * registered the transfer at the control port.
    */
   Optional<AnnouncedTransfer> start(HttpServerRequest request) {
-    return announced.start(
+    return pendingTransfers.start(
         String.valueOf(request.getHeader(HttpHeaders.AUTHORIZATION)), request.path());
   }
 
@@ -139,7 +140,8 @@ public final class TransferSetupHandler {
     return sessions;
   }
 
-  private static SegmentTransferHandshake.Start read(byte[] body) throws HttpRefusalException {
+  private static SegmentTransferHandshake.Start parseStart(byte[] body)
+      throws HttpRefusalException {
     try {
       return ForwardCompatibleJson.read(body, SegmentTransferHandshake.Start.class);
     } catch (NewerReleaseException e) {
@@ -149,7 +151,8 @@ public final class TransferSetupHandler {
     }
   }
 
-  private static byte[] key(SegmentTransferHandshake.Start start) throws HttpRefusalException {
+  private static byte[] transferKey(SegmentTransferHandshake.Start start)
+      throws HttpRefusalException {
     byte[] key = decode(start.key());
     if (key.length != TransferCipher.KEY_LENGTH) {
       throw new HttpRefusalException(

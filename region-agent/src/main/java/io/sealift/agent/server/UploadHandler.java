@@ -58,9 +58,9 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class UploadHandler {
   private static final int MAX_LINKS = 1024;
-  private static final int TASK_DIGITS = 24;
+  private static final int TASK_ID_DIGITS = 24;
 
-  private final UnfinishedSnapshots unfinished;
+  private final UnfinishedSnapshots unfinishedSnapshots;
   private final DeltaBaseProvider bases;
   private final PatchBufferPool pool;
 
@@ -68,22 +68,22 @@ public final class UploadHandler {
    * An empty pool that serves only as a mutex, so that one upload at a time uses the shared buffer
    * pool.
    */
-  private final PatchBufferPool turns;
+  private final PatchBufferPool uploadMutex;
 
   /**
    * One mutex per account, which lets only one of its uploads at a time queue for the shared patch
    * buffers, so that no account crowds out another.
    */
-  private final LoadingCache<AccountId, PatchBufferPool> accountTurns;
+  private final LoadingCache<AccountId, PatchBufferPool> accountMutexes;
 
   private final AttemptContext.Dependencies dependencies;
   private final AttemptMetrics metrics;
   private final IdSource ids;
-  private final RunningAttempts running;
-  private final UploadQuotaReservations unreported = new UploadQuotaReservations();
+  private final RunningAttempts runningAttempts;
+  private final UploadQuotaReservations reservations = new UploadQuotaReservations();
 
   /** The measured speed of each import's upload. */
-  private final LoadingCache<CopyJobId, LinkSpeedEstimator> links;
+  private final LoadingCache<CopyJobId, LinkSpeedEstimator> speedEstimators;
 
   /**
    * Creates the handler.
@@ -92,22 +92,22 @@ public final class UploadHandler {
    *     attempt
    */
   public UploadHandler(
-      UnfinishedSnapshots unfinished,
+      UnfinishedSnapshots unfinishedSnapshots,
       DeltaBaseProvider bases,
       PatchBufferPool pool,
       AttemptRunner attempts) {
-    this.unfinished = unfinished;
+    this.unfinishedSnapshots = unfinishedSnapshots;
     this.bases = bases;
     this.pool = pool;
     this.dependencies = attempts.dependencies();
     this.metrics = attempts.metrics();
     this.ids = attempts.ids();
-    this.running = attempts.running();
+    this.runningAttempts = attempts.running();
     Time time = dependencies.runtime();
-    this.turns = new PatchBufferPool(time, 0);
-    this.accountTurns =
+    this.uploadMutex = new PatchBufferPool(time, 0);
+    this.accountMutexes =
         Caffeine.newBuilder().weakValues().build(account -> new PatchBufferPool(time, 0));
-    this.links =
+    this.speedEstimators =
         Caffeine.newBuilder().maximumSize(MAX_LINKS).build(job -> new LinkSpeedEstimator(time));
   }
 
@@ -117,16 +117,16 @@ public final class UploadHandler {
    */
   AttemptContext begin(TransferTicket.Upload ticket, int segment, TraceParent trace) {
     AttemptId attempt = new AttemptId(AttemptId.PREFIX + ids.next());
-    String place =
+    String segmentHash =
         Hashes.sha256Hex((ticket.snapshotId() + "/" + segment).getBytes(StandardCharsets.US_ASCII));
-    TaskHeader job = ticket.head();
+    TaskHeader ticketHead = ticket.head();
     TaskHeader head =
         new TaskHeader(
-            new TaskId(TaskId.PREFIX + place.substring(0, TASK_DIGITS)),
-            job.dispatch(),
-            job.jobId(),
-            job.region(),
-            job.epoch());
+            new TaskId(TaskId.PREFIX + segmentHash.substring(0, TASK_ID_DIGITS)),
+            ticketHead.dispatch(),
+            ticketHead.jobId(),
+            ticketHead.region(),
+            ticketHead.epoch());
     return new AttemptContext(dependencies, trace, head, attempt, StopPolicy.CANCEL_OR_PAUSE);
   }
 
@@ -138,26 +138,28 @@ public final class UploadHandler {
       AttemptContext context, AnnouncedTransfer transfer, int segment, SealedChannel channel)
       throws HttpRefusalException, FailureException, ReportFailedException {
     TransferTicket.Upload ticket = (TransferTicket.Upload) transfer.ticket();
-    running.started(context, Optional.empty(), () -> {});
+    runningAttempts.register(context, Optional.empty(), () -> {});
     try (UnfinishedSnapshot target = open(ticket, segment, transfer.trace())) {
       requireUnfinished(ticket);
-      AtomicLong received = new AtomicLong();
+      AtomicLong receivedBytes = new AtomicLong();
       ChannelSegmentSource source =
           new ChannelSegmentSource(
               channel,
               ticket.geometry(),
               segment,
               bytes -> {
-                received.addAndGet(bytes);
+                receivedBytes.addAndGet(bytes);
                 metrics.bytes("uploaded").increment(bytes);
-                context.rateLimiter().acquire(bytes, channel.whileWorking());
+                context.rateLimiter().acquire(bytes, channel.keepAliveSignal());
               });
-      Upload upload = new Upload(context, transfer, ticket, channel, source, received);
+      Upload upload = new Upload(context, transfer, ticket, channel, source, receivedBytes);
       // If the segment was uploaded before, compare hashes instead of writing a second file,
       // because the quota counts only one file per segment.
-      List<SegmentFileName> earlier = unfinished.store().files(ticket.snapshotId(), segment);
-      Optional<SegmentReceipt> stored = compare(upload, target, earlier);
-      SegmentReceipt receipt = stored.isPresent() ? stored.get() : seal(upload, target, earlier);
+      List<SegmentFileName> earlierFiles =
+          unfinishedSnapshots.store().files(ticket.snapshotId(), segment);
+      Optional<SegmentReceipt> existingReceipt = findMatchingFile(upload, target, earlierFiles);
+      SegmentReceipt receipt =
+          existingReceipt.isPresent() ? existingReceipt.get() : seal(upload, target, earlierFiles);
       context.publish(
           new SegmentSealed(
               context.head(),
@@ -165,13 +167,13 @@ public final class UploadHandler {
               dependencies.agentId(),
               ticket.snapshotId(),
               receipt,
-              received.get(),
+              receivedBytes.get(),
               Optional.empty()));
-      unfinished.store().cache().deleteParts(ticket.snapshotId(), segment);
-      metrics.imported(receipt, ticket.geometry());
-      source.done(receipt.attempt().value().getBytes(StandardCharsets.US_ASCII));
+      unfinishedSnapshots.store().cache().deleteParts(ticket.snapshotId(), segment);
+      metrics.recordImported(receipt, ticket.geometry());
+      source.sendDone(receipt.attempt().value().getBytes(StandardCharsets.US_ASCII));
     } finally {
-      running.ended(context);
+      runningAttempts.unregister(context);
       dependencies.directives().attemptEnded(ticket.head().jobId());
     }
   }
@@ -183,45 +185,45 @@ public final class UploadHandler {
       TransferTicket.Upload ticket,
       SealedChannel channel,
       ChannelSegmentSource source,
-      AtomicLong received) {}
+      AtomicLong receivedBytes) {}
 
   private SegmentReceipt seal(
-      Upload upload, UnfinishedSnapshot target, List<SegmentFileName> unreadable)
+      Upload upload, UnfinishedSnapshot target, List<SegmentFileName> unreadableFiles)
       throws HttpRefusalException, FailureException {
     BlockHashes hashes = upload.source().hashes();
     BlockSet blocks = hashes.blocks();
     AttemptId attempt = upload.context().attempt();
-    unreported.take(upload.ticket().account(), blocks.bytes(), upload.ticket().roomBytes());
+    reservations.reserve(upload.ticket().account(), blocks.bytes(), upload.ticket().roomBytes());
     try (WritableSegmentFile file =
-            target.create(blocks.segment(), attempt, upload.channel().whileWorking());
+            target.create(blocks.segment(), attempt, upload.channel().keepAliveSignal());
         EncryptingSegmentWriter writer =
             target.writer(
                 hashes,
                 upload.ticket().compressed(),
                 file,
                 StageTimer.unreported(dependencies.runtime()),
-                upload.received())) {
+                upload.receivedBytes())) {
       receive(upload, target, writer);
       SegmentReceipt receipt = writer.finish(attempt);
       upload.context().check();
       upload.transfer().stop().check();
       // Check again: during a slow upload, the snapshot or this segment may have been finished.
       requireUnfinished(upload.ticket());
-      if (!unreadable.containsAll(
-          unfinished.store().files(upload.ticket().snapshotId(), blocks.segment()))) {
+      if (!unreadableFiles.containsAll(
+          unfinishedSnapshots.store().files(upload.ticket().snapshotId(), blocks.segment()))) {
         throw new HttpRefusalException(
             409, "another upload of the segment was faster; send it again");
       }
       file.complete();
       return receipt;
     } finally {
-      unreported.free(upload.ticket().account(), blocks.bytes());
+      reservations.release(upload.ticket().account(), blocks.bytes());
     }
   }
 
   private void requireUnfinished(TransferTicket.Upload ticket)
       throws HttpRefusalException, FailureException {
-    if (unfinished.store().manifest(ticket.snapshotId()).isPresent()) {
+    if (unfinishedSnapshots.store().manifest(ticket.snapshotId()).isPresent()) {
       throw new HttpRefusalException(409, "the image is complete and takes no more uploads");
     }
   }
@@ -230,10 +232,10 @@ public final class UploadHandler {
    * Handles a repeated upload, for example after a lost response, by comparing its hashes with
    * those of the file already stored. Returns nothing if no earlier file is readable.
    */
-  private static Optional<SegmentReceipt> compare(
-      Upload upload, UnfinishedSnapshot target, List<SegmentFileName> earlier)
+  private static Optional<SegmentReceipt> findMatchingFile(
+      Upload upload, UnfinishedSnapshot target, List<SegmentFileName> earlierFiles)
       throws FailureException {
-    for (SegmentFileName name : earlier) {
+    for (SegmentFileName name : earlierFiles) {
       SegmentHead head;
       try {
         head = target.head(name);
@@ -257,37 +259,39 @@ public final class UploadHandler {
 
   private void receive(Upload upload, UnfinishedSnapshot target, EncryptingSegmentWriter writer)
       throws FailureException {
-    TransferMode transfer = upload.transfer().transfer();
+    TransferMode mode = upload.transfer().mode();
     TransferTicket.Upload ticket = upload.ticket();
-    Optional<SnapshotId> base = transfer == TransferMode.FULL ? Optional.empty() : ticket.base();
-    KeyAuditContext work = KeyAuditContext.of(ticket).in(upload.context().trace());
-    LinkSpeedEstimator link = links.get(ticket.head().jobId());
+    Optional<SnapshotId> base = mode == TransferMode.FULL ? Optional.empty() : ticket.base();
+    KeyAuditContext auditContext = KeyAuditContext.of(ticket).in(upload.context().trace());
+    LinkSpeedEstimator speedEstimator = speedEstimators.get(ticket.head().jobId());
     UploadProgressReporter progress =
         new UploadProgressReporter(upload.context(), upload.channel());
     ChannelSegmentSource source = upload.source();
-    try (DeltaBase older = bases.on(work).open(base, ticket.geometry());
+    try (DeltaBase deltaBase = bases.on(auditContext).open(base, ticket.geometry());
         VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(ticket.geometry().blockSizeBytes())) {
       SegmentReceiver receiver =
           new SegmentReceiver(
               dependencies.runtime(), source.hashes(), progress.counting(writer), buffer, progress);
       target.resume(upload.context().attempt(), writer, receiver);
-      if (older.isPresent()) {
+      if (deltaBase.isPresent()) {
         try (BlockCheckCache checks =
-            unfinished
+            unfinishedSnapshots
                 .caches()
-                .checks(bases.on(work), base, target, source.hashes().blocks().segment())) {
-          receiver.take(older, checks);
+                .checks(bases.on(auditContext), base, target, source.hashes().blocks().segment())) {
+          receiver.reuseLocalBlocks(deltaBase, checks);
         }
       }
       if (receiver.wantsPatch(
-          source, link, link.sendMode(transfer, upload.context().rateLimiter().bytesPerSecond()))) {
+          source,
+          speedEstimator,
+          speedEstimator.sendMode(mode, upload.context().rateLimiter().bytesPerSecond()))) {
         // Patching leaks nothing to the uploader, because a ticket names only an older version that
         // the uploader may read anyway.
-        source.patch(
+        source.receivePatch(
             receiver,
-            older,
+            deltaBase,
             PageHasher.of(ticket.snapshotId()),
-            progress.lender(accountTurns.get(ticket.account()), turns, pool),
+            progress.lender(accountMutexes.get(ticket.account()), uploadMutex, pool),
             progress);
       }
       receiver.fetch(receiver.missing(), source);
@@ -299,7 +303,7 @@ public final class UploadHandler {
     if (segment >= ticket.geometry().segmentCount()) {
       throw new HttpRefusalException(404, "no such segment");
     }
-    return unfinished
+    return unfinishedSnapshots
         .on(KeyAuditContext.of(ticket).in(trace))
         .open(ticket.prepared(), ticket.geometry());
   }

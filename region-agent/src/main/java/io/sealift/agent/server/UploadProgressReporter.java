@@ -15,13 +15,13 @@ import io.sealift.model.StopSignal;
  */
 final class UploadProgressReporter implements StopSignal {
   /** Progress is sent to the user after this many bytes, which is one block of the usual size. */
-  private static final int STEP_BYTES = 512 << 10;
+  private static final int REPORT_INTERVAL_BYTES = 512 << 10;
 
   private final AttemptContext context;
   private final SealedChannel channel;
   private long writtenBytes;
-  private long toldBytes;
-  private boolean hasBorrowed;
+  private long reportedBytes;
+  private boolean holdsBuffers;
 
   UploadProgressReporter(AttemptContext context, SealedChannel channel) {
     this.context = context;
@@ -30,12 +30,12 @@ final class UploadProgressReporter implements StopSignal {
 
   @Override
   public void check() throws FailureException {
-    (hasBorrowed ? context : channel.whileWorking()).check();
+    (holdsBuffers ? context : channel.keepAliveSignal()).check();
   }
 
   @Override
-  public boolean isGivenUp() {
-    return context.isGivenUp();
+  public boolean isAbandoned() {
+    return context.isAbandoned();
   }
 
   /** Wraps the writer so that each written block is reported as progress. */
@@ -44,38 +44,38 @@ final class UploadProgressReporter implements StopSignal {
       writer.write(block);
       writtenBytes += block.length();
       context.recordProgress(writtenBytes);
-      tell();
+      reportIfDue();
     };
   }
 
   /**
    * Returns a lender of patch buffers that shares {@code pool} fairly. Before an upload may borrow,
-   * it must acquire its account's mutex ({@code accountTurns}), and then the mutex of all uploads
-   * ({@code turns}).
+   * it must acquire its account's mutex ({@code accountMutex}), and then the mutex of all uploads
+   * ({@code uploadMutex}).
    */
   PatchBuffers.Lender lender(
-      PatchBufferPool accountTurns, PatchBufferPool turns, PatchBufferPool pool) {
+      PatchBufferPool accountMutex, PatchBufferPool uploadMutex, PatchBufferPool pool) {
     return work -> {
-      accountTurns
+      accountMutex
           .lenderFor(this)
-          .lend(ofAccount -> turns.lenderFor(this).lend(ofUploads -> borrow(pool, work)));
-      tell();
+          .lend(accountLock -> uploadMutex.lenderFor(this).lend(uploadLock -> borrow(pool, work)));
+      reportIfDue();
     };
   }
 
   private void borrow(PatchBufferPool pool, PatchBuffers.Work work) throws FailureException {
-    hasBorrowed = true;
+    holdsBuffers = true;
     try {
       pool.lenderFor(this).lend(work);
     } finally {
-      hasBorrowed = false;
+      holdsBuffers = false;
     }
   }
 
-  private void tell() throws FailureException {
-    if (!hasBorrowed && writtenBytes - toldBytes >= STEP_BYTES) {
-      toldBytes = writtenBytes;
-      channel.stored(writtenBytes);
+  private void reportIfDue() throws FailureException {
+    if (!holdsBuffers && writtenBytes - reportedBytes >= REPORT_INTERVAL_BYTES) {
+      reportedBytes = writtenBytes;
+      channel.sendStoredBytes(writtenBytes);
     }
   }
 }

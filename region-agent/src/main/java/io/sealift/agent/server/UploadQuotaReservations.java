@@ -12,26 +12,27 @@ import java.util.Optional;
  * ones. Thread-safe.
  */
 final class UploadQuotaReservations {
-  private final Map<AccountId, Long> taken = new HashMap<>();
+  private final Map<AccountId, Long> reservedBytes = new HashMap<>();
 
   /**
-   * Reserves quota for a segment upload until {@link #free} is called. Always succeeds if the
+   * Reserves quota for a segment upload until {@link #release} is called. Always succeeds if the
    * account has no other upload running, so that an import over its quota is failed by the engine
    * instead of waiting forever.
    *
-   * @param roomBytes the rest of the quota, if there is one
+   * @param remainingQuotaBytes the rest of the quota, if there is one
    * @throws HttpRefusalException if the segment must wait for the account's other uploads
    */
-  synchronized void take(AccountId account, long bytes, Optional<Long> roomBytes)
+  synchronized void reserve(AccountId account, long bytes, Optional<Long> remainingQuotaBytes)
       throws HttpRefusalException {
-    long others = taken.getOrDefault(account, 0L);
-    if (others > 0 && others + bytes > roomBytes.orElse(Long.MAX_VALUE)) {
+    long alreadyReserved = reservedBytes.getOrDefault(account, 0L);
+    if (alreadyReserved > 0
+        && alreadyReserved + bytes > remainingQuotaBytes.orElse(Long.MAX_VALUE)) {
       throw new HttpRefusalException(429, "other uploads need the rest of the account's quota");
     }
-    taken.put(account, others + bytes);
+    reservedBytes.put(account, alreadyReserved + bytes);
   }
 
-  synchronized void free(AccountId account, long bytes) {
-    taken.computeIfPresent(account, (key, all) -> all == bytes ? null : all - bytes);
+  synchronized void release(AccountId account, long bytes) {
+    reservedBytes.computeIfPresent(account, (key, total) -> total == bytes ? null : total - bytes);
   }
 }

@@ -37,46 +37,50 @@ import java.util.regex.Pattern;
  */
 public final class UserTransferDispatcher implements AutoCloseable {
 
-  private static final Pattern HASHES = Pattern.compile("/v1/downloads/(s-[a-z0-9]{1,32})/hashes");
+  private static final Pattern HASHES_PATH =
+      Pattern.compile("/v1/downloads/(s-[a-z0-9]{1,32})/hashes");
 
   /**
    * How long a transfer may be queued before it is refused as busy. Less than the client's read
    * timeout of one minute.
    */
-  private static final Duration MAX_WAIT = Duration.ofSeconds(30);
+  private static final Duration MAX_QUEUE_WAIT = Duration.ofSeconds(30);
 
   private final RoleRuntime runtime;
   private final Vertx vertx;
 
-  private final TransferSetupHandler announcements;
+  private final TransferSetupHandler setup;
   private final UploadHandler uploads;
   private final DownloadHandler downloads;
   private final TraceParentFactory traces = new TraceParentFactory();
-  private final FairTransferExecutor transfers;
-  private final FairTransferExecutor reads;
+  private final FairTransferExecutor transferExecutor;
+  private final FairTransferExecutor readExecutor;
 
   /** Creates a dispatcher that runs as many concurrent transfers as the memory budget allows. */
   public UserTransferDispatcher(
       RoleRuntime runtime,
       Vertx vertx,
-      TransferSetupHandler announcements,
+      TransferSetupHandler setup,
       UploadHandler uploads,
       DownloadHandler downloads,
       TransferMemoryBudget memory) {
     this.runtime = runtime;
     this.vertx = vertx;
 
-    this.announcements = announcements;
+    this.setup = setup;
     this.uploads = uploads;
     this.downloads = downloads;
-    this.transfers = new FairTransferExecutor(runtime, memory.userTransfers());
-    this.reads = new FairTransferExecutor(runtime, memory.reads());
+    this.transferExecutor = new FairTransferExecutor(runtime, memory.maxUserTransfers());
+    this.readExecutor = new FairTransferExecutor(runtime, memory.maxReads());
   }
 
   void announce(
-      HttpServerRequest request, byte[] body, AgentResponseWriter answers, Endpoint blockPort) {
-    answers.jsonOf(
-        () -> StrictJson.text(announcements.accept(request, body, answers.trace(), blockPort)));
+      HttpServerRequest request,
+      byte[] body,
+      AgentResponseWriter responseWriter,
+      Endpoint blockPort) {
+    responseWriter.sendJsonFrom(
+        () -> StrictJson.text(setup.accept(request, body, responseWriter.trace(), blockPort)));
   }
 
   /**
@@ -84,40 +88,42 @@ public final class UserTransferDispatcher implements AutoCloseable {
    * the control port. Returns false if the request is for something else.
    */
   public boolean serve(HttpServerRequest request) {
-    Optional<BlockReadRequest> read =
+    Optional<BlockReadRequest> readRequest =
         request.method().equals(HttpMethod.GET)
             ? BlockReadRequest.parse(
                 String.valueOf(request.path()),
                 String.valueOf(request.getHeader(BlockBitmap.HEADER)))
             : Optional.empty();
-    if (read.isEmpty() && !TransferSetupHandler.handles(request)) {
+    if (readRequest.isEmpty() && !TransferSetupHandler.handles(request)) {
       return false;
     }
-    Optional<AnnouncedTransfer> found =
-        read.isEmpty()
-            ? announcements.start(request)
-            : announcements
+    Optional<AnnouncedTransfer> announced =
+        readRequest.isEmpty()
+            ? setup.start(request)
+            : setup
                 .sessions()
-                .admit(read.get(), String.valueOf(request.getHeader(HttpHeaders.AUTHORIZATION)));
-    if (found.isPresent()) {
-      ConnectionGuard.connectionOf(request).authenticated("transfers");
+                .authenticate(
+                    readRequest.get(),
+                    String.valueOf(request.getHeader(HttpHeaders.AUTHORIZATION)));
+    if (announced.isPresent()) {
+      ConnectionGuard.connectionOf(request).markAuthenticated("transfers");
     }
-    AgentResponseWriter answers =
+    AgentResponseWriter responseWriter =
         new AgentResponseWriter(
-            request, found.map(AnnouncedTransfer::trace).orElseGet(traces::begin), vertx);
-    if (found.isEmpty()) {
-      answers.refuse(
+            request, announced.map(AnnouncedTransfer::trace).orElseGet(traces::newTrace), vertx);
+    if (announced.isEmpty()) {
+      responseWriter.refuse(
           new HttpRefusalException(401, "the transfer is not announced, or has started"));
-    } else if (read.isPresent()) {
-      read(request, found.get(), read.get(), answers);
+    } else if (readRequest.isPresent()) {
+      serveRead(request, announced.get(), readRequest.get(), responseWriter);
     } else {
-      serve(request, found.get(), answers);
+      serve(request, announced.get(), responseWriter);
     }
     return true;
   }
 
   private void serve(
-      HttpServerRequest request, AnnouncedTransfer transfer, AgentResponseWriter answers) {
+      HttpServerRequest request, AnnouncedTransfer transfer, AgentResponseWriter responseWriter) {
     int segment = Integer.parseInt(request.path().substring(request.path().lastIndexOf('/') + 1));
     Optional<AttemptContext> attempt =
         transfer.ticket() instanceof TransferTicket.Upload ticket
@@ -130,14 +136,14 @@ public final class UserTransferDispatcher implements AutoCloseable {
             attempt.get().check();
           }
         };
-    HttpBodyTransport wire = HttpBodyTransport.bothWays(runtime, request, stop);
+    HttpBodyTransport transport = HttpBodyTransport.duplex(runtime, request, stop);
     SealedChannel channel =
-        new SealedChannel(runtime, wire, TransferCipher.ofAgent(transfer.key()), stop);
-    answers.sealWith(channel);
+        new SealedChannel(runtime, transport, TransferCipher.ofAgent(transfer.key()), stop);
+    responseWriter.sealWith(channel);
     run(
-        transfers,
+        transferExecutor,
         transfer.ticket(),
-        answers,
+        responseWriter,
         () -> {
           if (attempt.isPresent()) {
             uploads.handle(attempt.get(), transfer, segment, channel);
@@ -147,31 +153,31 @@ public final class UserTransferDispatcher implements AutoCloseable {
         },
         () -> {
           channel.close();
-          wire.close();
-          answers.endSealed();
+          transport.close();
+          responseWriter.endSealed();
         });
   }
 
-  private void read(
+  private void serveRead(
       HttpServerRequest request,
       AnnouncedTransfer session,
-      BlockReadRequest read,
-      AgentResponseWriter answers) {
+      BlockReadRequest readRequest,
+      AgentResponseWriter responseWriter) {
     SealedChannel channel =
         new SealedChannel(
             runtime,
-            HttpBodyTransport.answerOnly(runtime, request, session.stop()),
-            TransferCipher.ofAgent(read.answerKey(session.key())),
+            HttpBodyTransport.writeOnly(runtime, request, session.stop()),
+            TransferCipher.ofAgent(readRequest.responseKey(session.key())),
             session.stop());
-    answers.sealWith(channel);
+    responseWriter.sealWith(channel);
     run(
-        reads,
+        readExecutor,
         session.ticket(),
-        answers,
-        () -> downloads.read(session, read, channel),
+        responseWriter,
+        () -> downloads.read(session, readRequest, channel),
         () -> {
           channel.close();
-          answers.endSealed();
+          responseWriter.endSealed();
         });
   }
 
@@ -179,8 +185,8 @@ public final class UserTransferDispatcher implements AutoCloseable {
    * Answers a request at the control port for the hashes of a disk's segments. Returns false if the
    * request is for something else.
    */
-  boolean describe(HttpServerRequest request, AgentResponseWriter answers) {
-    Matcher path = HASHES.matcher(String.valueOf(request.path()));
+  boolean serveHashes(HttpServerRequest request, AgentResponseWriter responseWriter) {
+    Matcher path = HASHES_PATH.matcher(String.valueOf(request.path()));
     if (!request.method().equals(HttpMethod.GET) || !path.matches()) {
       return false;
     }
@@ -188,18 +194,19 @@ public final class UserTransferDispatcher implements AutoCloseable {
     // Check the ticket first, so that an unauthenticated request cannot occupy a transfer slot.
     vertx
         .executeBlocking(
-            () -> announcements.admit(request, "downloads", snapshot, answers.trace()).ticket(),
+            () -> setup.authorize(request, "downloads", snapshot, responseWriter.trace()).ticket(),
             false)
         .onSuccess(
             ticket ->
                 run(
-                    reads,
+                    readExecutor,
                     ticket,
-                    answers,
+                    responseWriter,
                     () ->
-                        answers.json(StrictJson.text(downloads.segments(ticket, answers.trace()))),
+                        responseWriter.sendJson(
+                            StrictJson.text(downloads.segments(ticket, responseWriter.trace()))),
                     () -> {}))
-        .onFailure(answers::fail);
+        .onFailure(responseWriter::fail);
     return true;
   }
 
@@ -216,61 +223,62 @@ public final class UserTransferDispatcher implements AutoCloseable {
   // Every exception must end the request. Otherwise the client would wait until its timeout.
   @SuppressWarnings("checkstyle:IllegalCatch")
   private void run(
-      FairTransferExecutor threads,
+      FairTransferExecutor targetExecutor,
       TransferTicket.OfUser ticket,
-      AgentResponseWriter answers,
+      AgentResponseWriter responseWriter,
       Work work,
-      Runnable end) {
+      Runnable cleanup) {
     // Reads are limited per access key: hosts share an account, and one must not starve the rest.
     Object user =
-        threads == reads
+        targetExecutor == readExecutor
             ? ticket.rights().stream().filter(AccessRight::namesAccessKey).toList()
             : ticket.account();
-    Runnable busy =
+    Runnable refuseAsBusy =
         () -> {
-          answers.refuse(new HttpRefusalException(429, "the agent is busy with other transfers"));
-          end.run();
+          responseWriter.refuse(
+              new HttpRefusalException(429, "the agent is busy with other transfers"));
+          cleanup.run();
         };
     // The queue timer must be cancelled, or it would keep a finished transfer's buffers alive.
-    AtomicLong timer = new AtomicLong();
+    AtomicLong timerId = new AtomicLong();
     Runnable transfer =
         () ->
             TraceScope.run(
-                answers.trace(),
+                responseWriter.trace(),
                 () -> {
-                  vertx.cancelTimer(timer.get());
+                  vertx.cancelTimer(timerId.get());
                   try {
                     work.run();
                   } catch (Exception | Error e) {
-                    answers.fail(e);
+                    responseWriter.fail(e);
                   } finally {
-                    end.run();
+                    cleanup.run();
                   }
                 });
-    if (threads == reads) {
+    if (targetExecutor == readExecutor) {
       // Free the slot when the client disconnects, even if a disk read hangs. The store itself
       // limits the number of hung reads.
-      answers.whenAbandoned(() -> reads.release(user, transfer));
+      responseWriter.whenAbandoned(() -> readExecutor.release(user, transfer));
     }
-    timer.set(
+    timerId.set(
         vertx.setTimer(
-            MAX_WAIT.toMillis(),
-            late -> {
-              if (threads.withdraw(user, transfer)) {
-                busy.run();
+            MAX_QUEUE_WAIT.toMillis(),
+            firedId -> {
+              if (targetExecutor.cancelQueued(user, transfer)) {
+                refuseAsBusy.run();
               }
             }));
     try {
-      threads.execute(user, transfer);
+      targetExecutor.execute(user, transfer);
     } catch (RejectedExecutionException e) {
-      vertx.cancelTimer(timer.get());
-      busy.run();
+      vertx.cancelTimer(timerId.get());
+      refuseAsBusy.run();
     }
   }
 
   @Override
   public void close() {
-    transfers.close();
-    reads.close();
+    transferExecutor.close();
+    readExecutor.close();
   }
 }

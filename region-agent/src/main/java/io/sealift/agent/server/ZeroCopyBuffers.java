@@ -13,7 +13,7 @@ public final class ZeroCopyBuffers {
    * Wraps the bytes from the buffer's start to its position, without copying. They must not be
    * modified until they have been sent.
    */
-  public static Buffer written(ByteBuffer bytes) {
+  public static Buffer wrapWritten(ByteBuffer bytes) {
     return BufferInternal.buffer(
         Unpooled.wrappedBuffer(bytes.array(), bytes.arrayOffset(), bytes.position()));
   }

@@ -17,16 +17,17 @@ record AnnouncedPosition(PositionReached last, boolean skipsJournal) {
    * Returns the position to keep after a message has arrived. The known one stays if the message's
    * journal lacks it, because it then proves that the head office has lost decisions.
    */
-  static AnnouncedPosition after(Optional<AnnouncedPosition> known, PositionReached message) {
-    if (known.isEmpty()) {
+  static AnnouncedPosition after(Optional<AnnouncedPosition> previous, PositionReached message) {
+    if (previous.isEmpty()) {
       return new AnnouncedPosition(message, false);
     }
-    JournalPosition before = known.get().position();
+    JournalPosition before = previous.get().position();
     return message.history().lacks(before)
-        ? known.get()
+        ? previous.get()
         : new AnnouncedPosition(
             message,
-            known.get().skipsJournal || before.journal() != message.state().position().journal());
+            previous.get().skipsJournal
+                || before.journal() != message.state().position().journal());
   }
 
   /** Whether this position says more than a view, because the view's journal has not reached it. */

@@ -22,7 +22,7 @@ final class CacheKeyLoader {
   private final Path directory;
   private final Kms kms;
   private final EncryptionContext context;
-  private volatile Optional<CacheKey> loaded = Optional.empty();
+  private volatile Optional<CacheKey> cacheKey = Optional.empty();
 
   CacheKeyLoader(Path directory, Kms kms, EncryptionContext context) {
     this.directory = directory;
@@ -32,19 +32,19 @@ final class CacheKeyLoader {
 
   /** Returns the key. Empty while no saved key can be unwrapped. */
   Optional<CacheKey> get() {
-    if (loaded.isEmpty()) {
+    if (cacheKey.isEmpty()) {
       try {
-        Optional<SavedViewFiles.StateKey> first =
-            SavedViewFiles.earlierKey(directory, ring -> true, kms, context);
-        if (first.isPresent()) {
-          try (DataKey key = kms.unwrap(first.get().wrappedKey(), context)) {
-            loaded = Optional.of(new CacheKey(key));
+        Optional<SavedViewFiles.StateKey> savedKey =
+            SavedViewFiles.findExistingKey(directory, ring -> true, kms, context);
+        if (savedKey.isPresent()) {
+          try (DataKey key = kms.unwrap(savedKey.get().wrappedKey(), context)) {
+            cacheKey = Optional.of(new CacheKey(key));
           }
         }
       } catch (KmsException | IOException e) {
         LOGGER.atDebug().setCause(e).log("the caches have no key");
       }
     }
-    return loaded;
+    return cacheKey;
   }
 }

@@ -16,15 +16,15 @@ import java.util.HexFormat;
  */
 final class ChallengeIssuer {
 
-  private static final Duration VALID = Duration.ofMinutes(30);
+  private static final Duration VALIDITY = Duration.ofMinutes(30);
 
   private final byte[] secret = Salts.generate();
-  private final InstantSource steady;
+  private final InstantSource monotonicClock;
   private final Instant start;
 
-  ChallengeIssuer(InstantSource steady) {
-    this.steady = steady;
-    this.start = steady.instant();
+  ChallengeIssuer(InstantSource monotonicClock) {
+    this.monotonicClock = monotonicClock;
+    this.start = monotonicClock.instant();
   }
 
   /**
@@ -32,8 +32,9 @@ final class ChallengeIssuer {
    * with the TLS certificate that it sees, and so detect a man in the middle who relays the agent's
    * challenge.
    */
-  String next(String certificateSha256) {
-    return withMac(certificateSha256 + "-" + Duration.between(start, steady.instant()).toNanos());
+  String issue(String certificateSha256) {
+    return withMac(
+        certificateSha256 + "-" + Duration.between(start, monotonicClock.instant()).toNanos());
   }
 
   boolean isValid(String challenge) {
@@ -42,7 +43,7 @@ final class ChallengeIssuer {
     return MessageDigest.isEqual(
             withMac(text).getBytes(StandardCharsets.UTF_8),
             challenge.getBytes(StandardCharsets.UTF_8))
-        && steady.instant().isBefore(start.plusNanos(Long.parseLong(nanos)).plus(VALID));
+        && monotonicClock.instant().isBefore(start.plusNanos(Long.parseLong(nanos)).plus(VALIDITY));
   }
 
   private String withMac(String text) {

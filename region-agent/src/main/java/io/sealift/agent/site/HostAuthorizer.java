@@ -37,45 +37,48 @@ public final class HostAuthorizer {
    * coordinator. With Kafka reachable, the timeout is longer, because coordinators may send only
    * once a minute.
    */
-  private static final Duration CUT_OFF_AFTER = Duration.ofSeconds(25);
+  private static final Duration DISCONNECTED_OFFLINE_TIMEOUT = Duration.ofSeconds(25);
 
   private final RegionId region;
-  private final CoordinatorTimeEstimator time;
-  private final InstantSource steady;
+  private final CoordinatorTimeEstimator timeEstimator;
+  private final InstantSource monotonicClock;
   private final ChallengeIssuer challenges;
   private final Set<String> usedKeys = ConcurrentHashMap.newKeySet();
 
   private volatile Optional<SiteView> view = Optional.empty();
-  private volatile Optional<AnnouncedPosition> announced = Optional.empty();
+  private volatile Optional<AnnouncedPosition> announcedPosition = Optional.empty();
   private volatile Optional<TextSigner> signer = Optional.empty();
   private volatile Optional<Instant> joinedAt = Optional.empty();
-  private volatile Optional<NewerReleaseException> newer = Optional.empty();
+  private volatile Optional<NewerReleaseException> newerReleaseError = Optional.empty();
   private volatile boolean isCaughtUp;
-  private volatile BooleanSupplier isCutOff = () -> false;
+  private volatile BooleanSupplier isDisconnected = () -> false;
 
   /**
    * Creates an authorizer, which refuses all hosts until it gets a view.
    *
-   * @param time estimates the coordinators' clock
-   * @param steady a monotonic clock
+   * @param timeEstimator estimates the coordinators' clock
+   * @param monotonicClock a monotonic clock
    */
-  public HostAuthorizer(RegionId region, CoordinatorTimeEstimator time, InstantSource steady) {
+  public HostAuthorizer(
+      RegionId region, CoordinatorTimeEstimator timeEstimator, InstantSource monotonicClock) {
     this.region = region;
-    this.time = time;
-    this.steady = steady;
-    this.challenges = new ChallengeIssuer(steady);
+    this.timeEstimator = timeEstimator;
+    this.monotonicClock = monotonicClock;
+    this.challenges = new ChallengeIssuer(monotonicClock);
   }
 
   /**
    * Sets the test for an unreachable Kafka. While it is true, the site counts as offline sooner
    * after the last message from a coordinator.
    */
-  public void cutOffWhen(BooleanSupplier isKafkaUnreachable) {
-    isCutOff = isKafkaUnreachable;
+  public void setKafkaUnreachableCheck(BooleanSupplier isKafkaUnreachable) {
+    isDisconnected = isKafkaUnreachable;
   }
 
-  private Duration aloneAfter() {
-    return isCutOff.getAsBoolean() ? CUT_OFF_AFTER : AgentMessage.RESTING_SILENCE;
+  private Duration offlineTimeout() {
+    return isDisconnected.getAsBoolean()
+        ? DISCONNECTED_OFFLINE_TIMEOUT
+        : AgentMessage.RESTING_HEARTBEAT_TIMEOUT;
   }
 
   public RegionId region() {
@@ -89,32 +92,33 @@ public final class HostAuthorizer {
    * @throws RefusedException with {@code UNAVAILABLE} if the agent has no signing key yet
    */
   public Greeting greet(String certificateSha256) {
-    String signature = Greeting.sign(signer.orElseThrow(this::noView), region, certificateSha256);
+    String signature =
+        Greeting.sign(signer.orElseThrow(this::noViewException), region, certificateSha256);
     return new Greeting(
         certificateSha256,
         signature,
-        challenges.next(certificateSha256),
-        alone(),
+        challenges.issue(certificateSha256),
+        offlineStatus(),
         Optional.empty());
   }
 
   /**
-   * Returns the access key that has signed the proof. {@link #require} checks its rights.
+   * Returns the access key that has signed the proof. {@link #requireRights} checks its rights.
    *
    * @throws RefusedException with {@code UNAUTHENTICATED} for an invalid challenge, {@code
    *     UNKNOWN_ACCESS_KEY} for an unknown key or a wrong signature, or {@code UNAVAILABLE} without
    *     a usable view
    */
   public HostAccessKey authenticate(HostAccessKeyProof proof) {
-    SiteView newest = usableView();
+    SiteView currentView = usableView();
     if (!challenges.isValid(proof.challenge())) {
       throw new RefusedException(
           RefusalReason.UNAUTHENTICATED, "", "the challenge has expired, or is from another agent");
     }
     HostAccessKey key =
-        newest
+        currentView
             .accessKey(proof.accessKeyId())
-            .filter(found -> proof.isSignedBy(found, region))
+            .filter(candidate -> proof.isSignedBy(candidate, region))
             .orElseThrow(HostAuthorizer::unknownKey);
     usedKeys.add(key.accessKeyId());
     return key;
@@ -126,19 +130,19 @@ public final class HostAuthorizer {
    */
   record Rights(SiteView view, HostAccessKey key) {}
 
-  Rights require(HostAccessKey caller) {
-    SiteView newest = usableView();
+  Rights requireRights(HostAccessKey accessKey) {
+    SiteView currentView = usableView();
     HostAccessKey key =
-        newest
-            .accessKey(caller.accessKeyId())
-            .filter(found -> found.publicKey().equals(caller.publicKey()))
+        currentView
+            .accessKey(accessKey.accessKeyId())
+            .filter(candidate -> candidate.publicKey().equals(accessKey.publicKey()))
             .orElseThrow(HostAuthorizer::unknownKey);
-    if (key.expiresAt().filter(end -> !time.now().isBefore(end)).isPresent()) {
+    if (key.expiresAt().filter(expiresAt -> !timeEstimator.now().isBefore(expiresAt)).isPresent()) {
       throw new RefusedException(
           RefusalReason.EXPIRED_ACCESS_KEY, "", ReadableTime.utc(key.expiresAt().get()));
     }
-    newest.head().maxOfflineSeconds().ifPresent(this::requireContact);
-    return new Rights(newest, key);
+    currentView.head().maxOfflineSeconds().ifPresent(this::requireContact);
+    return new Rights(currentView, key);
   }
 
   /**
@@ -146,25 +150,25 @@ public final class HostAuthorizer {
    * heard from a coordinator since the agent started.
    */
   boolean awaitsCoordinator() {
-    return view.flatMap(own -> own.head().maxOfflineSeconds()).isPresent()
-        && (time.silence().isEmpty() || !isCaughtUp);
+    return view.flatMap(currentView -> currentView.head().maxOfflineSeconds()).isPresent()
+        && (timeEstimator.timeSinceAnnouncement().isEmpty() || !isCaughtUp);
   }
 
   private void requireContact(long maxSeconds) {
     // After a restart, refuse hosts until a coordinator is heard, because the agent cannot know how
     // long the site was offline.
-    Optional<Duration> silence = time.silence();
+    Optional<Duration> silence = timeEstimator.timeSinceAnnouncement();
     if (silence.isEmpty() || !isCaughtUp) {
       throw RefusedException.unavailable(
           "",
           "region %s has a --max-offline limit, and has not reached the head office since its agent started"
               .formatted(region));
     }
-    if (silence.get().compareTo(aloneAfter()) > 0 && silence.get().toSeconds() >= maxSeconds) {
+    if (silence.get().compareTo(offlineTimeout()) > 0 && silence.get().toSeconds() >= maxSeconds) {
       throw RefusedException.unavailable(
           "",
           "region %s has not reached the head office since %s, which is longer than its --max-offline limit"
-              .formatted(region, ReadableTime.utc(lastHeard())));
+              .formatted(region, ReadableTime.utc(lastContact())));
     }
   }
 
@@ -174,9 +178,10 @@ public final class HostAuthorizer {
    * @throws RefusedException with {@code UNKNOWN_ACCESS_KEY}, {@code EXPIRED_ACCESS_KEY}, or {@code
    *     UNAVAILABLE} without a usable view or after the offline limit
    */
-  public SiteImages find(HostAccessKey caller, ImageSelector choice) {
-    Rights now = require(caller);
-    return new SiteImages(now.view().find(now.key(), choice), now.key().transfer(), alone());
+  public SiteImages find(HostAccessKey accessKey, ImageSelector selector) {
+    Rights rights = requireRights(accessKey);
+    return new SiteImages(
+        rights.view().find(rights.key(), selector), rights.key().transfer(), offlineStatus());
   }
 
   /**
@@ -186,9 +191,9 @@ public final class HostAuthorizer {
    * @throws RefusedException with {@code NO_SUCH_SNAPSHOT} if the caller cannot see it, with the
    *     reason why its image is unreadable, or as {@link #find} does
    */
-  public DiskDigest requireReadable(HostAccessKey caller, SnapshotId snapshot) {
-    Rights now = require(caller);
-    return now.view().requireReadable(now.key(), snapshot);
+  public DiskDigest requireReadable(HostAccessKey accessKey, SnapshotId snapshot) {
+    Rights rights = requireRights(accessKey);
+    return rights.view().requireReadable(rights.key(), snapshot);
   }
 
   /**
@@ -196,24 +201,27 @@ public final class HostAuthorizer {
    * An agent that has just joined counts as having contact, because the next announcement may take
    * ten seconds.
    */
-  public Optional<OfflineStatus> alone() {
+  public Optional<OfflineStatus> offlineStatus() {
     boolean hasContact =
-        time.silence()
-            .or(() -> joinedAt.map(at -> Duration.between(at, steady.instant())))
-            .filter(silence -> silence.compareTo(aloneAfter()) <= 0)
+        timeEstimator
+            .timeSinceAnnouncement()
+            .or(() -> joinedAt.map(at -> Duration.between(at, monotonicClock.instant())))
+            .filter(silence -> silence.compareTo(offlineTimeout()) <= 0)
             .isPresent();
-    return hasContact ? Optional.empty() : Optional.of(new OfflineStatus(lastHeard()));
+    return hasContact ? Optional.empty() : Optional.of(new OfflineStatus(lastContact()));
   }
 
   /**
    * Returns the seconds since the site lost contact with the coordinators, or 0 if it has contact.
    */
-  public long secondsAlone() {
-    return alone().map(site -> Duration.between(site.since(), time.now()).toSeconds()).orElse(0L);
+  public long secondsOffline() {
+    return offlineStatus()
+        .map(status -> Duration.between(status.since(), timeEstimator.now()).toSeconds())
+        .orElse(0L);
   }
 
-  private Instant lastHeard() {
-    return time.estimate().heardAt().truncatedTo(ChronoUnit.SECONDS);
+  private Instant lastContact() {
+    return timeEstimator.estimate().heardAt().truncatedTo(ChronoUnit.SECONDS);
   }
 
   /**
@@ -225,25 +233,26 @@ public final class HostAuthorizer {
   }
 
   private SiteView usableView() {
-    Optional<NewerReleaseException> why = newer;
-    if (why.isPresent()) {
+    Optional<NewerReleaseException> error = newerReleaseError;
+    if (error.isPresent()) {
       throw RefusedException.unavailable(
           "",
-          "for its images and access keys, region %s %s".formatted(region, why.get().getMessage()));
+          "for its images and access keys, region %s %s"
+              .formatted(region, error.get().getMessage()));
     }
-    return view.orElseThrow(this::noView);
+    return view.orElseThrow(this::noViewException);
   }
 
   /**
-   * Makes all host requests fail with {@code why}, or serves them again if it is empty. Used when
+   * Makes all host requests fail with {@code error}, or serves them again if it is empty. Used when
    * only a newer Sealift can read the newest view. That view might revoke any right, so falling
    * back to the previous view is not safe.
    */
-  void refuseAll(Optional<NewerReleaseException> why) {
-    newer = why;
+  void refuseAll(Optional<NewerReleaseException> error) {
+    newerReleaseError = error;
   }
 
-  private RefusedException noView() {
+  private RefusedException noViewException() {
     return RefusedException.unavailable(
         "",
         "region %s has not received its images and access keys from the head office yet"
@@ -254,27 +263,27 @@ public final class HostAuthorizer {
     return view;
   }
 
-  CoordinatorTimeEstimator time() {
-    return time;
+  CoordinatorTimeEstimator timeEstimator() {
+    return timeEstimator;
   }
 
-  void serve(SiteView newest) {
-    view = Optional.of(newest);
+  void setView(SiteView currentView) {
+    view = Optional.of(currentView);
   }
 
-  void signWith(TextSigner lasting) {
-    signer = Optional.of(lasting);
+  void setSigner(TextSigner persistentSigner) {
+    signer = Optional.of(persistentSigner);
   }
 
-  void joined() {
-    joinedAt = Optional.of(steady.instant());
+  void markJoined() {
+    joinedAt = Optional.of(monotonicClock.instant());
   }
 
   boolean hasJoined() {
     return joinedAt.isPresent();
   }
 
-  void caughtUp() {
+  void markCaughtUp() {
     isCaughtUp = true;
   }
 
@@ -283,17 +292,18 @@ public final class HostAuthorizer {
    * coordinators.
    */
   List<String> takeUsedKeys() {
-    List<String> taken = usedKeys.stream().limit(AgentMessage.ViewApplied.MAX_ACCESS_KEYS).toList();
-    taken.forEach(usedKeys::remove);
-    return taken;
+    List<String> keyIds =
+        usedKeys.stream().limit(AgentMessage.ViewApplied.MAX_ACCESS_KEYS).toList();
+    keyIds.forEach(usedKeys::remove);
+    return keyIds;
   }
 
   /** Records how far a restored journal is ahead of the view. This changes no host's rights. */
-  void announce(Optional<AnnouncedPosition> position) {
-    announced = position;
+  void setAnnouncedPosition(Optional<AnnouncedPosition> position) {
+    announcedPosition = position;
   }
 
-  Optional<AnnouncedPosition> announced() {
-    return announced;
+  Optional<AnnouncedPosition> announcedPosition() {
+    return announcedPosition;
   }
 }

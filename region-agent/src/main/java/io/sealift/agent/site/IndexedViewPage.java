@@ -57,9 +57,9 @@ record IndexedViewPage(ViewPage page, List<Entry> images) {
    */
   static IndexedViewPage of(ViewPage page) {
     List<Entry> entries = new ArrayList<>();
-    for (ImageWithReaders text : page.images()) {
+    for (ImageWithReaders rawImage : page.images()) {
       try {
-        entries.add(entry(text));
+        entries.add(parseEntry(rawImage));
       } catch (IOException e) {
         LOGGER
             .atWarn()
@@ -74,30 +74,30 @@ record IndexedViewPage(ViewPage page, List<Entry> images) {
    * Parses one image. An image that needs a newer release stays in the index, so that it does not
    * look deleted.
    */
-  private static Entry entry(ImageWithReaders text) throws IOException {
-    String json = text.image().text();
+  private static Entry parseEntry(ImageWithReaders rawImage) throws IOException {
+    String json = rawImage.image().text();
     try {
-      SiteImage site =
+      SiteImage siteImage =
           ForwardCompatibleJson.read(json.getBytes(StandardCharsets.UTF_8), SiteImage.class);
-      ImageJson image = site.image();
+      ImageJson image = siteImage.image();
       return new Entry(
-          text,
+          rawImage,
           image.owner(),
           image.name(),
-          ids(image.imageId(), site.replaces()),
+          ids(image.imageId(), siteImage.replaces()),
           image.disks().stream().map(ImageJson.ImageDisk::snapshotId).toList(),
           image.disks().stream().map(ImageJson.ImageDisk::digest).toList(),
-          site.refusal(),
-          site.highestNumber() > image.version());
+          siteImage.refusal(),
+          siteImage.highestNumber() > image.version());
     } catch (NewerReleaseException e) {
-      StableEntryFields site = StrictJson.readLenient(json, StableEntryFields.class);
-      StableImageFields image = site.image();
+      StableEntryFields siteImage = StrictJson.readLenient(json, StableEntryFields.class);
+      StableImageFields image = siteImage.image();
       String reason = "for this image, the site's agent " + e.getMessage();
       return new Entry(
-          text,
+          rawImage,
           image.owner(),
           image.name(),
-          ids(image.imageId(), site.replaces()),
+          ids(image.imageId(), siteImage.replaces()),
           image.disks().stream().map(StableDiskFields::snapshotId).toList(),
           List.of(),
           Optional.of(Refusal.of(RefusalReason.UNAVAILABLE, "", reason)),
@@ -105,8 +105,8 @@ record IndexedViewPage(ViewPage page, List<Entry> images) {
     }
   }
 
-  private static List<ImageId> ids(ImageId own, List<ImageId> replaced) {
-    return Stream.concat(Stream.of(own), replaced.stream()).toList();
+  private static List<ImageId> ids(ImageId imageId, List<ImageId> replaced) {
+    return Stream.concat(Stream.of(imageId), replaced.stream()).toList();
   }
 
   /**

@@ -13,34 +13,36 @@ import java.util.List;
  * store's manifests. A head office that was restored from a backup thus learns which version
  * numbers were used, which versions were released, and which rights were revoked. Thread-safe.
  */
-public record RebuildEvidenceReporter(Reporter next, HostAuthorizer access) implements Reporter {
+public record RebuildEvidenceReporter(Reporter delegate, HostAuthorizer authorizer)
+    implements Reporter {
   @Override
   public void sendBestEffort(ReportMessage message) {
-    next.sendBestEffort(message);
+    delegate.sendBestEffort(message);
   }
 
   @Override
   public void publish(ReportMessage message) throws ReportFailedException {
-    if (message instanceof ReportMessage.ManifestsRead end) {
+    if (message instanceof ReportMessage.ManifestsRead manifestsRead) {
       for (SignedImage entry :
-          access.view().map(SiteView::namingHigherVersions).orElse(List.of())) {
-        next.publish(
+          authorizer.view().map(SiteView::imagesNamingHigherVersions).orElse(List.of())) {
+        delegate.publish(
             new ReportMessage.NumberSeen(
-                end.agentId(), end.region(), entry.text(), entry.signature()));
+                manifestsRead.agentId(), manifestsRead.region(), entry.text(), entry.signature()));
       }
-      for (SignedRevocations list : access.view().map(SiteView::revocations).orElse(List.of())) {
-        next.publish(
+      for (SignedRevocations revocations :
+          authorizer.view().map(SiteView::revocations).orElse(List.of())) {
+        delegate.publish(
             new ReportMessage.RevocationsSeen(
-                end.agentId(),
-                end.region(),
-                list,
-                access
-                    .announced()
+                manifestsRead.agentId(),
+                manifestsRead.region(),
+                revocations,
+                authorizer
+                    .announcedPosition()
                     .map(AnnouncedPosition::skipsJournal)
                     .filter(Boolean::booleanValue)));
       }
     }
-    next.publish(message);
+    delegate.publish(message);
     if (message instanceof ReportMessage.ManifestPage page && page.head().epoch().isPresent()) {
       publishViewEntries(page);
     }
@@ -50,17 +52,18 @@ public record RebuildEvidenceReporter(Reporter next, HostAuthorizer access) impl
     List<ReportMessage.ViewEntry> entries =
         page.snapshots().stream()
             .flatMap(
-                found -> access.view().flatMap(view -> view.entryOf(found.snapshotId())).stream())
+                snapshot ->
+                    authorizer.view().flatMap(view -> view.entryOf(snapshot.snapshotId())).stream())
             .distinct()
             .map(entry -> new ReportMessage.ViewEntry(entry.text(), entry.signature()))
             .toList();
     if (!entries.isEmpty()) {
-      next.publish(new ReportMessage.ViewEntriesSeen(page.agentId(), page.region(), entries));
+      delegate.publish(new ReportMessage.ViewEntriesSeen(page.agentId(), page.region(), entries));
     }
   }
 
   @Override
-  public Reporter in(TraceParent trace) {
-    return new RebuildEvidenceReporter(next.in(trace), access);
+  public Reporter withTrace(TraceParent trace) {
+    return new RebuildEvidenceReporter(delegate.withTrace(trace), authorizer);
   }
 }

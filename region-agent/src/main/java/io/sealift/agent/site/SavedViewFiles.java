@@ -41,25 +41,26 @@ import java.util.function.Predicate;
  */
 final class SavedViewFiles implements AutoCloseable {
 
-  private static final String KEY = "key.json";
-  private static final String HEAD = "head";
-  private static final String TIME = "time";
-  private static final String POSITION = "position";
-  private static final String PAGE = "page-";
+  private static final String KEY_FILE = "key.json";
+  private static final String HEAD_FILE = "head";
+  private static final String TIME_FILE = "time";
+  private static final String POSITION_FILE = "position";
+  private static final String PAGE_PREFIX = "page-";
 
   /**
    * A placeholder account for wrapping the saved view's data key. Any account works, because all
    * may use the region's default key, and the wrapped key does not record the account.
    */
-  private static final AccountId CALLER = new AccountId("agent");
+  private static final AccountId PLACEHOLDER_ACCOUNT = new AccountId("agent");
 
-  private static final JsonMessageCodec<StateKey> KEYS = JsonMessageCodec.lenient(StateKey.class);
-  private static final JsonMessageCodec<ViewMessage> VIEWS =
+  private static final JsonMessageCodec<StateKey> KEY_CODEC =
+      JsonMessageCodec.lenient(StateKey.class);
+  private static final JsonMessageCodec<ViewMessage> VIEW_CODEC =
       JsonMessageCodec.lenient(ViewMessage.class);
-  private static final JsonMessageCodec<CoordinatorTimeEstimator.Estimate> TIMES =
+  private static final JsonMessageCodec<CoordinatorTimeEstimator.Estimate> TIME_CODEC =
       JsonMessageCodec.lenient(CoordinatorTimeEstimator.Estimate.class);
 
-  private static final JsonMessageCodec<AnnouncedPosition> POSITIONS =
+  private static final JsonMessageCodec<AnnouncedPosition> POSITION_CODEC =
       JsonMessageCodec.lenient(AnnouncedPosition.class);
 
   /**
@@ -81,15 +82,16 @@ final class SavedViewFiles implements AutoCloseable {
 
   /** Reads the wrapped data key of the saved state. Empty if the agent has saved nothing yet. */
   static Optional<StateKey> readKey(Path directory) throws IOException, MessageFormatException {
-    Path file = directory.resolve(KEY);
+    Path file = directory.resolve(KEY_FILE);
     return Files.isRegularFile(file)
-        ? Optional.of(KEYS.decode(Files.readAllBytes(file)))
+        ? Optional.of(KEY_CODEC.decode(Files.readAllBytes(file)))
         : Optional.empty();
   }
 
-  static SavedViewFiles open(Path directory, StateKey saved, Kms kms, EncryptionContext context)
+  static SavedViewFiles open(Path directory, StateKey savedKey, Kms kms, EncryptionContext context)
       throws KmsException {
-    return new SavedViewFiles(directory, saved.ringId(), kms.unwrap(saved.wrappedKey(), context));
+    return new SavedViewFiles(
+        directory, savedKey.ringId(), kms.unwrap(savedKey.wrappedKey(), context));
   }
 
   /**
@@ -106,19 +108,24 @@ final class SavedViewFiles implements AutoCloseable {
     if (!Files.exists(directory)) {
       // Do not create the parents: they are missing if the store is no longer mounted.
       Files.createDirectory(directory);
-      Directories.sync(Directories.of(directory));
+      Directories.sync(Directories.parentOf(directory));
     }
-    delete(directory, name -> Set.of(HEAD, TIME, POSITION).contains(name) || name.startsWith(PAGE));
-    Optional<StateKey> earlier = earlierKey(directory, ringId::equals, kms, context);
-    StateKey key = earlier.isPresent() ? earlier.get() : newKey(ringId, kms, context);
-    AtomicFile.writePrivate(directory.resolve(KEY), KEYS.encode(key));
+    delete(
+        directory,
+        name ->
+            Set.of(HEAD_FILE, TIME_FILE, POSITION_FILE).contains(name)
+                || name.startsWith(PAGE_PREFIX));
+    Optional<StateKey> existingKey = findExistingKey(directory, ringId::equals, kms, context);
+    StateKey key = existingKey.isPresent() ? existingKey.get() : newKey(ringId, kms, context);
+    AtomicFile.writePrivate(directory.resolve(KEY_FILE), KEY_CODEC.encode(key));
     return open(directory, key, kms, context);
   }
 
   private static StateKey newKey(KeyRingId ringId, Kms kms, EncryptionContext context)
       throws KmsException {
-    try (GeneratedDataKey pair = kms.generateDataKey(KeyReference.DEFAULT, CALLER, context)) {
-      return new StateKey(ringId, pair.wrapped());
+    try (GeneratedDataKey dataKey =
+        kms.generateDataKey(KeyReference.DEFAULT, PLACEHOLDER_ACCOUNT, context)) {
+      return new StateKey(ringId, dataKey.wrapped());
     }
   }
 
@@ -127,12 +134,13 @@ final class SavedViewFiles implements AutoCloseable {
    * it lets hosts keep trusting a machine that has rejoined under a new id, because the agent's
    * signing key is derived from it.
    */
-  static Optional<StateKey> earlierKey(
-      Path directory, Predicate<KeyRingId> isRing, Kms kms, EncryptionContext context)
+  static Optional<StateKey> findExistingKey(
+      Path directory, Predicate<KeyRingId> ringFilter, Kms kms, EncryptionContext context)
       throws KmsException, IOException {
-    for (Path other : Directories.list(Directories.of(directory))) {
+    for (Path agentDirectory : Directories.list(Directories.parentOf(directory))) {
       try {
-        Optional<StateKey> key = readKey(other).filter(found -> isRing.test(found.ringId()));
+        Optional<StateKey> key =
+            readKey(agentDirectory).filter(candidate -> ringFilter.test(candidate.ringId()));
         if (key.isPresent()) {
           kms.unwrap(key.get().wrappedKey(), context).close();
           return key;
@@ -149,7 +157,7 @@ final class SavedViewFiles implements AutoCloseable {
   }
 
   boolean exists() {
-    return Files.exists(directory.resolve(KEY));
+    return Files.exists(directory.resolve(KEY_FILE));
   }
 
   KeyRingId ringId() {
@@ -162,14 +170,14 @@ final class SavedViewFiles implements AutoCloseable {
 
   /** Reads the saved view. Empty if none was saved yet. */
   Optional<SiteView> readView() throws IOException, MessageFormatException {
-    if (!Files.exists(directory.resolve(HEAD))) {
+    if (!Files.exists(directory.resolve(HEAD_FILE))) {
       return Optional.empty();
     }
-    ViewHead head = (ViewHead) VIEWS.decode(read(HEAD));
+    ViewHead head = (ViewHead) VIEW_CODEC.decode(read(HEAD_FILE));
     Map<Integer, IndexedViewPage> pages = new HashMap<>();
     for (Map.Entry<Integer, String> page : head.pages().entrySet()) {
       String name = pageName(page.getKey(), page.getValue());
-      pages.put(page.getKey(), IndexedViewPage.of((ViewPage) VIEWS.decode(read(name))));
+      pages.put(page.getKey(), IndexedViewPage.of((ViewPage) VIEW_CODEC.decode(read(name))));
       savedPages.add(name);
     }
     return Optional.of(new SiteView(head, pages));
@@ -181,51 +189,51 @@ final class SavedViewFiles implements AutoCloseable {
    */
   void save(SiteView view) throws IOException {
     Set<String> names = new HashSet<>();
-    for (IndexedViewPage each : view.pages().values()) {
-      String name = pageName(each.page().number(), each.page().id());
+    for (IndexedViewPage indexedPage : view.pages().values()) {
+      String name = pageName(indexedPage.page().number(), indexedPage.page().id());
       names.add(name);
       if (!savedPages.contains(name)) {
-        write(name, VIEWS.encode(each.page()));
+        write(name, VIEW_CODEC.encode(indexedPage.page()));
         savedPages.add(name);
       }
     }
-    write(HEAD, VIEWS.encode(view.head()));
+    write(HEAD_FILE, VIEW_CODEC.encode(view.head()));
     savedPages.retainAll(names);
-    delete(directory, name -> name.startsWith(PAGE) && !names.contains(name));
+    delete(directory, name -> name.startsWith(PAGE_PREFIX) && !names.contains(name));
   }
 
   CoordinatorTimeEstimator.Estimate readTime() throws IOException, MessageFormatException {
-    return TIMES.decode(read(TIME));
+    return TIME_CODEC.decode(read(TIME_FILE));
   }
 
   void save(CoordinatorTimeEstimator.Estimate time) throws IOException {
-    write(TIME, TIMES.encode(time));
+    write(TIME_FILE, TIME_CODEC.encode(time));
   }
 
   /** Reads the position of a restored journal. Empty if the view is the newest state. */
   Optional<AnnouncedPosition> readPosition() throws IOException, MessageFormatException {
-    return Files.exists(directory.resolve(POSITION))
-        ? Optional.of(POSITIONS.decode(read(POSITION)))
+    return Files.exists(directory.resolve(POSITION_FILE))
+        ? Optional.of(POSITION_CODEC.decode(read(POSITION_FILE)))
         : Optional.empty();
   }
 
   void save(Optional<AnnouncedPosition> position) throws IOException {
     if (position.isPresent()) {
-      write(POSITION, POSITIONS.encode(position.get()));
+      write(POSITION_FILE, POSITION_CODEC.encode(position.get()));
     } else {
-      Files.deleteIfExists(directory.resolve(POSITION));
+      Files.deleteIfExists(directory.resolve(POSITION_FILE));
     }
   }
 
   private static String pageName(int number, String id) {
-    return PAGE + number + "-" + Hashes.sha256Hex(id.getBytes(StandardCharsets.UTF_8));
+    return PAGE_PREFIX + number + "-" + Hashes.sha256Hex(id.getBytes(StandardCharsets.UTF_8));
   }
 
   // Encrypts and writes a file. Its name is part of the authenticated data, so an attacker cannot
   // swap files.
-  private void write(String name, byte[] plain) throws IOException {
+  private void write(String name, byte[] plaintext) throws IOException {
     AtomicFile.writePrivate(
-        directory.resolve(name), SealedMessage.seal(key, name, Salts.generate(), plain));
+        directory.resolve(name), SealedMessage.seal(key, name, Salts.generate(), plaintext));
   }
 
   private byte[] read(String name) throws IOException {
@@ -233,10 +241,10 @@ final class SavedViewFiles implements AutoCloseable {
         .orElseThrow(() -> new IOException("file %s was altered".formatted(name)));
   }
 
-  private static void delete(Path directory, Predicate<String> names) throws IOException {
+  private static void delete(Path directory, Predicate<String> nameFilter) throws IOException {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
       for (Path file : files) {
-        if (names.test(String.valueOf(file.getFileName()))) {
+        if (nameFilter.test(String.valueOf(file.getFileName()))) {
           Files.delete(file);
         }
       }

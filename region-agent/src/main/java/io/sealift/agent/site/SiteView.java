@@ -36,10 +36,10 @@ final class SiteView {
   SiteView(ViewHead head, Map<Integer, IndexedViewPage> pages) {
     this.head = head;
     this.pages = Collections.unmodifiableMap(new TreeMap<>(pages));
-    for (IndexedViewPage each : pages.values()) {
-      each.page().accessKeys().forEach(key -> accessKeys.put(key.accessKeyId(), key));
-      keys.addAll(each.page().keys());
-      images.addAll(each.images());
+    for (IndexedViewPage indexedPage : pages.values()) {
+      indexedPage.page().accessKeys().forEach(key -> accessKeys.put(key.accessKeyId(), key));
+      keys.addAll(indexedPage.page().keys());
+      images.addAll(indexedPage.images());
     }
     for (Entry image : images) {
       for (SnapshotId snapshot : image.snapshots()) {
@@ -66,11 +66,11 @@ final class SiteView {
 
   List<SignedRevocations> revocations() {
     return pages.values().stream()
-        .flatMap(each -> each.page().revocations().orElse(List.of()).stream())
+        .flatMap(indexedPage -> indexedPage.page().revocations().orElse(List.of()).stream())
         .toList();
   }
 
-  List<SignedImage> namingHigherVersions() {
+  List<SignedImage> imagesNamingHigherVersions() {
     return images.stream()
         .filter(Entry::namesHigherVersion)
         .map(image -> image.text().image())
@@ -84,10 +84,10 @@ final class SiteView {
         .map(image -> image.text().image());
   }
 
-  List<SignedImage> find(HostAccessKey key, ImageSelector choice) {
+  List<SignedImage> find(HostAccessKey key, ImageSelector selector) {
     return images.stream()
-        .filter(image -> choice.name().map(image.name()::equals).orElse(true))
-        .filter(image -> choice.imageId().map(image.ids()::contains).orElse(true))
+        .filter(image -> selector.name().map(image.name()::equals).orElse(true))
+        .filter(image -> selector.imageId().map(image.ids()::contains).orElse(true))
         .filter(image -> image.isVisibleTo(key))
         .map(image -> image.text().image())
         .toList();

@@ -16,42 +16,42 @@ import java.util.stream.Stream;
  */
 final class SiteViewAssembler {
 
-  private final Map<Integer, IndexedViewPage> received = new HashMap<>();
-  private Optional<ViewHead> waiting = Optional.empty();
+  private final Map<Integer, IndexedViewPage> receivedPages = new HashMap<>();
+  private Optional<ViewHead> pendingHead = Optional.empty();
   private Optional<SiteView> view = Optional.empty();
-  private Optional<AnnouncedPosition> announced = Optional.empty();
+  private Optional<AnnouncedPosition> announcedPosition = Optional.empty();
 
   /**
    * The parts of the view (head or pages) that only a newer Sealift release can parse: the parse
    * error, by Kafka record key.
    */
-  private final Map<String, NewerReleaseException> unusable = new HashMap<>();
+  private final Map<String, NewerReleaseException> unreadableParts = new HashMap<>();
 
-  void addNewer(String key, NewerReleaseException why) {
-    unusable.put(key, why);
+  void markNeedsUpgrade(String key, NewerReleaseException cause) {
+    unreadableParts.put(key, cause);
   }
 
   /** Returns the error if a part of the newest view can only be read by a newer release. */
-  Optional<NewerReleaseException> newer() {
+  Optional<NewerReleaseException> newerReleaseError() {
     Stream<String> pages =
-        waiting.stream().flatMap(head -> head.pages().keySet().stream()).map(ViewPage::key);
+        pendingHead.stream().flatMap(head -> head.pages().keySet().stream()).map(ViewPage::key);
     return Stream.concat(Stream.of(ViewHead.KEY), pages)
-        .flatMap(key -> Stream.ofNullable(unusable.get(key)))
+        .flatMap(key -> Stream.ofNullable(unreadableParts.get(key)))
         .findFirst();
   }
 
   void add(ViewMessage message) {
-    unusable.remove(message.key());
+    unreadableParts.remove(message.key());
     if (message instanceof ViewPage page) {
-      received.put(
+      receivedPages.put(
           page.number(),
-          known(page.number(), page.id())
-              .filter(own -> own.page().equals(page))
+          findPage(page.number(), page.id())
+              .filter(existing -> existing.page().equals(page))
               .orElseGet(() -> IndexedViewPage.of(page)));
     } else if (message instanceof ViewHead head) {
-      waiting = Optional.of(head);
+      pendingHead = Optional.of(head);
     } else if (message instanceof ViewMessage.PositionReached reached) {
-      announced = Optional.of(AnnouncedPosition.after(announced(), reached));
+      announcedPosition = Optional.of(AnnouncedPosition.after(announcedPosition(), reached));
     }
   }
 
@@ -65,7 +65,8 @@ final class SiteViewAssembler {
   }
 
   private Optional<ViewHead> applicableHead() {
-    return waiting.filter(head -> view.filter(own -> head.isOlderThan(own.head())).isEmpty());
+    return pendingHead.filter(
+        head -> view.filter(currentView -> head.isOlderThan(currentView.head())).isEmpty());
   }
 
   /**
@@ -74,9 +75,9 @@ final class SiteViewAssembler {
   List<Integer> missingPages() {
     return applicableHead().stream()
         .flatMap(head -> head.pages().entrySet().stream())
-        .filter(page -> known(page.getKey(), page.getValue()).isEmpty())
+        .filter(page -> findPage(page.getKey(), page.getValue()).isEmpty())
         .map(Map.Entry::getKey)
-        .filter(number -> number >= 0 && number < ViewMessage.PAGES)
+        .filter(number -> number >= 0 && number < ViewMessage.PAGE_COUNT)
         .sorted()
         .toList();
   }
@@ -84,10 +85,10 @@ final class SiteViewAssembler {
   private void apply(ViewHead head) {
     Map<Integer, IndexedViewPage> pages = new HashMap<>();
     head.pages()
-        .forEach((number, id) -> known(number, id).ifPresent(page -> pages.put(number, page)));
+        .forEach((number, id) -> findPage(number, id).ifPresent(page -> pages.put(number, page)));
     if (pages.size() == head.pages().size()) {
       view = Optional.of(new SiteView(head, pages));
-      waiting = Optional.empty();
+      pendingHead = Optional.empty();
     }
   }
 
@@ -101,23 +102,24 @@ final class SiteViewAssembler {
 
   /** Adopts the position that was saved before the restart, unless one has arrived since. */
   void restore(AnnouncedPosition saved) {
-    announced = announced.or(() -> Optional.of(saved));
+    announcedPosition = announcedPosition.or(() -> Optional.of(saved));
   }
 
   /** Returns the position of a restored journal, until a view from that journal replaces it. */
-  Optional<AnnouncedPosition> announced() {
-    return announced.filter(position -> view.isEmpty() || position.isAheadOf(view.get().head()));
+  Optional<AnnouncedPosition> announcedPosition() {
+    return announcedPosition.filter(
+        position -> view.isEmpty() || position.isAheadOf(view.get().head()));
   }
 
   Optional<SiteView> view() {
     return view;
   }
 
-  private Optional<IndexedViewPage> known(int number, String id) {
+  private Optional<IndexedViewPage> findPage(int number, String id) {
     return Stream.concat(
-            Stream.ofNullable(received.get(number)),
-            view.map(own -> own.pages().get(number)).stream())
-        .filter(each -> each.page().id().equals(id))
+            Stream.ofNullable(receivedPages.get(number)),
+            view.map(currentView -> currentView.pages().get(number)).stream())
+        .filter(candidate -> candidate.page().id().equals(id))
         .findFirst();
   }
 }

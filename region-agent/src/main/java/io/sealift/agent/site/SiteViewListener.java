@@ -23,28 +23,28 @@ final class SiteViewListener implements RecordHandler {
 
   private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.lenient(ViewMessage.class);
   private final SiteViewAssembler assembler = new SiteViewAssembler();
-  private final HostAuthorizer access;
-  private final Runnable report;
+  private final HostAuthorizer authorizer;
+  private final Runnable requestReport;
   private boolean isCaughtUp;
   volatile Consumer<ViewMessage> observer = message -> {};
 
   /**
-   * Creates a listener that gives each new view to {@code access} and then runs {@code report},
-   * which must not block.
+   * Creates a listener that gives each new view to {@code authorizer} and then runs {@code
+   * requestReport}, which must not block.
    */
-  SiteViewListener(HostAuthorizer access, Runnable report) {
-    this.access = access;
-    this.report = report;
+  SiteViewListener(HostAuthorizer authorizer, Runnable requestReport) {
+    this.authorizer = authorizer;
+    this.requestReport = requestReport;
   }
 
   synchronized void restore(SiteView saved) {
     assembler.restore(saved);
-    assembler.view().ifPresent(access::serve);
+    assembler.view().ifPresent(authorizer::setView);
   }
 
   synchronized void restore(AnnouncedPosition saved) {
     assembler.restore(saved);
-    access.announce(assembler.announced());
+    authorizer.setAnnouncedPosition(assembler.announcedPosition());
   }
 
   @Override
@@ -54,7 +54,8 @@ final class SiteViewListener implements RecordHandler {
       assembler.add(message);
       observer.accept(message);
     } catch (MessageFormatException e) {
-      e.newer().ifPresent(why -> assembler.addNewer(String.valueOf(record.key()), why));
+      e.newerReleaseCause()
+          .ifPresent(cause -> assembler.markNeedsUpgrade(String.valueOf(record.key()), cause));
       LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("part of the view skipped");
     }
     // Apply a view only after reading the topic to its end, because earlier records may describe a
@@ -65,10 +66,10 @@ final class SiteViewListener implements RecordHandler {
   }
 
   @Override
-  public synchronized void caughtUp() {
+  public synchronized void onCaughtUp() {
     isCaughtUp = true;
     apply(true);
-    access.caughtUp();
+    authorizer.markCaughtUp();
   }
 
   /**
@@ -81,16 +82,16 @@ final class SiteViewListener implements RecordHandler {
 
   private void apply(boolean isAfterHead) {
     Optional<SiteView> view = assembler.assemble();
-    if (!view.equals(access.view())) {
-      view.ifPresent(access::serve);
-      report.run();
+    if (!view.equals(authorizer.view())) {
+      view.ifPresent(authorizer::setView);
+      requestReport.run();
     } else if (isAfterHead && !missingPages().isEmpty()) {
-      report.run();
+      requestReport.run();
     }
-    if (!assembler.announced().equals(access.announced())) {
-      access.announce(assembler.announced());
-      report.run();
+    if (!assembler.announcedPosition().equals(authorizer.announcedPosition())) {
+      authorizer.setAnnouncedPosition(assembler.announcedPosition());
+      requestReport.run();
     }
-    access.refuseAll(assembler.newer());
+    authorizer.refuseAll(assembler.newerReleaseError());
   }
 }

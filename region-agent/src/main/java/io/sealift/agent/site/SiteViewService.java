@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
 public final class SiteViewService implements AutoCloseable {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(SiteViewService.class);
-  private static final Duration RETRY = Duration.ofSeconds(1);
-  private static final Duration PERIOD = Duration.ofMinutes(1);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
 
   /**
    * The agent to which a saved view belongs: its name, store and addresses.
@@ -47,43 +47,43 @@ public final class SiteViewService implements AutoCloseable {
    * @param directory contains only the files of the saved view
    */
   public record StateOwner(
-      QualifiedAgentId name, StoreId store, Path directory, Supplier<AgentDialers> ports) {}
+      QualifiedAgentId name, StoreId store, Path directory, Supplier<AgentDialers> dialers) {}
 
   private final RoleRuntime runtime;
   private final StateOwner owner;
-  private final HostAuthorizer access;
+  private final HostAuthorizer authorizer;
   private final Kms kms;
-  private final KeyDirectiveTracker known;
+  private final KeyDirectiveTracker keyDirectives;
   private final Consumer<ViewApplied> reporter;
   private final EncryptionContext context;
-  private final CacheKeyLoader cacheKey;
+  private final CacheKeyLoader cacheKeyLoader;
   private final Worker timer;
   private final SiteViewListener listener;
-  private final AtomicBoolean isDue = new AtomicBoolean(true);
+  private final AtomicBoolean isSaveDue = new AtomicBoolean(true);
 
   private Optional<SavedViewFiles> files = Optional.empty();
-  private Optional<SiteView> saved = Optional.empty();
-  private String logged = "";
+  private Optional<SiteView> savedView = Optional.empty();
+  private String lastWarning = "";
   private boolean closed;
-  private volatile boolean hasFailed;
+  private volatile boolean hasSaveFailed;
 
   public SiteViewService(
       StateOwner owner,
-      HostAuthorizer access,
+      HostAuthorizer authorizer,
       Kms kms,
-      KeyDirectiveTracker known,
+      KeyDirectiveTracker keyDirectives,
       Consumer<ViewApplied> reporter,
       RoleRuntime runtime) {
     this.runtime = runtime;
     this.timer = runtime.worker("site-view");
     this.owner = owner;
-    this.access = access;
+    this.authorizer = authorizer;
     this.kms = kms;
-    this.known = known;
+    this.keyDirectives = keyDirectives;
     this.reporter = reporter;
     this.context = EncryptionContext.ofState(owner.name().region(), owner.store());
-    this.cacheKey = new CacheKeyLoader(owner.directory(), kms, context);
-    this.listener = new SiteViewListener(access, this::saveSoon);
+    this.cacheKeyLoader = new CacheKeyLoader(owner.directory(), kms, context);
+    this.listener = new SiteViewListener(authorizer, this::saveSoon);
   }
 
   /**
@@ -96,62 +96,62 @@ public final class SiteViewService implements AutoCloseable {
   public boolean resume() throws InterruptedException {
     for (RetryLoop retries = new RetryLoop(runtime, Backoff.KEY_SERVICE); ; retries.pause()) {
       try {
-        open();
+        loadSavedView();
         break;
       } catch (KmsException e) {
         warnOnce("waiting for the region's keys", e);
       }
     }
-    timer.repeat(PERIOD, PERIOD, this::saveSoon);
-    timer.repeat(RETRY, RETRY, this::saveIfDue);
-    return access.view().isPresent();
+    timer.repeat(SAVE_INTERVAL, SAVE_INTERVAL, this::saveSoon);
+    timer.repeat(RETRY_INTERVAL, RETRY_INTERVAL, this::saveIfDue);
+    return authorizer.view().isPresent();
   }
 
   /**
    * Loads the saved view and the saved estimate of the coordinators' clock. Ignores damaged files,
    * and throws only in an outage of the key service.
    */
-  private synchronized void open() throws KmsException {
+  private synchronized void loadSavedView() throws KmsException {
     try {
       Optional<SavedViewFiles.StateKey> key = SavedViewFiles.readKey(owner.directory());
       if (key.isPresent()) {
-        known.assume(Optional.of(key.get().ringId()));
-        SavedViewFiles opened =
-            use(SavedViewFiles.open(owner.directory(), key.get(), kms, context));
+        keyDirectives.assume(Optional.of(key.get().ringId()));
+        SavedViewFiles openedFiles =
+            switchTo(SavedViewFiles.open(owner.directory(), key.get(), kms, context));
         // Restore the saved coordinator time before the view, or expired access keys could be
         // accepted again.
-        access.time().resume(opened.readTime());
-        saved = opened.readView();
-        saved.ifPresent(listener::restore);
-        opened.readPosition().ifPresent(listener::restore);
+        authorizer.timeEstimator().resume(openedFiles.readTime());
+        savedView = openedFiles.readView();
+        savedView.ifPresent(listener::restore);
+        openedFiles.readPosition().ifPresent(listener::restore);
       }
     } catch (KmsException e) {
       if (e.isOutage()) {
         throw e;
       }
-      known.assume(Optional.empty());
+      keyDirectives.assume(Optional.empty());
       warnOnce("the saved view is ignored", e);
     } catch (IOException | MessageFormatException e) {
       warnOnce("the saved view is ignored", e);
     }
   }
 
-  private SavedViewFiles use(SavedViewFiles opened) {
+  private SavedViewFiles switchTo(SavedViewFiles openedFiles) {
     files.ifPresent(SavedViewFiles::close);
-    files = Optional.of(opened);
-    saved = Optional.empty();
-    known.assume(Optional.of(opened.ringId()));
-    access.signWith(opened.signer());
-    return opened;
+    files = Optional.of(openedFiles);
+    savedView = Optional.empty();
+    keyDirectives.assume(Optional.of(openedFiles.ringId()));
+    authorizer.setSigner(openedFiles.signer());
+    return openedFiles;
   }
 
   /**
    * Starts reporting the applied view to the coordinators. Call it once they have accepted the
    * agent's store and key ring.
    */
-  public void joined() {
-    access.joined();
-    isDue.set(true);
+  public void onJoined() {
+    authorizer.markJoined();
+    isSaveDue.set(true);
     saveIfDue();
   }
 
@@ -161,7 +161,7 @@ public final class SiteViewService implements AutoCloseable {
    * because VMs would fail to start.
    */
   public boolean awaitsCoordinator() {
-    return access.awaitsCoordinator();
+    return authorizer.awaitsCoordinator();
   }
 
   /**
@@ -169,10 +169,10 @@ public final class SiteViewService implements AutoCloseable {
    * view, or a later one from a restored journal. Never waits.
    */
   public Optional<SignedJournalPosition> seenPosition() {
-    return access
-        .announced()
+    return authorizer
+        .announcedPosition()
         .map(position -> position.last().state())
-        .or(() -> access.view().map(view -> view.head().state()));
+        .or(() -> authorizer.view().map(view -> view.head().state()));
   }
 
   /**
@@ -189,9 +189,9 @@ public final class SiteViewService implements AutoCloseable {
    * also publishes the agent's current address for hosts.
    */
   public void saveSoon() {
-    if (!isDue.getAndSet(true)) {
+    if (!isSaveDue.getAndSet(true)) {
       try {
-        timer.once(this::saveIfDue);
+        timer.execute(this::saveIfDue);
       } catch (RejectedExecutionException e) {
         LOGGER.atDebug().log("the view is not saved, because the agent stops");
       }
@@ -200,12 +200,12 @@ public final class SiteViewService implements AutoCloseable {
 
   /** Returns the key of the site's caches. Empty without a saved view. */
   public Optional<CacheKey> cacheKey() {
-    return cacheKey.get();
+    return cacheKeyLoader.get();
   }
 
   private void saveIfDue() {
-    boolean isReportDue = isDue.getAndSet(false);
-    if (isReportDue || hasFailed) {
+    boolean isReportDue = isSaveDue.getAndSet(false);
+    if (isReportDue || hasSaveFailed) {
       // Send the report outside this object's lock, because sending may wait for Kafka.
       save(isReportDue).ifPresent(reporter);
     }
@@ -219,30 +219,30 @@ public final class SiteViewService implements AutoCloseable {
    *     reported
    */
   private synchronized Optional<ViewApplied> save(boolean isReportDue) {
-    hasFailed = false;
+    hasSaveFailed = false;
     try {
-      if (!closed && access.hasJoined()) {
+      if (!closed && authorizer.hasJoined()) {
         createIfNeeded();
       }
       // If no saved view was loaded, save nothing until the agent has joined the cluster, because
       // the coordinators' time is unknown until then.
-      if (closed || files.isEmpty() || (!access.hasJoined() && saved.isEmpty())) {
+      if (closed || files.isEmpty() || (!authorizer.hasJoined() && savedView.isEmpty())) {
         return Optional.empty();
       }
-      files.get().save(access.time().estimate());
-      Optional<SiteView> view = access.view();
-      if (view.isPresent() && !view.equals(saved)) {
+      files.get().save(authorizer.timeEstimator().estimate());
+      Optional<SiteView> view = authorizer.view();
+      if (view.isPresent() && !view.equals(savedView)) {
         files.get().save(view.get());
-        saved = view;
+        savedView = view;
       }
-      files.get().save(access.announced());
-      logged = "";
+      files.get().save(authorizer.announcedPosition());
+      lastWarning = "";
     } catch (IOException | KmsException e) {
       warnOnce("cannot save the site's view, trying again", e);
-      hasFailed = true;
+      hasSaveFailed = true;
     }
-    if (access.hasJoined() && (isReportDue || !hasFailed)) {
-      return files.map(this::report);
+    if (authorizer.hasJoined() && (isReportDue || !hasSaveFailed)) {
+      return files.map(this::buildReport);
     }
     return Optional.empty();
   }
@@ -251,35 +251,35 @@ public final class SiteViewService implements AutoCloseable {
     if (files.isEmpty()) {
       // Try again to open the saved view, because the key ring may have moved into the bucket since
       // the agent started.
-      open();
+      loadSavedView();
     }
-    Optional<KeyRingId> ring = known.ring().ringId();
-    if (ring.isPresent()
-        && !ring.equals(files.filter(SavedViewFiles::exists).map(SavedViewFiles::ringId))) {
-      use(SavedViewFiles.create(owner.directory(), ring.get(), kms, context));
+    Optional<KeyRingId> ringId = keyDirectives.ring().ringId();
+    if (ringId.isPresent()
+        && !ringId.equals(files.filter(SavedViewFiles::exists).map(SavedViewFiles::ringId))) {
+      switchTo(SavedViewFiles.create(owner.directory(), ringId.get(), kms, context));
     }
   }
 
-  private ViewApplied report(SavedViewFiles state) {
-    AgentDialers ports = owner.ports().get();
+  private ViewApplied buildReport(SavedViewFiles viewFiles) {
+    AgentDialers dialers = owner.dialers().get();
     return new ViewApplied(
         owner.name().agentId(),
         owner.name().region(),
-        ports.first(),
-        state.signer().verifier().encoded().get(0),
-        saved.map(view -> view.head().id()),
-        access.takeUsedKeys(),
-        ports.others(),
-        access
+        dialers.primaryEndpoint(),
+        viewFiles.signer().verifier().encoded().get(0),
+        savedView.map(view -> view.head().id()),
+        authorizer.takeUsedKeys(),
+        dialers.otherAddresses(),
+        authorizer
             .view()
-            .filter(view -> hasFailed && !saved.equals(Optional.of(view)))
+            .filter(view -> hasSaveFailed && !savedView.equals(Optional.of(view)))
             .map(view -> view.head().id()),
         Optional.of(listener.missingPages()));
   }
 
   private synchronized void warnOnce(String event, Exception problem) {
-    if (!event.equals(logged)) {
-      logged = event;
+    if (!event.equals(lastWarning)) {
+      lastWarning = event;
       LOGGER
           .atWarn()
           .addKeyValue("directory", owner.directory())

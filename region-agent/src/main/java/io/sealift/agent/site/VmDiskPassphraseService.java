@@ -25,7 +25,7 @@ import java.util.Optional;
  * Creates and unwraps the passphrases of VM disks. The wrapping key must be enabled in both the
  * site's view and the key ring, because either may be out of date. Thread-safe.
  */
-public record VmDiskPassphraseService(HostAuthorizer access, Kms kms) {
+public record VmDiskPassphraseService(HostAuthorizer authorizer, Kms kms) {
 
   private static final String SERVICE = "service";
 
@@ -36,18 +36,23 @@ public record VmDiskPassphraseService(HostAuthorizer access, Kms kms) {
    *     {@code NO_SUCH_KEY}, {@code KEY_NOT_ENABLED}, {@code KEY_DISABLED} or {@code
    *     KEY_PENDING_DELETION} for an unusable key, or {@code UNAVAILABLE} in an outage
    */
-  public DiskPassphrase create(HostAccessKey caller, NewDiskKey wanted, TraceParent trace) {
-    List<KeyJson> keys = keysFor(caller, wanted.owner(), wanted.name());
-    KeyReference key = resolve(keys, caller.account(), wanted.key());
+  public DiskPassphrase create(HostAccessKey accessKey, NewDiskKey request, TraceParent trace) {
+    List<KeyJson> keys = keysFor(accessKey, request.owner(), request.name());
+    KeyReference key = resolve(keys, accessKey.account(), request.key());
     EncryptionContext context =
         EncryptionContext.ofPassphrase(
-            access.region(), caller.account(), wanted.diskId(), wanted.owner(), wanted.name());
-    try (GeneratedDataKey pair =
-        kms(caller, trace).generateDataKey(key, caller.account(), context)) {
-      DiskKey wrapped = new DiskKey(wanted.diskId(), wanted.owner(), wanted.name(), pair.wrapped());
-      return passphrase(pair.dataKey(), wrapped, keys);
+            authorizer.region(),
+            accessKey.account(),
+            request.diskId(),
+            request.owner(),
+            request.name());
+    try (GeneratedDataKey dataKey =
+        auditedKms(accessKey, trace).generateDataKey(key, accessKey.account(), context)) {
+      DiskKey wrapped =
+          new DiskKey(request.diskId(), request.owner(), request.name(), dataKey.wrapped());
+      return passphrase(dataKey.dataKey(), wrapped, keys);
     } catch (KmsException e) {
-      throw refused(e, RefusedException.conflict("key", String.valueOf(e.getMessage())));
+      throw toRefusal(e, RefusedException.conflict("key", String.valueOf(e.getMessage())));
     }
   }
 
@@ -57,22 +62,24 @@ public record VmDiskPassphraseService(HostAuthorizer access, Kms kms) {
    * @throws RefusedException with {@code MALFORMED_CIPHERTEXT} if the wrapped key does not belong
    *     to this disk; otherwise as {@link #create} does
    */
-  public DiskPassphrase unwrap(HostAccessKey caller, DiskKey disk, TraceParent trace) {
-    List<KeyJson> keys = keysFor(caller, disk.owner(), disk.name());
+  public DiskPassphrase unwrap(HostAccessKey accessKey, DiskKey disk, TraceParent trace) {
+    List<KeyJson> keys = keysFor(accessKey, disk.owner(), disk.name());
     // Accept a key that is not in the view: after a restore of the head office, the ring may have a
     // key that the view lacks.
     Optional<KeyJson> key = byId(keys, disk.wrappedKey().keyId().value());
-    if (key.flatMap(KeyJson::owner).filter(owner -> !owner.equals(caller.account())).isPresent()) {
-      throw noKey(disk.wrappedKey().keyId().value());
+    if (key.flatMap(KeyJson::owner)
+        .filter(owner -> !owner.equals(accessKey.account()))
+        .isPresent()) {
+      throw noSuchKey(disk.wrappedKey().keyId().value());
     }
     key.ifPresent(VmDiskPassphraseService::requireEnabled);
     EncryptionContext context =
         EncryptionContext.ofPassphrase(
-            access.region(), caller.account(), disk.diskId(), disk.owner(), disk.name());
-    try (DataKey plain = kms(caller, trace).unwrap(disk.wrappedKey(), context)) {
-      return passphrase(plain, disk, keys);
+            authorizer.region(), accessKey.account(), disk.diskId(), disk.owner(), disk.name());
+    try (DataKey plaintextKey = auditedKms(accessKey, trace).unwrap(disk.wrappedKey(), context)) {
+      return passphrase(plaintextKey, disk, keys);
     } catch (KmsException e) {
-      throw refused(e, new RefusedException(RefusalReason.MALFORMED_CIPHERTEXT, "wrappedKey"));
+      throw toRefusal(e, new RefusedException(RefusalReason.MALFORMED_CIPHERTEXT, "wrappedKey"));
     }
   }
 
@@ -80,8 +87,8 @@ public record VmDiskPassphraseService(HostAuthorizer access, Kms kms) {
    * Returns the descriptions of the keys in the site's view. Refuses the request unless the scope
    * of the caller's access key covers the image {@code owner/name}.
    */
-  private List<KeyJson> keysFor(HostAccessKey caller, AccountId owner, String name) {
-    HostAuthorizer.Rights rights = access.require(caller);
+  private List<KeyJson> keysFor(HostAccessKey accessKey, AccountId owner, String name) {
+    HostAuthorizer.Rights rights = authorizer.requireRights(accessKey);
     if (!name.matches("[^/]{1,256}")) {
       throw RefusedException.invalid("name", "must be the name of an image");
     }
@@ -92,20 +99,24 @@ public record VmDiskPassphraseService(HostAuthorizer access, Kms kms) {
     return rights.view().keys();
   }
 
-  private static KeyReference resolve(List<KeyJson> keys, AccountId account, String given) {
-    if (given.equals(SERVICE) || given.equals(KeyReference.SERVICE.value())) {
+  private static KeyReference resolve(List<KeyJson> keys, AccountId account, String keyName) {
+    if (keyName.equals(SERVICE) || keyName.equals(KeyReference.SERVICE.value())) {
       return KeyReference.SERVICE;
     }
-    if (given.equals("default")) {
+    if (keyName.equals("default")) {
       throw RefusedException.invalid("key", "must be one of your keys, or service");
     }
-    List<KeyJson> own =
+    List<KeyJson> accountKeys =
         keys.stream().filter(key -> key.owner().equals(Optional.of(account))).toList();
-    String alias = given.startsWith("alias/") ? given : "alias/" + given;
+    String alias = keyName.startsWith("alias/") ? keyName : "alias/" + keyName;
     KeyJson key =
-        byId(own, given)
-            .or(() -> own.stream().filter(each -> each.aliases().contains(alias)).findFirst())
-            .orElseThrow(() -> noKey(given));
+        byId(accountKeys, keyName)
+            .or(
+                () ->
+                    accountKeys.stream()
+                        .filter(candidate -> candidate.aliases().contains(alias))
+                        .findFirst())
+            .orElseThrow(() -> noSuchKey(keyName));
     requireEnabled(key);
     return KeyReference.of(key.keyId());
   }
@@ -120,34 +131,35 @@ public record VmDiskPassphraseService(HostAuthorizer access, Kms kms) {
           (key.state().is(KeyState.PENDING_DELETION)
                   ? KeyState.PENDING_DELETION
                   : KeyState.DISABLED)
-              .words();
+              .description();
       throw new RefusedException(RefusalReason.KEY_NOT_ENABLED, "key", key.name(), state);
     }
   }
 
-  private static RefusedException noKey(String given) {
-    return new RefusedException(RefusalReason.NO_SUCH_KEY, "key", "there is no key " + given);
+  private static RefusedException noSuchKey(String keyName) {
+    return new RefusedException(RefusalReason.NO_SUCH_KEY, "key", "there is no key " + keyName);
   }
 
-  private Kms kms(HostAccessKey caller, TraceParent trace) {
+  private Kms auditedKms(HostAccessKey accessKey, TraceParent trace) {
     return kms.on(
         new KeyAuditContext(
             "vm-disk",
-            Optional.of(caller.account()),
+            Optional.of(accessKey.account()),
             Optional.empty(),
             Optional.empty(),
             Optional.of(trace)));
   }
 
-  private static DiskPassphrase passphrase(DataKey plain, DiskKey wrapped, List<KeyJson> keys) {
+  private static DiskPassphrase passphrase(
+      DataKey plaintextKey, DiskKey wrapped, List<KeyJson> keys) {
     String id = wrapped.wrappedKey().keyId().value();
     return new DiskPassphrase(
-        plain.withBytes(Base64.getEncoder()::encodeToString),
+        plaintextKey.withBytes(Base64.getEncoder()::encodeToString),
         byId(keys, id).map(KeyJson::name).orElse(id),
         wrapped);
   }
 
-  private RefusedException refused(KmsException failure, RefusedException notFound) {
+  private RefusedException toRefusal(KmsException failure, RefusedException notFound) {
     return switch (failure.code()) {
       case KEY_DISABLED -> new RefusedException(RefusalReason.KEY_DISABLED, "key");
       case KEY_PENDING_DELETION -> new RefusedException(RefusalReason.KEY_PENDING_DELETION, "key");
@@ -156,7 +168,7 @@ public record VmDiskPassphraseService(HostAuthorizer access, Kms kms) {
           RefusedException.unavailable(
               "",
               "the keys of region %s cannot be used now; run 'sealift doctor' on its agent's machine"
-                  .formatted(access.region()));
+                  .formatted(authorizer.region()));
     };
   }
 }

@@ -38,8 +38,8 @@ public final class CommittedSnapshots implements ReferencedFiles {
   private static final Logger LOGGER = LoggerFactory.getLogger(CommittedSnapshots.class);
   private final RegionId region;
   private final SegmentStore store;
-  private final KeyWrapper keys;
-  private final DamageSink suspicions;
+  private final KeyWrapper keyWrapper;
+  private final DamageSink damageSink;
   private final ManifestCache manifests;
 
   /** Asks the engine to check a segment of this region's store. Must not block. */
@@ -48,34 +48,42 @@ public final class CommittedSnapshots implements ReferencedFiles {
     void add(SnapshotId snapshot, int segment);
   }
 
-  /** {@code keys} unwraps the data keys; {@code suspicions} gets segments that seem damaged. */
+  /**
+   * {@code keyWrapper} unwraps the data keys; {@code damageSink} gets segments that seem damaged.
+   */
   public CommittedSnapshots(
-      Time time, RegionId region, SegmentStore store, KeyWrapper keys, DamageSink suspicions) {
-    this(region, store, keys, suspicions, new ManifestCache(time));
+      Time time,
+      RegionId region,
+      SegmentStore store,
+      KeyWrapper keyWrapper,
+      DamageSink damageSink) {
+    this(region, store, keyWrapper, damageSink, new ManifestCache(time));
   }
 
   private CommittedSnapshots(
       RegionId region,
       SegmentStore store,
-      KeyWrapper keys,
-      DamageSink suspicions,
+      KeyWrapper keyWrapper,
+      DamageSink damageSink,
       ManifestCache manifests) {
-    this.suspicions = suspicions;
+    this.damageSink = damageSink;
     this.region = region;
     this.store = store;
-    this.keys = keys;
+    this.keyWrapper = keyWrapper;
     this.manifests = manifests;
   }
 
-  /** Returns a copy of this object that writes {@code work} into its key audit records. */
-  public CommittedSnapshots on(KeyAuditContext work) {
-    return new CommittedSnapshots(region, store, keys.on(work), suspicions, manifests);
+  /** Returns a copy of this object that writes {@code auditContext} into its key audit records. */
+  public CommittedSnapshots on(KeyAuditContext auditContext) {
+    return new CommittedSnapshots(
+        region, store, keyWrapper.on(auditContext), damageSink, manifests);
   }
 
   /** Requests a check of the segment, if damage may have caused the failure. */
-  private void readFailed(SnapshotId snapshot, int segment, FailureException cause) {
-    if (cause.code().mayBeDamage() || (cause instanceof StoreException store && store.isDamage())) {
-      suspicions.add(snapshot, segment);
+  private void onReadFailure(SnapshotId snapshot, int segment, FailureException cause) {
+    if (cause.code().mayBeDamage()
+        || (cause instanceof StoreException storeFailure && storeFailure.isDamage())) {
+      damageSink.add(snapshot, segment);
     }
   }
 
@@ -86,17 +94,17 @@ public final class CommittedSnapshots implements ReferencedFiles {
   public Optional<StoredFile> find(SnapshotId snapshot, int segment, ByteRange range)
       throws StoreException, KmsException {
     try {
-      Manifest claims = claims(snapshot);
+      Manifest manifest = unverifiedManifest(snapshot);
       // Check on each pull that Vault still allows the key: the puller has cached the data key.
-      keys.confirm(claims.wrappedKey(), EncryptionContext.of(claims));
-      Optional<SegmentReceipt> receipt = claims.segment(segment);
+      keyWrapper.confirm(manifest.wrappedKey(), EncryptionContext.of(manifest));
+      Optional<SegmentReceipt> receipt = manifest.segment(segment);
       if (receipt.isEmpty()) {
         return Optional.empty();
       }
       // Do not pass an out-of-bounds range to the store, which would report the file as damaged.
       boolean fits = range.end() <= receipt.get().storedBytes();
       return Optional.of(
-          file(snapshot, receipt.get(), fits ? Optional.of(range) : Optional.empty()));
+          openFile(snapshot, receipt.get(), fits ? Optional.of(range) : Optional.empty()));
     } catch (StoreException e) {
       if (e.code() != FailureCode.SOURCE_GONE) {
         throw e;
@@ -116,16 +124,17 @@ public final class CommittedSnapshots implements ReferencedFiles {
    * @throws StoreException with {@code SOURCE_GONE} if the snapshot was deleted, or {@code
    *     SOURCE_CORRUPT} if only the file is missing, unreadable or of another length
    */
-  public StoredFile file(SnapshotId snapshot, SegmentReceipt receipt) throws StoreException {
-    return file(snapshot, receipt, Optional.empty());
+  public StoredFile openFile(SnapshotId snapshot, SegmentReceipt receipt) throws StoreException {
+    return openFile(snapshot, receipt, Optional.empty());
   }
 
-  private StoredFile file(SnapshotId snapshot, SegmentReceipt receipt, Optional<ByteRange> first)
+  private StoredFile openFile(
+      SnapshotId snapshot, SegmentReceipt receipt, Optional<ByteRange> firstRange)
       throws StoreException {
     try {
       StoredFile file =
-          first.isPresent()
-              ? store.openPart(snapshot, fileOf(receipt), receipt.storedBytes(), first.get())
+          firstRange.isPresent()
+              ? store.openPart(snapshot, fileOf(receipt), receipt.storedBytes(), firstRange.get())
               : store.open(snapshot, fileOf(receipt));
       if (file.lengthBytes() == receipt.storedBytes()) {
         return file;
@@ -138,7 +147,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
     } catch (StoreException e) {
       // A cached manifest can outlive its snapshot, so check for deletion before blaming damage.
       if (e.code() == FailureCode.SOURCE_CORRUPT && store.manifest(snapshot).isEmpty()) {
-        throw gone(snapshot);
+        throw goneException(snapshot);
       }
       throw e;
     }
@@ -148,14 +157,15 @@ public final class CommittedSnapshots implements ReferencedFiles {
    * Opens a segment that the snapshot's manifest names. Fails with {@code SOURCE_CORRUPT} if the
    * file is damaged, or is not the one that the manifest names.
    */
-  private static StoredSegment segment(
-      UnlockedSnapshot opened, SegmentReceipt receipt, StoredFile file) throws StoreException {
-    Manifest manifest = opened.manifest();
+  private static StoredSegment openSegment(
+      UnlockedSnapshot unlocked, SegmentReceipt receipt, StoredFile file) throws StoreException {
+    Manifest manifest = unlocked.manifest();
     SnapshotId snapshot = manifest.snapshotId();
     StoredSegment segment =
-        StoredSegment.open(file, opened.dataKey(), manifest.context(), snapshot, receipt.segment());
+        StoredSegment.open(
+            file, unlocked.dataKey(), manifest.context(), snapshot, receipt.segment());
     try {
-      segment.requireIs(receipt, opened.hashes());
+      segment.requireMatches(receipt, unlocked.hashes());
       return segment;
     } catch (StoreException e) {
       segment.close();
@@ -169,9 +179,9 @@ public final class CommittedSnapshots implements ReferencedFiles {
   }
 
   /** Returns an opened snapshot as a readable disk. Closing the disk closes the snapshot. */
-  public StoredDisk disk(UnlockedSnapshot opened) {
-    SnapshotId snapshot = opened.manifest().snapshotId();
-    return disk(opened, (segment, cause) -> readFailed(snapshot, segment, cause));
+  public StoredDisk disk(UnlockedSnapshot unlocked) {
+    SnapshotId snapshot = unlocked.manifest().snapshotId();
+    return disk(unlocked, (segment, cause) -> onReadFailure(snapshot, segment, cause));
   }
 
   /**
@@ -182,10 +192,10 @@ public final class CommittedSnapshots implements ReferencedFiles {
   public UnlockedSnapshot openToRead(SnapshotId snapshot, Optional<DiskDigest> digest)
       throws StoreException, KmsException {
     try {
-      UnlockedSnapshot opened = openCached(snapshot);
-      return digest.isPresent() ? opened.require(digest.get()) : opened;
+      UnlockedSnapshot unlocked = openCached(snapshot);
+      return digest.isPresent() ? unlocked.require(digest.get()) : unlocked;
     } catch (StoreException | KmsException e) {
-      readFailed(snapshot, 0, e);
+      onReadFailure(snapshot, 0, e);
       throw e;
     }
   }
@@ -193,11 +203,12 @@ public final class CommittedSnapshots implements ReferencedFiles {
   /**
    * Returns the disk of an opened snapshot. Closing the disk closes the snapshot.
    *
-   * @param failures gets the segment and the cause of a read that has failed
+   * @param failureListener gets the segment and the cause of a read that has failed
    */
-  public StoredDisk disk(UnlockedSnapshot opened, BiConsumer<Integer, StoreException> failures) {
+  public StoredDisk disk(
+      UnlockedSnapshot snapshot, BiConsumer<Integer, StoreException> failureListener) {
 
-    Manifest manifest = opened.manifest();
+    Manifest manifest = snapshot.manifest();
     EncryptionContext context = EncryptionContext.of(manifest);
     return new StoredDisk(
         manifest.geometry(),
@@ -209,22 +220,23 @@ public final class CommittedSnapshots implements ReferencedFiles {
             return receipt.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                    segment(opened, receipt.get(), file(manifest.snapshotId(), receipt.get())));
+                    openSegment(
+                        snapshot, receipt.get(), openFile(manifest.snapshotId(), receipt.get())));
           }
 
           @Override
           public void confirmKey() throws KmsException {
-            keys.confirm(manifest.wrappedKey(), context);
+            keyWrapper.confirm(manifest.wrappedKey(), context);
           }
 
           @Override
-          public void failed(int number, StoreException cause) {
-            failures.accept(number, cause);
+          public void reportFailure(int number, StoreException cause) {
+            failureListener.accept(number, cause);
           }
 
           @Override
           public void close() {
-            opened.close();
+            snapshot.close();
           }
         });
   }
@@ -248,7 +260,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
     return store.isCommitted(snapshot);
   }
 
-  private StoreException gone(SnapshotId snapshot) {
+  private StoreException goneException(SnapshotId snapshot) {
     return new StoreException(
         FailureCode.SOURCE_GONE, "snapshot %s is not in region %s".formatted(snapshot, region));
   }
@@ -271,8 +283,8 @@ public final class CommittedSnapshots implements ReferencedFiles {
   @Override
   public boolean isManifestVerified(SnapshotId snapshot) {
     try {
-      UnverifiedManifest manifest = read(snapshot);
-      UnlockedSnapshot.of(manifest, keys.uncached()).close();
+      UnverifiedManifest manifest = readManifest(snapshot);
+      UnlockedSnapshot.of(manifest, keyWrapper.uncached()).close();
       return !manifest.hasUnknownFields();
     } catch (StoreException | KmsException e) {
       LOGGER
@@ -293,7 +305,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
    * @throws KmsException as {@link KeyWrapper#unwrap} does
    */
   public UnlockedSnapshot open(SnapshotId snapshot) throws StoreException, KmsException {
-    return UnlockedSnapshot.of(read(snapshot), keys.uncached());
+    return UnlockedSnapshot.of(readManifest(snapshot), keyWrapper.uncached());
   }
 
   /**
@@ -309,7 +321,8 @@ public final class CommittedSnapshots implements ReferencedFiles {
           FailureCode.SOURCE_CORRUPT,
           "the manifest of snapshot %s was altered".formatted(snapshot));
     }
-    return UnlockedSnapshot.of(parse(snapshot, file), keys.uncached()).require(expected.digest());
+    return UnlockedSnapshot.of(parse(snapshot, file), keyWrapper.uncached())
+        .require(expected.digest());
   }
 
   /**
@@ -317,30 +330,30 @@ public final class CommittedSnapshots implements ReferencedFiles {
    * caches. Use it when many requests read the same snapshot.
    */
   public UnlockedSnapshot openCached(SnapshotId snapshot) throws StoreException, KmsException {
-    Optional<ManifestCache.Entry> known = manifests.verified(snapshot);
-    if (known.isPresent()) {
-      Manifest manifest = known.get().manifest();
+    Optional<ManifestCache.Entry> cached = manifests.getVerified(snapshot);
+    if (cached.isPresent()) {
+      Manifest manifest = cached.get().manifest();
       return new UnlockedSnapshot(
           manifest,
-          known.get().hashes().orElseThrow(),
-          keys.unwrap(manifest.wrappedKey(), EncryptionContext.of(manifest)));
+          cached.get().hashes().orElseThrow(),
+          keyWrapper.unwrap(manifest.wrappedKey(), EncryptionContext.of(manifest)));
     }
-    UnlockedSnapshot opened = UnlockedSnapshot.of(read(snapshot), keys);
-    manifests.keepVerified(opened.manifest(), opened.hashes());
-    return opened;
+    UnlockedSnapshot unlocked = UnlockedSnapshot.of(readManifest(snapshot), keyWrapper);
+    manifests.putVerified(unlocked.manifest(), unlocked.hashes());
+    return unlocked;
   }
 
   /** Returns the hashes in the snapshot's manifest. Fails if its key is disabled or missing. */
   public DiskHashes hashes(SnapshotId snapshot) throws StoreException, KmsException {
-    try (UnlockedSnapshot opened = openCached(snapshot)) {
-      return opened.hashes();
+    try (UnlockedSnapshot unlocked = openCached(snapshot)) {
+      return unlocked.hashes();
     }
   }
 
   /** Returns the key that the snapshot's manifest names. Empty if the manifest cannot be read. */
   public Optional<WrappedKey> keyOf(SnapshotId snapshot) {
     try {
-      return Optional.of(read(snapshot).head().wrappedKey());
+      return Optional.of(readManifest(snapshot).head().wrappedKey());
     } catch (StoreException e) {
       return Optional.empty();
     }
@@ -350,37 +363,37 @@ public final class CommittedSnapshots implements ReferencedFiles {
     return new SegmentFileName(receipt.segment(), receipt.attempt());
   }
 
-  private Manifest claims(SnapshotId snapshot) throws StoreException, KmsException {
-    Optional<Manifest> known = manifests.claims(snapshot);
-    if (known.isPresent()) {
-      return known.get();
+  private Manifest unverifiedManifest(SnapshotId snapshot) throws StoreException, KmsException {
+    Optional<Manifest> cached = manifests.getUnverified(snapshot);
+    if (cached.isPresent()) {
+      return cached.get();
     }
     try {
-      Manifest manifest = read(snapshot).claims();
-      manifests.keepClaims(manifest);
+      Manifest manifest = readManifest(snapshot).claims();
+      manifests.putUnverified(manifest);
       return manifest;
     } catch (EnvelopeException e) {
       // Verify the manifest with its data key, to tell a newer release's format from damage.
-      try (UnlockedSnapshot opened = openCached(snapshot)) {
-        return opened.manifest();
+      try (UnlockedSnapshot unlocked = openCached(snapshot)) {
+        return unlocked.manifest();
       }
     }
   }
 
   /** Returns the unauthenticated manifest file. Fails with {@code SOURCE_GONE} without one. */
   public byte[] manifestFile(SnapshotId snapshot) throws StoreException {
-    return store.manifest(snapshot).orElseThrow(() -> gone(snapshot));
+    return store.manifest(snapshot).orElseThrow(() -> goneException(snapshot));
   }
 
-  private UnverifiedManifest read(SnapshotId snapshot) throws StoreException {
+  private UnverifiedManifest readManifest(SnapshotId snapshot) throws StoreException {
     return parse(snapshot, manifestFile(snapshot));
   }
 
   private UnverifiedManifest parse(SnapshotId snapshot, byte[] bytes) throws StoreException {
     try {
       UnverifiedManifest manifest = ManifestCodec.parse(bytes);
-      UnverifiedManifest.StableFields claims = manifest.head();
-      if (!claims.snapshotId().equals(snapshot) || !claims.region().equals(region)) {
+      UnverifiedManifest.StableFields head = manifest.head();
+      if (!head.snapshotId().equals(snapshot) || !head.region().equals(region)) {
         throw new StoreException(
             FailureCode.SOURCE_CORRUPT,
             "manifest of snapshot %s belongs to another snapshot".formatted(snapshot));

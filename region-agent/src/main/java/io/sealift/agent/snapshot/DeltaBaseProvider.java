@@ -15,20 +15,22 @@ import java.util.Optional;
  */
 public record DeltaBaseProvider(CommittedSnapshots snapshots) {
   /** Returns a copy of this provider that writes the given context into key audit records. */
-  public DeltaBaseProvider on(KeyAuditContext work) {
-    return new DeltaBaseProvider(snapshots.on(work));
+  public DeltaBaseProvider on(KeyAuditContext auditContext) {
+    return new DeltaBaseProvider(snapshots.on(auditContext));
   }
 
   /**
-   * Opens {@code base}, if present, as the delta base for a disk with the geometry {@code newer}.
+   * Opens {@code base}, if present, as the delta base for a disk with the geometry {@code
+   * geometry}.
    *
    * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code
    *     KEY_SERVICE_UNAVAILABLE}
    */
-  public DeltaBase open(Optional<SnapshotId> base, SnapshotGeometry newer) throws FailureException {
+  public DeltaBase open(Optional<SnapshotId> base, SnapshotGeometry geometry)
+      throws FailureException {
     return base.isEmpty()
         ? DeltaBase.none()
-        : DeltaBase.open(snapshots.time(), () -> snapshots.disk(base.get()), newer);
+        : DeltaBase.open(snapshots.time(), () -> snapshots.disk(base.get()), geometry);
   }
 
   /**

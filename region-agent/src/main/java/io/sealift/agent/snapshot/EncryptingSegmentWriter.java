@@ -34,25 +34,25 @@ public final class EncryptingSegmentWriter implements SegmentWriter, AutoCloseab
    * The interval between syncs of the file, which bounds the data lost in a power cut. On a fast
    * link, a segment is complete before the interval has passed.
    */
-  private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long FLUSH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final BlockHashes hashes;
-  private final AtomicLong received;
-  private final int[] numbers;
-  private final SegmentEncryptor sealer;
+  private final AtomicLong receivedBytes;
+  private final int[] blockNumbers;
+  private final SegmentEncryptor encryptor;
   private final WritableSegmentFile file;
   private final StageTimer timer;
   private final boolean compresses;
   private final int headLength;
-  private final byte[] cipher;
+  private final byte[] ciphertext;
   private byte[] compressed = {};
 
-  /** The length of the frame of each block in {@link #numbers}, or 0 until it arrives. */
-  private final int[] lengths;
+  /** The length of the frame of each block in {@link #blockNumbers}, or 0 until it arrives. */
+  private final int[] frameLengths;
 
   // The number of blocks already at their final file positions, and the offset where they end.
-  private int placed;
-  private long end;
+  private int placedCount;
+  private long placedEnd;
 
   private boolean isStarted;
   private long flushedAtNanos;
@@ -60,23 +60,23 @@ public final class EncryptingSegmentWriter implements SegmentWriter, AutoCloseab
   EncryptingSegmentWriter(
       BlockHashes hashes,
       boolean compresses,
-      SegmentEncryptor sealer,
+      SegmentEncryptor encryptor,
       WritableSegmentFile file,
       StageTimer timer,
-      AtomicLong received) {
-    this.received = received;
+      AtomicLong receivedBytes) {
+    this.receivedBytes = receivedBytes;
     BlockSet blocks = hashes.blocks();
     this.hashes = hashes;
-    this.numbers = blocks.numbers();
+    this.blockNumbers = blocks.numbers();
     this.compresses = compresses;
-    this.sealer = sealer;
+    this.encryptor = encryptor;
     this.file = file;
     this.timer = timer;
     this.flushedAtNanos = timer.time().nanoTime();
     this.headLength = SegmentEncryptor.headLength(blocks.geometry(), blocks.segment());
-    this.cipher = new byte[blocks.geometry().blockSizeBytes()];
-    this.lengths = new int[numbers.length];
-    this.end = headLength;
+    this.ciphertext = new byte[blocks.geometry().blockSizeBytes()];
+    this.frameLengths = new int[blockNumbers.length];
+    this.placedEnd = headLength;
   }
 
   /** Returns the numbers and hashes of the blocks that this writer expects. */
@@ -89,27 +89,29 @@ public final class EncryptingSegmentWriter implements SegmentWriter, AutoCloseab
     timer.lap(StageTimer.Stage.COMPARE);
     int length = seal(block);
     timer.lap(StageTimer.Stage.SEAL);
-    int index = Arrays.binarySearch(numbers, block.number());
-    lengths[index] = length;
-    file.write(ByteBuffer.wrap(cipher, 0, length), index == placed ? end : waitingPlace(index));
-    note(block.number());
-    if (index == placed) {
-      end += length;
-      placed++;
-      moveWaitingFrames();
+    int index = Arrays.binarySearch(blockNumbers, block.number());
+    frameLengths[index] = length;
+    file.write(
+        ByteBuffer.wrap(ciphertext, 0, length),
+        index == placedCount ? placedEnd : stagingOffset(index));
+    writeRecoveryRecord(block.number());
+    if (index == placedCount) {
+      placedEnd += length;
+      placedCount++;
+      moveStagedFrames();
     }
     timer.lap(StageTimer.Stage.WRITE);
   }
 
-  private void note(int block) throws StoreException {
+  private void writeRecoveryRecord(int block) throws StoreException {
     if (!isStarted) {
-      file.write(ByteBuffer.wrap(sealer.start()), 0);
+      file.write(ByteBuffer.wrap(encryptor.headPrefix()), 0);
       isStarted = true;
     }
     file.write(
-        ByteBuffer.wrap(sealer.note(block, received.get())),
-        PartialSegmentHead.notePosition(block));
-    if (timer.time().nanoTime() - flushedAtNanos > FLUSH_NANOS) {
+        ByteBuffer.wrap(encryptor.sealRecoveryRecord(block, receivedBytes.get())),
+        PartialSegmentHead.recoveryRecordOffset(block));
+    if (timer.time().nanoTime() - flushedAtNanos > FLUSH_INTERVAL_NANOS) {
       flush();
     }
   }
@@ -121,13 +123,13 @@ public final class EncryptingSegmentWriter implements SegmentWriter, AutoCloseab
   }
 
   /** Counts the bytes that have crossed the link for this segment, in all its attempts. */
-  AtomicLong received() {
-    return received;
+  AtomicLong receivedBytes() {
+    return receivedBytes;
   }
 
   /**
-   * Compresses the block if that is enabled and helps, encrypts it into the buffer {@link #cipher},
-   * and returns the length of the frame.
+   * Compresses the block if that is enabled and helps, encrypts it into the buffer {@link
+   * #ciphertext}, and returns the length of the frame.
    */
   private int seal(VerifiedBlockBuffer block) {
     boolean keepsFrame = compresses && block.isCompressed();
@@ -136,38 +138,39 @@ public final class EncryptingSegmentWriter implements SegmentWriter, AutoCloseab
     if (compresses && !keepsFrame) {
       compressed =
           compressed.length == 0
-              ? new byte[BlockCompression.bufferBytes(cipher.length)]
+              ? new byte[BlockCompression.bufferBytes(ciphertext.length)]
               : compressed;
-      int shorter = BlockCompression.compress(frame, length, compressed);
-      if (shorter < length) {
+      int compressedLength = BlockCompression.compress(frame, length, compressed);
+      if (compressedLength < length) {
         frame = compressed;
-        length = shorter;
+        length = compressedLength;
       }
     }
-    sealer.seal(block.number(), frame, length, cipher);
+    encryptor.seal(block.number(), frame, length, ciphertext);
     return length;
   }
 
-  private void moveWaitingFrames() throws StoreException {
-    while (placed < numbers.length && lengths[placed] > 0) {
-      if (waitingPlace(placed) != end) {
-        file.read(ByteBuffer.wrap(cipher, 0, lengths[placed]), waitingPlace(placed));
-        file.write(ByteBuffer.wrap(cipher, 0, lengths[placed]), end);
+  private void moveStagedFrames() throws StoreException {
+    while (placedCount < blockNumbers.length && frameLengths[placedCount] > 0) {
+      if (stagingOffset(placedCount) != placedEnd) {
+        file.read(
+            ByteBuffer.wrap(ciphertext, 0, frameLengths[placedCount]), stagingOffset(placedCount));
+        file.write(ByteBuffer.wrap(ciphertext, 0, frameLengths[placedCount]), placedEnd);
       }
-      end += lengths[placed];
-      placed++;
+      placedEnd += frameLengths[placedCount];
+      placedCount++;
     }
   }
 
-  private long waitingPlace(int index) {
-    return waitingPlace(headLength, index, cipher.length);
+  private long stagingOffset(int index) {
+    return stagingOffset(headLength, index, ciphertext.length);
   }
 
   /**
    * Returns the temporary file offset of a frame that has arrived out of order. {@code index} is
    * the block's index among the segment's non-zero blocks.
    */
-  static long waitingPlace(int headLength, int index, int blockBytes) {
+  static long stagingOffset(int headLength, int index, int blockBytes) {
     return headLength + (long) index * blockBytes;
   }
 
@@ -177,17 +180,17 @@ public final class EncryptingSegmentWriter implements SegmentWriter, AutoCloseab
    * @throws StoreException with {@code NO_SPACE} if the disk is full
    */
   public SegmentReceipt finish(AttemptId attempt) throws StoreException {
-    SegmentEncryptor.HeadAndPadding ends = sealer.finish(attempt);
-    file.write(ByteBuffer.wrap(ends.padding()), end);
-    file.truncate(ends.receipt().storedBytes());
-    file.write(ByteBuffer.wrap(ends.head()), 0);
+    SegmentEncryptor.HeadAndPadding headAndPadding = encryptor.finish(attempt);
+    file.write(ByteBuffer.wrap(headAndPadding.padding()), placedEnd);
+    file.truncate(headAndPadding.receipt().storedBytes());
+    file.write(ByteBuffer.wrap(headAndPadding.head()), 0);
     timer.lap(StageTimer.Stage.WRITE);
-    return ends.receipt();
+    return headAndPadding.receipt();
   }
 
   @Override
   public void close() {
     Arrays.fill(compressed, (byte) 0);
-    sealer.close();
+    encryptor.close();
   }
 }

@@ -14,30 +14,30 @@ import java.util.function.BooleanSupplier;
  * stored without being hashed again: see decision 0043. Used by one thread at a time.
  */
 final class FrameMacCache implements BlockCheckCache {
-  private final FrameMac macs;
-  private final SealedCacheFile newer;
+  private final FrameMac frameMac;
+  private final SealedCacheFile newFile;
   private final long position;
 
   // One MAC for each block of the segment, or zeros.
-  private final byte[] known;
-  private final byte[] passed;
+  private final byte[] baseMacs;
+  private final byte[] verifiedMacs;
 
-  /** Takes ownership of {@code macs} and both files. */
+  /** Takes ownership of {@code frameMac} and both files. */
   FrameMacCache(
-      FrameMac macs,
-      SealedCacheFile older,
-      SealedCacheFile newer,
+      FrameMac frameMac,
+      SealedCacheFile baseFile,
+      SealedCacheFile newFile,
       SnapshotGeometry geometry,
       int segment) {
     // A short last segment also gets a whole record, so that it still fits after the disk has
     // grown.
     int length = (int) (geometry.segmentSizeBytes() / geometry.blockSizeBytes()) * FrameMac.LENGTH;
-    this.macs = macs;
-    this.newer = newer;
+    this.frameMac = frameMac;
+    this.newFile = newFile;
     this.position = (long) segment * SealedCacheFile.storedBytes(length);
-    this.passed = new byte[length];
-    try (older) {
-      this.known = older.read(position, length);
+    this.verifiedMacs = new byte[length];
+    try (baseFile) {
+      this.baseMacs = baseFile.read(position, length);
     }
   }
 
@@ -45,23 +45,23 @@ final class FrameMacCache implements BlockCheckCache {
   public boolean verify(
       BlockHashes hashes, int block, byte[] frame, int frameLength, BooleanSupplier hashCheck) {
     int offset = block * FrameMac.LENGTH;
-    byte[] mac = Arrays.copyOfRange(known, offset, offset + FrameMac.LENGTH);
-    if (Disk.isZero(mac, mac.length) || !macs.matches(mac, hashes, block, frame, frameLength)) {
+    byte[] mac = Arrays.copyOfRange(baseMacs, offset, offset + FrameMac.LENGTH);
+    if (Disk.isZero(mac, mac.length) || !frameMac.matches(mac, hashes, block, frame, frameLength)) {
       // Compute the MAC first. After the check, it could certify a bit that has flipped meanwhile.
-      mac = macs.create(hashes, block, frame, frameLength);
+      mac = frameMac.create(hashes, block, frame, frameLength);
       if (!hashCheck.getAsBoolean()) {
         return false;
       }
     }
-    System.arraycopy(mac, 0, passed, offset, FrameMac.LENGTH);
+    System.arraycopy(mac, 0, verifiedMacs, offset, FrameMac.LENGTH);
     return true;
   }
 
   @Override
   public void close() {
-    try (macs;
-        newer) {
-      newer.write(position, passed);
+    try (frameMac;
+        newFile) {
+      newFile.write(position, verifiedMacs);
     }
   }
 }

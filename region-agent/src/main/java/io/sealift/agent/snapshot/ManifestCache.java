@@ -29,14 +29,15 @@ public final class ManifestCache {
 
   public ManifestCache(Time time) {
     this.time = time;
-    this.entries = limited(time, Entry::manifest).build();
+    this.entries = boundedBuilder(time, Entry::manifest).build();
   }
 
   /**
    * Returns a cache builder for values that each hold a manifest. It limits the total number of
    * segments, and expires unused entries after a minute.
    */
-  public static <V> Caffeine<SnapshotId, V> limited(Time time, Function<V, Manifest> manifest) {
+  public static <V> Caffeine<SnapshotId, V> boundedBuilder(
+      Time time, Function<V, Manifest> manifestOf) {
     return Caffeine.newBuilder()
         .ticker(time::nanoTime)
         .executor(Runnable::run)
@@ -44,25 +45,25 @@ public final class ManifestCache {
         // copy's manifest instead of a new one.
         .expireAfterAccess(Duration.ofMinutes(1))
         .maximumWeight(MAX_SEGMENTS)
-        .weigher((snapshot, value) -> 1 + manifest.apply(value).segments().size());
+        .weigher((snapshot, value) -> 1 + manifestOf.apply(value).segments().size());
   }
 
   /** Returns the snapshot's cached manifest, which has not necessarily been authenticated. */
-  Optional<Manifest> claims(SnapshotId snapshot) {
+  Optional<Manifest> getUnverified(SnapshotId snapshot) {
     return Optional.ofNullable(entries.getIfPresent(snapshot)).map(Entry::manifest);
   }
 
   /** Returns a manifest that was authenticated before. */
-  Optional<Entry> verified(SnapshotId snapshot) {
+  Optional<Entry> getVerified(SnapshotId snapshot) {
     return Optional.ofNullable(entries.getIfPresent(snapshot))
         .filter(entry -> entry.hashes().isPresent());
   }
 
-  void keepClaims(Manifest manifest) {
+  void putUnverified(Manifest manifest) {
     entries.put(manifest.snapshotId(), new Entry(manifest, Optional.empty()));
   }
 
-  void keepVerified(Manifest manifest, DiskHashes hashes) {
+  void putVerified(Manifest manifest, DiskHashes hashes) {
     entries.put(manifest.snapshotId(), new Entry(manifest, Optional.of(hashes)));
   }
 }

@@ -33,14 +33,14 @@ final class ResumableBlocks implements LocalBlockSource, AutoCloseable {
    * Reads the block table of an interrupted attempt's file, and fails if the attempt wrote nothing.
    * The caller must close the file.
    */
-  ResumableBlocks(FileChannel file, DataKey dataKey, SealContext content, BlockSet blocks)
+  ResumableBlocks(FileChannel file, DataKey dataKey, SealContext context, BlockSet blocks)
       throws IOException {
     this.file = file;
     this.blocks = blocks;
     this.headLength = SegmentEncryptor.headLength(blocks.geometry(), blocks.segment());
-    byte[] bytes = new byte[headLength];
-    WritableSegmentFile.readFully(file, ByteBuffer.wrap(bytes), 0);
-    this.head = new PartialSegmentHead(dataKey, content, blocks.segment(), bytes);
+    byte[] headBytes = new byte[headLength];
+    WritableSegmentFile.readFully(file, ByteBuffer.wrap(headBytes), 0);
+    this.head = new PartialSegmentHead(dataKey, context, blocks.segment(), headBytes);
     this.sealed = new byte[blocks.geometry().blockSizeBytes()];
   }
 
@@ -54,12 +54,12 @@ final class ResumableBlocks implements LocalBlockSource, AutoCloseable {
   }
 
   @Override
-  public BlockSet candidates(BlockHashes wanted) {
-    BitSet noted = new BitSet();
+  public BlockSet candidates(BlockHashes requested) {
+    BitSet recorded = new BitSet();
     for (int block : blocks.numbers()) {
-      noted.set(block, head.frameLength(block) > 0);
+      recorded.set(block, head.frameLength(block) > 0);
     }
-    return wanted.blocks().and(noted);
+    return requested.blocks().and(recorded);
   }
 
   /**
@@ -67,24 +67,25 @@ final class ResumableBlocks implements LocalBlockSource, AutoCloseable {
    * arrived out of order.
    */
   @Override
-  public int readFrame(int segment, int block, byte[] into) {
+  public int readFrame(int segment, int block, byte[] target) {
     int[] numbers = blocks.numbers();
     int index = Arrays.binarySearch(numbers, block);
-    long placed = headLength + Arrays.stream(numbers, 0, index).mapToLong(head::frameLength).sum();
+    long finalOffset =
+        headLength + Arrays.stream(numbers, 0, index).mapToLong(head::frameLength).sum();
     boolean isRead =
-        open(block, placed, into)
+        open(block, finalOffset, target)
             || open(
                 block,
-                EncryptingSegmentWriter.waitingPlace(headLength, index, sealed.length),
-                into);
+                EncryptingSegmentWriter.stagingOffset(headLength, index, sealed.length),
+                target);
     return isRead ? head.frameLength(block) : 0;
   }
 
-  private boolean open(int block, long position, byte[] into) {
+  private boolean open(int block, long position, byte[] target) {
     try {
       WritableSegmentFile.readFully(
           file, ByteBuffer.wrap(sealed, 0, head.frameLength(block)), position);
-      return head.open(block, sealed, into);
+      return head.open(block, sealed, target);
     } catch (IOException e) {
       LOGGER.atDebug().setCause(e).log("a kept block cannot be read");
       return false;

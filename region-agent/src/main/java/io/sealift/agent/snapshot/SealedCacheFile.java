@@ -52,7 +52,7 @@ public record SealedCacheFile(Path path, DataKey key) implements AutoCloseable {
     ByteBuffer sealed =
         ByteBuffer.wrap(SealedMessage.seal(key, subject(position), Salts.generate(), record));
     try (FileChannel file = open(StandardOpenOption.CREATE)) {
-      requireOneName();
+      requireNoHardLink();
       while (sealed.hasRemaining()) {
         file.write(sealed, position + sealed.position());
       }
@@ -73,7 +73,7 @@ public record SealedCacheFile(Path path, DataKey key) implements AutoCloseable {
   }
 
   // NOFOLLOW_LINKS does not stop a hard link, which may be a second name of the key ring.
-  private void requireOneName() throws IOException {
+  private void requireNoHardLink() throws IOException {
     if ((int) Files.getAttribute(path, "unix:nlink", LinkOption.NOFOLLOW_LINKS) > 1) {
       throw new IOException("it is a hard link");
     }

@@ -15,24 +15,25 @@ import java.util.function.Supplier;
  *
  * @param key is empty until the agent has saved its first view; nothing is cached until then
  */
-public record SiteCaches(TransferCache files, Supplier<Optional<CacheKey>> key) {
+public record SiteCaches(TransferCache cache, Supplier<Optional<CacheKey>> key) {
   /**
-   * Returns the checks for the blocks that a segment of {@code newer} reuses from {@code base}. The
-   * caller must close the result.
+   * Returns the checks for the blocks that a segment of {@code target} reuses from {@code base}.
+   * The caller must close the result.
    */
   public BlockCheckCache checks(
-      DeltaBaseProvider bases, Optional<SnapshotId> base, UnfinishedSnapshot newer, int segment) {
-    Optional<CacheKey> secret = base.flatMap(id -> key.get());
-    if (secret.isEmpty()) {
+      DeltaBaseProvider bases, Optional<SnapshotId> base, UnfinishedSnapshot target, int segment) {
+    Optional<CacheKey> cacheKey = base.flatMap(id -> key.get());
+    if (cacheKey.isEmpty()) {
       return BlockCheckCache.NONE;
     }
-    try (UnlockedSnapshot older = bases.snapshots().openCached(base.orElseThrow())) {
+    try (UnlockedSnapshot baseSnapshot = bases.snapshots().openCached(base.orElseThrow())) {
       return new FrameMacCache(
-          secret.get().frameMac(),
+          cacheKey.get().frameMac(),
           new SealedCacheFile(
-              files.checks(base.orElseThrow()), secret.get().fileKey(older.dataKey())),
-          new SealedCacheFile(files.checks(newer.id()), secret.get().fileKey(newer.dataKey())),
-          newer.content().geometry(),
+              cache.checksPath(base.orElseThrow()), cacheKey.get().fileKey(baseSnapshot.dataKey())),
+          new SealedCacheFile(
+              cache.checksPath(target.id()), cacheKey.get().fileKey(target.dataKey())),
+          target.context().geometry(),
           segment);
     } catch (StoreException | KmsException e) {
       // Reading the base fails in the same way, and DeltaBase handles that.

@@ -40,7 +40,7 @@ public final class StoredDisk implements Disk {
     void confirmKey() throws KmsException;
 
     /** Reports a failed read of a segment, so that the segment can be checked for damage. */
-    void failed(int segment, StoreException cause);
+    void reportFailure(int segment, StoreException cause);
 
     @Override
     void close();
@@ -49,9 +49,9 @@ public final class StoredDisk implements Disk {
   private final SnapshotGeometry geometry;
   private final long dataBytes;
   private final Segments segments;
-  private Optional<StoredSegment> current = Optional.empty();
-  private int currentNumber = -1;
-  private int failedNumber = -1;
+  private Optional<StoredSegment> currentSegment = Optional.empty();
+  private int currentSegmentNumber = -1;
+  private int lastFailedSegment = -1;
 
   /**
    * A reusable buffer for one stored block. A compressed block is decrypted here before it is
@@ -83,49 +83,51 @@ public final class StoredDisk implements Disk {
   @Override
   public BlockHashes hashes(int segment) throws StoreException {
     try {
-      return segment(segment)
+      return openSegment(segment)
           .map(stored -> stored.head().hashes())
           .orElseGet(
               () -> new BlockHashes(new BlockSet(geometry, segment, new BitSet()), new byte[0]));
     } catch (StoreException e) {
-      throw failed(segment, e);
+      throw reportFailure(segment, e);
     }
   }
 
   @Override
-  public BlockSet candidates(BlockHashes wanted) throws StoreException {
-    return wanted.equalIn(hashes(wanted.blocks().segment()));
+  public BlockSet candidates(BlockHashes requested) throws StoreException {
+    return requested.equalIn(hashes(requested.blocks().segment()));
   }
 
   @Override
-  public int read(int segment, int block, byte[] into) throws StoreException, KmsException {
+  public int read(int segment, int block, byte[] target) throws StoreException, KmsException {
     int length = geometry.blockLength(segment, block);
-    int frameLength = readFrame(segment, block, into);
+    int frameLength = readFrame(segment, block, target);
     if (frameLength < length) {
-      System.arraycopy(into, 0, buffer, 0, frameLength);
-      if (!BlockCompression.decompress(buffer, frameLength, into, length)) {
-        throw failed(
+      System.arraycopy(target, 0, buffer, 0, frameLength);
+      if (!BlockCompression.decompress(buffer, frameLength, target, length)) {
+        throw reportFailure(
             segment,
-            current.orElseThrow().altered(block, new EnvelopeException("its frame is malformed")));
+            currentSegment
+                .orElseThrow()
+                .alteredException(block, new EnvelopeException("its frame is malformed")));
       }
     }
     return length;
   }
 
   @Override
-  public int readFrame(int segment, int block, byte[] into) throws StoreException, KmsException {
+  public int readFrame(int segment, int block, byte[] target) throws StoreException, KmsException {
     segments.confirmKey();
     int length = geometry.blockLength(segment, block);
     try {
-      Optional<StoredSegment> stored = segment(segment);
+      Optional<StoredSegment> stored = openSegment(segment);
       if (stored.isEmpty() || stored.get().head().storedLength(block) == 0) {
-        Arrays.fill(into, 0, length, (byte) 0);
+        Arrays.fill(target, 0, length, (byte) 0);
         return length;
       }
       buffer = buffer.length == 0 ? new byte[geometry.blockSizeBytes()] : buffer;
-      return stored.get().openFrame(block, buffer, into);
+      return stored.get().openFrame(block, buffer, target);
     } catch (StoreException e) {
-      throw failed(segment, e);
+      throw reportFailure(segment, e);
     }
   }
 
@@ -135,34 +137,36 @@ public final class StoredDisk implements Disk {
    * @throws FailureException with {@code SOURCE_CORRUPT} unless the block matches its hash
    */
   public void check(int segment, int block, VerifiedBlockBuffer buffer) throws FailureException {
-    if (!buffer.tryLoad(hashes(segment), block, into -> readFrame(segment, block, into))) {
-      throw failed(
+    if (!buffer.tryLoad(hashes(segment), block, target -> readFrame(segment, block, target))) {
+      throw reportFailure(
           segment,
-          current.orElseThrow().altered(block, new EnvelopeException("it has another hash")));
+          currentSegment
+              .orElseThrow()
+              .alteredException(block, new EnvelopeException("it has another hash")));
     }
   }
 
-  private StoreException failed(int segment, StoreException cause) {
-    if (segment != failedNumber) {
-      failedNumber = segment;
-      segments.failed(segment, cause);
+  private StoreException reportFailure(int segment, StoreException cause) {
+    if (segment != lastFailedSegment) {
+      lastFailedSegment = segment;
+      segments.reportFailure(segment, cause);
     }
     return cause;
   }
 
-  private Optional<StoredSegment> segment(int number) throws StoreException {
-    if (number != currentNumber) {
+  private Optional<StoredSegment> openSegment(int number) throws StoreException {
+    if (number != currentSegmentNumber) {
       closeSegment();
-      current = segments.open(number);
-      currentNumber = number;
+      currentSegment = segments.open(number);
+      currentSegmentNumber = number;
     }
-    return current;
+    return currentSegment;
   }
 
   private void closeSegment() {
-    current.ifPresent(StoredSegment::close);
-    current = Optional.empty();
-    currentNumber = -1;
+    currentSegment.ifPresent(StoredSegment::close);
+    currentSegment = Optional.empty();
+    currentSegmentNumber = -1;
   }
 
   /** Wipes the disk's data key. */

@@ -23,13 +23,14 @@ public final class StoredSegment implements AutoCloseable {
   private final StoredFile file;
   private final String name;
   private final SegmentHead head;
-  private final SegmentDecryptor opener;
+  private final SegmentDecryptor decryptor;
 
-  private StoredSegment(StoredFile file, String name, SegmentHead head, SegmentDecryptor opener) {
+  private StoredSegment(
+      StoredFile file, String name, SegmentHead head, SegmentDecryptor decryptor) {
     this.file = file;
     this.name = name;
     this.head = head;
-    this.opener = opener;
+    this.decryptor = decryptor;
   }
 
   /**
@@ -39,24 +40,24 @@ public final class StoredSegment implements AutoCloseable {
    * @throws StoreException with {@code SOURCE_CORRUPT} if the head is not authentic
    */
   public static StoredSegment open(
-      StoredFile file, DataKey dataKey, SealContext content, SnapshotId snapshot, int segment)
+      StoredFile file, DataKey dataKey, SealContext context, SnapshotId snapshot, int segment)
       throws StoreException {
     String name = "segment %d of snapshot %s".formatted(segment, snapshot);
-    byte[] bytes = new byte[SegmentEncryptor.headLength(content.geometry(), segment)];
+    byte[] headBytes = new byte[SegmentEncryptor.headLength(context.geometry(), segment)];
     boolean opened = false;
     try {
-      file.read(ByteBuffer.wrap(bytes), 0);
-      SegmentDecryptor opener = new SegmentDecryptor(dataKey, content, segment, bytes);
-      SegmentHead head = opener.head();
+      file.read(ByteBuffer.wrap(headBytes), 0);
+      SegmentDecryptor decryptor = new SegmentDecryptor(dataKey, context, segment, headBytes);
+      SegmentHead head = decryptor.head();
       if (head.fileLength() != file.lengthBytes()) {
-        opener.close();
+        decryptor.close();
         throw new EnvelopeException(
             "segment %d has %d bytes, not %d"
                 .formatted(segment, file.lengthBytes(), head.fileLength()));
       }
 
       opened = true;
-      return new StoredSegment(file, name, head, opener);
+      return new StoredSegment(file, name, head, decryptor);
     } catch (EnvelopeException e) {
       throw new StoreException(
           FailureCode.SOURCE_CORRUPT, "%s: %s".formatted(name, e.getMessage()), e);
@@ -72,7 +73,7 @@ public final class StoredSegment implements AutoCloseable {
   }
 
   /** Throws unless this segment matches its entry in the snapshot's manifest. */
-  void requireIs(SegmentReceipt receipt, DiskHashes hashes) throws StoreException {
+  void requireMatches(SegmentReceipt receipt, DiskHashes hashes) throws StoreException {
     if (!head.matches(receipt) || !hashes.contains(head.hashes())) {
       throw new StoreException(
           FailureCode.SOURCE_CORRUPT, name + " is not the one that the manifest names");
@@ -80,21 +81,21 @@ public final class StoredSegment implements AutoCloseable {
   }
 
   /**
-   * Decrypts the frame of a block that holds data, and returns its length. {@code cipher} receives
-   * the sealed frame.
+   * Decrypts the frame of a block that holds data, and returns its length. {@code ciphertext}
+   * receives the sealed frame.
    *
    * @throws StoreException with {@code SOURCE_CORRUPT} if the block was altered
    */
-  int openFrame(int block, byte[] cipher, byte[] frame) throws StoreException {
-    file.read(ByteBuffer.wrap(cipher, 0, head.storedLength(block)), head.offset(block));
+  int openFrame(int block, byte[] ciphertext, byte[] frame) throws StoreException {
+    file.read(ByteBuffer.wrap(ciphertext, 0, head.storedLength(block)), head.offset(block));
     try {
-      return opener.open(block, cipher, frame);
+      return decryptor.open(block, ciphertext, frame);
     } catch (TamperedBlockException e) {
-      throw altered(block, e);
+      throw alteredException(block, e);
     }
   }
 
-  StoreException altered(int block, EnvelopeException cause) {
+  StoreException alteredException(int block, EnvelopeException cause) {
     return new StoreException(
         FailureCode.SOURCE_CORRUPT,
         "block %d of %s does not open: it was altered".formatted(block, name),
@@ -103,7 +104,7 @@ public final class StoredSegment implements AutoCloseable {
 
   @Override
   public void close() {
-    opener.close();
+    decryptor.close();
     file.close();
   }
 }

@@ -33,13 +33,13 @@ public final class UnfinishedSnapshot implements AutoCloseable {
 
   private final SegmentStore store;
   private final SnapshotId id;
-  private final SealContext content;
+  private final SealContext context;
   private final DataKey dataKey;
 
-  UnfinishedSnapshot(SegmentStore store, SnapshotId id, SealContext content, DataKey dataKey) {
+  UnfinishedSnapshot(SegmentStore store, SnapshotId id, SealContext context, DataKey dataKey) {
     this.store = store;
     this.id = id;
-    this.content = content;
+    this.context = context;
     this.dataKey = dataKey;
   }
 
@@ -47,8 +47,8 @@ public final class UnfinishedSnapshot implements AutoCloseable {
     return id;
   }
 
-  public SealContext content() {
-    return content;
+  public SealContext context() {
+    return context;
   }
 
   public DataKey dataKey() {
@@ -63,7 +63,7 @@ public final class UnfinishedSnapshot implements AutoCloseable {
    */
   public WritableSegmentFile create(int segment, AttemptId attempt, StopSignal stop)
       throws FailureException {
-    SnapshotGeometry geometry = content.geometry();
+    SnapshotGeometry geometry = context.geometry();
     WritableSegmentFile file = store.create(id, segment, attempt);
     try {
       file.reserve(
@@ -78,26 +78,26 @@ public final class UnfinishedSnapshot implements AutoCloseable {
   /**
    * Returns a writer that encrypts the blocks listed in {@code hashes} into the file.
    *
-   * @param received a counter to which the caller adds the bytes received over the network
+   * @param receivedBytes a counter to which the caller adds the bytes received over the network
    */
   public EncryptingSegmentWriter writer(
       BlockHashes hashes,
       boolean compresses,
       WritableSegmentFile file,
       StageTimer timer,
-      AtomicLong received) {
+      AtomicLong receivedBytes) {
     return new EncryptingSegmentWriter(
         hashes,
         compresses,
-        new SegmentEncryptor(dataKey, content, hashes, Salts.generate()),
+        new SegmentEncryptor(dataKey, context, hashes, Salts.generate()),
         file,
         timer,
-        received);
+        receivedBytes);
   }
 
   /** Whether an earlier attempt at the segment may have left blocks. */
-  public boolean wasInterrupted(int segment, AttemptId own) {
-    return !store.cache().otherParts(id, new SegmentFileName(segment, own)).isEmpty();
+  public boolean wasInterrupted(int segment, AttemptId attempt) {
+    return !store.cache().otherParts(id, new SegmentFileName(segment, attempt)).isEmpty();
   }
 
   /**
@@ -107,28 +107,31 @@ public final class UnfinishedSnapshot implements AutoCloseable {
    * @throws FailureException if the work is stopped or the writer fails, for example with {@code
    *     NO_SPACE}; an unreadable file of an earlier attempt is no failure
    */
-  public void resume(AttemptId own, EncryptingSegmentWriter writer, SegmentReceiver receiver)
+  public void resume(AttemptId attempt, EncryptingSegmentWriter writer, SegmentReceiver receiver)
       throws FailureException {
     BlockSet blocks = writer.hashes().blocks();
-    long ownBytes = writer.received().get();
-    for (Path part : store.cache().otherParts(id, new SegmentFileName(blocks.segment(), own))) {
-      Optional<Runnable> twice = Optional.empty();
-      try (FileChannel file = FileChannel.open(part);
-          ResumableBlocks kept = new ResumableBlocks(file, dataKey, content, blocks)) {
-        writer.received().accumulateAndGet(ownBytes + kept.receivedBytes(), Math::max);
-        twice = store.cache().borrowReserve(kept.frameBytes());
+    long initialBytes = writer.receivedBytes().get();
+    for (Path partFile :
+        store.cache().otherParts(id, new SegmentFileName(blocks.segment(), attempt))) {
+      Optional<Runnable> releaseReserve = Optional.empty();
+      try (FileChannel file = FileChannel.open(partFile);
+          ResumableBlocks resumable = new ResumableBlocks(file, dataKey, context, blocks)) {
+        writer
+            .receivedBytes()
+            .accumulateAndGet(initialBytes + resumable.receivedBytes(), Math::max);
+        releaseReserve = store.cache().borrowReserve(resumable.frameBytes());
         // Reuse the earlier attempt's blocks only if the disk has room to copy them into the new
         // file. Otherwise they are transferred again.
-        if (twice.isPresent()) {
-          receiver.take(kept);
+        if (releaseReserve.isPresent()) {
+          receiver.reuseLocalBlocks(resumable);
           writer.flush();
         }
-        TransferCache.delete(part);
+        TransferCache.delete(partFile);
       } catch (IOException e) {
         LOGGER.atDebug().setCause(e).log("an earlier attempt has left no block");
-        TransferCache.delete(part);
+        TransferCache.delete(partFile);
       } finally {
-        twice.ifPresent(Runnable::run);
+        releaseReserve.ifPresent(Runnable::run);
       }
     }
   }
@@ -140,7 +143,7 @@ public final class UnfinishedSnapshot implements AutoCloseable {
    */
   public SegmentHead head(SegmentFileName name) throws StoreException {
     try (StoredSegment segment =
-        StoredSegment.open(store.open(id, name), dataKey, content, id, name.segment())) {
+        StoredSegment.open(store.open(id, name), dataKey, context, id, name.segment())) {
       return segment.head();
     }
   }

@@ -16,10 +16,10 @@ import io.sealift.protocol.message.PreparedSnapshot;
  * can be written to them. Safe for use by many threads.
  */
 public record UnfinishedSnapshots(
-    RegionId region, SegmentStore store, KeyWrapper keys, SiteCaches caches) {
+    RegionId region, SegmentStore store, KeyWrapper keyWrapper, SiteCaches caches) {
   /** Returns a copy of this object that writes the given context into key audit records. */
-  public UnfinishedSnapshots on(KeyAuditContext work) {
-    return new UnfinishedSnapshots(region, store, keys.on(work), caches);
+  public UnfinishedSnapshots on(KeyAuditContext auditContext) {
+    return new UnfinishedSnapshots(region, store, keyWrapper.on(auditContext), caches);
   }
 
   /**
@@ -34,6 +34,7 @@ public record UnfinishedSnapshots(
         store,
         id,
         new SealContext(prepared.sealId(), geometry),
-        keys.unwrap(prepared.wrappedKey(), new EncryptionContext(region, id, prepared.sealId())));
+        keyWrapper.unwrap(
+            prepared.wrappedKey(), new EncryptionContext(region, id, prepared.sealId())));
   }
 }

@@ -19,11 +19,11 @@ import io.sealift.model.digest.DiskDigest;
 public record UnlockedSnapshot(Manifest manifest, DiskHashes hashes, DataKey dataKey)
     implements AutoCloseable {
   /** Unwraps the data key, and verifies the manifest with it. */
-  static UnlockedSnapshot of(UnverifiedManifest unverified, KeyWrapper keys)
+  static UnlockedSnapshot of(UnverifiedManifest unverified, KeyWrapper keyWrapper)
       throws StoreException, KmsException {
     UnverifiedManifest.StableFields head = unverified.head();
     DataKey dataKey =
-        keys.unwrap(
+        keyWrapper.unwrap(
             head.wrappedKey(),
             new EncryptionContext(head.region(), head.snapshotId(), head.sealId()));
     try {

@@ -9,7 +9,7 @@ import java.util.Optional;
  */
 public interface ConditionalFileStorage {
   /** The names of the key ring's files start with this. */
-  String KEYS = "keys/";
+  String KEYS_PREFIX = "keys/";
 
   /**
    * The content of a file at one moment.
@@ -31,10 +31,11 @@ public interface ConditionalFileStorage {
    * Compare-and-swap: writes a file durably, unless another writer was faster. After an exception,
    * the write may have happened.
    *
-   * @param expected the version that was read, or empty for a new file
+   * @param expectedVersion the version that was read, or empty for a new file
    * @return whether the file was written
    * @throws StoreException with {@code NO_SPACE} if the bucket is full, or else {@code
    *     STORE_UNAVAILABLE}
    */
-  boolean replace(String name, Optional<String> expected, byte[] bytes) throws StoreException;
+  boolean replace(String name, Optional<String> expectedVersion, byte[] bytes)
+      throws StoreException;
 }

@@ -14,13 +14,13 @@ import org.slf4j.LoggerFactory;
  * a manifest, because only the engine knows whether they are still needed.
  *
  * @param inventory receives the uncommitted snapshots of each sweep
- * @param strayAge minimum age of a stray file to be deleted
+ * @param minStrayAge minimum age of a stray file to be deleted
  * @param clock this machine's clock, to compare with the times of files
  */
 public record OrphanFilePolicy(
-    ReferencedFiles namedFiles,
+    ReferencedFiles referencedFiles,
     Consumer<List<SnapshotId>> inventory,
-    Duration strayAge,
+    Duration minStrayAge,
     InstantSource clock) {
   private static final Logger LOGGER = LoggerFactory.getLogger(OrphanFilePolicy.class);
 
@@ -38,7 +38,7 @@ public record OrphanFilePolicy(
    */
   public <F> void deleteStrays(SnapshotId snapshot, List<F> strays, Deletion<F> deletion)
       throws StoreException {
-    if (!strays.isEmpty() && namedFiles.isManifestVerified(snapshot)) {
+    if (!strays.isEmpty() && referencedFiles.isManifestVerified(snapshot)) {
       for (F file : strays) {
         deletion.delete(file);
         LOGGER

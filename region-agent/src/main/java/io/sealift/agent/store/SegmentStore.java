@@ -60,7 +60,7 @@ public interface SegmentStore {
    * @throws StoreException if the problem is an outage, or an I/O error on a disk that also rejects
    *     writes
    */
-  void requireWorking(StoreException problem) throws StoreException;
+  void requireAvailable(StoreException problem) throws StoreException;
 
   /**
    * Checks the store's health. One thread calls it every two seconds. Returns false if the agent
@@ -91,11 +91,12 @@ public interface SegmentStore {
    * segments fail fast. The code is {@code SOURCE_CORRUPT} if the store is otherwise healthy, or
    * {@code STALLED} if several reads hang for an unknown reason.
    *
-   * @param limit the time after which a hung attempt is aborted, at least 2 s. A read that hangs
-   *     for half of this time counts as damage
-   * @param suspect gets the snapshot and segment of such a read, once. Must not block
+   * @param hangTimeout the time after which a hung attempt is aborted, at least 2 s. A read that
+   *     hangs for half of this time counts as damage
+   * @param onHang gets the snapshot and segment of such a read, once. Must not block
    */
-  default void watch(Scheduler threads, Duration limit, ObjIntConsumer<SnapshotId> suspect) {}
+  default void checkForHangs(
+      Scheduler scheduler, Duration hangTimeout, ObjIntConsumer<SnapshotId> onHang) {}
 
   /**
    * Tests the store with a write, which blocks if the disk hangs. A store with write timeouts need
@@ -104,13 +105,13 @@ public interface SegmentStore {
    * @throws StoreException with {@code STALLED} if the write fails for another reason than a full
    *     disk
    */
-  default void requireWrites() throws StoreException {}
+  default void requireWritable() throws StoreException {}
 
   /**
    * Returns the store's garbage collection, which deletes unreferenced segment files. One thread
    * may run it repeatedly. Errors are logged, not thrown.
    */
-  Runnable sweeper(OrphanFilePolicy rules);
+  Runnable sweeper(OrphanFilePolicy policy);
 
   /**
    * Returns the store's free and total space.
@@ -166,7 +167,7 @@ public interface SegmentStore {
    *
    * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or cannot be read
    */
-  default StoredFile open(SnapshotId snapshot, SegmentFileName file, ByteRange first)
+  default StoredFile open(SnapshotId snapshot, SegmentFileName file, ByteRange firstRange)
       throws StoreException {
     return open(snapshot, file);
   }
@@ -179,9 +180,9 @@ public interface SegmentStore {
    * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or cannot be read
    */
   default StoredFile openPart(
-      SnapshotId snapshot, SegmentFileName file, long fileBytes, ByteRange first)
+      SnapshotId snapshot, SegmentFileName file, long fileBytes, ByteRange firstRange)
       throws StoreException {
-    return open(snapshot, file, first);
+    return open(snapshot, file, firstRange);
   }
 
   /**

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class StoreAcceptanceTracker {
   private final Time time;
   private final RegionId region;
-  private final StoreIdentity own;
-  private final Map<RegionId, StoreAccepted> accepted = new HashMap<>();
+  private final StoreIdentity localStore;
+  private final Map<RegionId, StoreAccepted> acceptedStores = new HashMap<>();
 
   /**
    * Whether the coordinators have accepted this agent's store as the region's store, according to
@@ -42,36 +42,38 @@ public final class StoreAcceptanceTracker {
     ANOTHER_CLUSTER
   }
 
-  public StoreAcceptanceTracker(Time time, RegionId region, StoreIdentity own) {
+  public StoreAcceptanceTracker(Time time, RegionId region, StoreIdentity localStore) {
     this.time = time;
     this.region = region;
-    this.own = own;
+    this.localStore = localStore;
   }
 
   /**
    * Records which store a coordinator has accepted for a region. Must also be called for other
    * regions, because their directives show which cluster the agent is connected to.
    */
-  public synchronized void apply(StoreAccepted order) {
-    accepted.put(order.region(), order);
+  public synchronized void apply(StoreAccepted directive) {
+    acceptedStores.put(directive.region(), directive);
     notifyAll();
   }
 
   /** Forgets the store of a removed region. */
-  public synchronized void forget(RegionId removed) {
-    accepted.remove(removed);
+  public synchronized void remove(RegionId removedRegion) {
+    acceptedStores.remove(removedRegion);
   }
 
   public synchronized Verdict verdict() {
-    @Nullable StoreAccepted mine = accepted.get(region);
-    if (mine != null) {
-      return mine.storeId().equals(own.storeId()) ? Verdict.ACCEPTED : Verdict.ANOTHER_STORE;
+    @Nullable StoreAccepted directive = acceptedStores.get(region);
+    if (directive != null) {
+      return directive.storeId().equals(localStore.storeId())
+          ? Verdict.ACCEPTED
+          : Verdict.ANOTHER_STORE;
     }
-    boolean foreign =
-        own.clusterId().isPresent()
-            && accepted.values().stream()
-                .anyMatch(other -> !own.clusterId().equals(Optional.of(other.clusterId())));
-    return foreign ? Verdict.ANOTHER_CLUSTER : Verdict.UNKNOWN;
+    boolean isForeign =
+        localStore.clusterId().isPresent()
+            && acceptedStores.values().stream()
+                .anyMatch(other -> !localStore.clusterId().equals(Optional.of(other.clusterId())));
+    return isForeign ? Verdict.ANOTHER_CLUSTER : Verdict.UNKNOWN;
   }
 
   /**
@@ -80,10 +82,10 @@ public final class StoreAcceptanceTracker {
    */
   public synchronized Verdict await(Duration timeout) throws InterruptedException {
     long deadline = time.nanoTime() + timeout.toNanos();
-    long left = timeout.toNanos();
-    while (!accepted.containsKey(region) && left > 0) {
-      time.waitOn(this, Duration.ofNanos(left));
-      left = deadline - time.nanoTime();
+    long remainingNanos = timeout.toNanos();
+    while (!acceptedStores.containsKey(region) && remainingNanos > 0) {
+      time.waitOn(this, Duration.ofNanos(remainingNanos));
+      remainingNanos = deadline - time.nanoTime();
     }
     return verdict();
   }
@@ -91,7 +93,7 @@ public final class StoreAcceptanceTracker {
   /** Returns the id of this agent's store, with the id of the cluster that has accepted it. */
   public synchronized StoreIdentity identity() {
     Optional<ClusterId> cluster =
-        Optional.ofNullable(accepted.get(region)).map(StoreAccepted::clusterId);
-    return new StoreIdentity(own.storeId(), cluster.or(own::clusterId));
+        Optional.ofNullable(acceptedStores.get(region)).map(StoreAccepted::clusterId);
+    return new StoreIdentity(localStore.storeId(), cluster.or(localStore::clusterId));
   }
 }

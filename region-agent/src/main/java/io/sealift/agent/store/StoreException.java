@@ -39,30 +39,32 @@ public final class StoreException extends FailureException {
    * Creates the exception for an I/O error, with the message {@code cannot <what>: <cause>}. A full
    * disk becomes {@link FailureCode#NO_SPACE}. A read-only one is an outage, so work waits for it.
    */
-  public static StoreException of(String what, IOException cause) {
-    return of(what, "the region's store", cause);
+  public static StoreException of(String action, IOException cause) {
+    return of(action, "the region's store", cause);
   }
 
   /**
    * Creates the exception for an I/O error outside the store.
    *
-   * @param what the action that failed
-   * @param place the location to name in the message if the disk is full or read-only
+   * @param action the action that failed
+   * @param location the location to name in the message if the disk is full or read-only
    */
-  public static StoreException of(String what, String place, IOException cause) {
+  public static StoreException of(String action, String location, IOException cause) {
     Optional<WriteFailureCause> refusal = WriteFailureCause.ofDisk(cause);
     if (refusal.equals(Optional.of(WriteFailureCause.READ_ONLY))) {
       return new StoreException(
           FailureCode.STORE_UNAVAILABLE,
-          "cannot %s: the disk of %s is read-only".formatted(what, place),
+          "cannot %s: the disk of %s is read-only".formatted(action, location),
           cause);
     }
     if (refusal.isPresent()) {
       return new StoreException(
-          FailureCode.NO_SPACE, "cannot %s: no space left in %s".formatted(what, place), cause);
+          FailureCode.NO_SPACE,
+          "cannot %s: no space left in %s".formatted(action, location),
+          cause);
     }
     return new StoreException(
-        FailureCode.STORE_FAILED, "cannot %s: %s".formatted(what, reason(cause)), cause);
+        FailureCode.STORE_FAILED, "cannot %s: %s".formatted(action, reason(cause)), cause);
   }
 
   /**
@@ -135,7 +137,7 @@ public final class StoreException extends FailureException {
    *     or one with {@code AGENT_STOPPING} after an interrupt
    */
   public void awaitRetry(RetryLoop retries) throws StoreException {
-    if (!code().isOutage() || retries.isOver()) {
+    if (!code().isOutage() || retries.isTimedOut()) {
       throw this;
     }
     try {

@@ -48,7 +48,7 @@ public final class StoreIdentityFile {
   public static StoreIdentityFile open(StoreLocation location, RegionId region, IdSource ids)
       throws StoreException {
     if (read(location).isEmpty()) {
-      location.createMarker(
+      location.createIdentityFile(
           StrictJson.bytes(
               new Content(
                   DataFormat.CURRENT,
@@ -56,15 +56,15 @@ public final class StoreIdentityFile {
                   new StoreId(StoreId.PREFIX + ids.next()),
                   Optional.empty())));
     }
-    StoreIdentityFile marker =
+    StoreIdentityFile identityFile =
         read(location)
             .orElseThrow(
                 () ->
                     new StoreException(
                         FailureCode.STORE_UNAVAILABLE,
                         "%s lost its new store.json".formatted(location)));
-    marker.requireRegion(region);
-    return marker;
+    identityFile.requireRegion(region);
+    return identityFile;
   }
 
   /**
@@ -75,9 +75,9 @@ public final class StoreIdentityFile {
    */
   public static void requireEmptyOrOf(StoreLocation location, RegionId region)
       throws StoreException {
-    Optional<StoreIdentityFile> marker = read(location);
-    if (marker.isPresent()) {
-      marker.get().requireRegion(region);
+    Optional<StoreIdentityFile> identityFile = read(location);
+    if (identityFile.isPresent()) {
+      identityFile.get().requireRegion(region);
     }
   }
 
@@ -105,9 +105,9 @@ public final class StoreIdentityFile {
     if (read(location).isPresent()) {
       return;
     }
-    for (String manifest : location.manifests()) {
-      byte[] start = location.read(manifest, MAX_BYTES).orElse(new byte[0]);
-      Matcher version = MANIFEST_START.matcher(new String(start, StandardCharsets.UTF_8));
+    for (String manifest : location.manifestNames()) {
+      byte[] prefix = location.read(manifest, MAX_BYTES).orElse(new byte[0]);
+      Matcher version = MANIFEST_START.matcher(new String(prefix, StandardCharsets.UTF_8));
       if (version.lookingAt()) {
         requireFormat(location, Integer.parseInt(version.group(1)));
         return;
@@ -115,16 +115,16 @@ public final class StoreIdentityFile {
     }
   }
 
-  private static void requireFormat(StoreLocation location, int found) throws StoreException {
+  private static void requireFormat(StoreLocation location, int format) throws StoreException {
     try {
-      DataFormat.require("the store " + location, found);
+      DataFormat.require("the store " + location, format);
     } catch (DataFormat.OtherFormatException e) {
       throw new StoreException(FailureCode.STORE_FAILED, String.valueOf(e.getMessage()), e);
     }
   }
 
   private static Optional<StoreIdentityFile> read(StoreLocation location) throws StoreException {
-    Optional<byte[]> file = location.read(StoreLayout.MARKER, MAX_BYTES);
+    Optional<byte[]> file = location.read(StoreLayout.IDENTITY_FILE, MAX_BYTES);
     if (file.isEmpty()) {
       return Optional.empty();
     }
@@ -162,10 +162,10 @@ public final class StoreIdentityFile {
    */
   public void recordCluster(StoreIdentity accepted) throws StoreException {
     if (!accepted.equals(identity())) {
-      Content changed =
+      Content updatedContent =
           new Content(content.format(), content.region(), accepted.storeId(), accepted.clusterId());
       try {
-        location.replaceMarker(UnknownFieldPreserver.keep(file, changed));
+        location.replaceIdentityFile(UnknownFieldPreserver.merge(file, updatedContent));
       } catch (IOException e) {
         throw StoreException.of("write store.json", e);
       }

@@ -18,17 +18,17 @@ import java.util.regex.Pattern;
  * </pre>
  */
 public final class StoreLayout {
-  public static final String MARKER = "store.json";
-  public static final String SNAPSHOTS = "snapshots";
-  public static final String MANIFEST = "manifest.json";
+  public static final String IDENTITY_FILE = "store.json";
+  public static final String SNAPSHOTS_DIRECTORY = "snapshots";
+  public static final String MANIFEST_FILE = "manifest.json";
 
   /** The suffix of a segment file until it is durable. */
-  public static final String PART = ".part";
+  public static final String PART_SUFFIX = ".part";
 
   public static final int MAX_MANIFEST_BYTES = 32 << 20;
 
-  private static final Pattern SNAPSHOT = Pattern.compile("s-[a-z0-9]{1,32}");
-  private static final Pattern SEGMENT =
+  private static final Pattern SNAPSHOT_PATTERN = Pattern.compile("s-[a-z0-9]{1,32}");
+  private static final Pattern SEGMENT_PATTERN =
       Pattern.compile("(\\d{8})-(a-[a-z0-9]{1,32})\\.seg(\\.part)?");
 
   private StoreLayout() {}
@@ -46,13 +46,15 @@ public final class StoreLayout {
   }
 
   /** Parses the name of a snapshot's folder. Returns empty for any other name. */
-  public static Optional<SnapshotId> snapshot(String name) {
-    return SNAPSHOT.matcher(name).matches() ? Optional.of(new SnapshotId(name)) : Optional.empty();
+  public static Optional<SnapshotId> parseSnapshotId(String name) {
+    return SNAPSHOT_PATTERN.matcher(name).matches()
+        ? Optional.of(new SnapshotId(name))
+        : Optional.empty();
   }
 
   /** Parses the name of a complete segment file. Returns empty for any other name. */
-  public static Optional<SegmentFileName> segment(String name) {
-    Matcher matcher = SEGMENT.matcher(name);
+  public static Optional<SegmentFileName> parseSegmentFileName(String name) {
+    Matcher matcher = SEGMENT_PATTERN.matcher(name);
     return matcher.matches() && matcher.group(3) == null
         ? Optional.of(
             new SegmentFileName(
@@ -64,15 +66,16 @@ public final class StoreLayout {
    * Whether {@code name} is the name of a segment file, either a complete one or one that an
    * attempt has not finished.
    */
-  public static boolean isOfAttempt(String name) {
-    return SEGMENT.matcher(name).matches();
+  public static boolean isSegmentFile(String name) {
+    return SEGMENT_PATTERN.matcher(name).matches();
   }
 
   /**
-   * Whether this is the name of a segment file that is not in {@code named}, the files that the
-   * manifest references.
+   * Whether this is the name of a segment file that is not in {@code referencedFiles}, the files
+   * that the manifest references.
    */
-  public static boolean isStray(String name, Set<SegmentFileName> named) {
-    return isOfAttempt(name) && segment(name).filter(named::contains).isEmpty();
+  public static boolean isStray(String name, Set<SegmentFileName> referencedFiles) {
+    return isSegmentFile(name)
+        && parseSegmentFileName(name).filter(referencedFiles::contains).isEmpty();
   }
 }

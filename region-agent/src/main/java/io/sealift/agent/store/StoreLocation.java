@@ -83,7 +83,7 @@ public interface StoreLocation extends AutoCloseable {
    * @throws StoreException if the store cannot be listed: with {@code STORE_UNAVAILABLE} for a
    *     bucket, and usually {@code STORE_FAILED} for a directory
    */
-  List<String> manifests() throws StoreException;
+  List<String> manifestNames() throws StoreException;
 
   /**
    * Creates the store's identity file {@code store.json} durably, unless another agent has already
@@ -92,7 +92,7 @@ public interface StoreLocation extends AutoCloseable {
    * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE}
    *     if it is read-only or has an outage
    */
-  void createMarker(byte[] content) throws StoreException;
+  void createIdentityFile(byte[] content) throws StoreException;
 
   /**
    * Atomically replaces the store's identity file {@code store.json}. Several agents may do this at
@@ -101,7 +101,7 @@ public interface StoreLocation extends AutoCloseable {
    * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE}
    *     if it is read-only or has an outage
    */
-  void replaceMarker(byte[] content) throws StoreException;
+  void replaceIdentityFile(byte[] content) throws StoreException;
 
   /**
    * Releases the location's resources. A store that was opened from it must not be used afterwards.

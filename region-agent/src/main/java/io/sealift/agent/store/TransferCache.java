@@ -39,13 +39,13 @@ public final class TransferCache {
   private static final Logger LOGGER = LoggerFactory.getLogger(TransferCache.class);
 
   /** Cached patches may use at most the disk's size divided by this number. */
-  private static final int DISK_PARTS = 10;
+  private static final int DISK_SIZE_DIVISOR = 10;
 
   /**
    * The free space above the disk's reserve that a segment writer tries to keep by evicting
    * patches: two segments of the usual size.
    */
-  private static final long WRITER_BYTES = 128L << 20;
+  private static final long WRITER_HEADROOM_BYTES = 128L << 20;
 
   /**
    * The maximum number of partial segment files in the cache. It is needed because the files of
@@ -57,13 +57,13 @@ public final class TransferCache {
    * The age at which possibly orphaned files are deleted. This applies to partial segments,
    * half-written patches, and patches made for a single site.
    */
-  private static final Duration UNFINISHED_AGE = Duration.ofDays(7);
+  private static final Duration MAX_ORPHAN_AGE = Duration.ofDays(7);
 
-  private static final String PART = "part.";
-  private static final String PATCH = "patch.";
-  private static final String CHECKS = "checks.";
-  private static final String PAGES = "pages.";
-  private static final String DRAFT = "draft.";
+  private static final String PART_PREFIX = "part.";
+  private static final String PATCH_PREFIX = "patch.";
+  private static final String CHECKS_PREFIX = "checks.";
+  private static final String PAGES_PREFIX = "pages.";
+  private static final String DRAFT_PREFIX = "draft.";
 
   private record Entry(Path path, long bytes, Instant usedAt) {
     String name() {
@@ -76,17 +76,17 @@ public final class TransferCache {
      */
     Stream<SnapshotId> snapshots() {
       return Arrays.stream(name().split("\\."))
-          .flatMap(word -> StoreLayout.snapshot(word).stream());
+          .flatMap(token -> StoreLayout.parseSnapshotId(token).stream());
     }
 
     /**
      * Whether the file may be an orphan. The others are useful for as long as their snapshots
      * exist.
      */
-    boolean expires() {
-      return name().startsWith(PATCH)
+    boolean canExpire() {
+      return name().startsWith(PATCH_PREFIX)
           ? snapshots().count() == 1
-          : !name().startsWith(CHECKS) && !name().startsWith(PAGES);
+          : !name().startsWith(CHECKS_PREFIX) && !name().startsWith(PAGES_PREFIX);
     }
   }
 
@@ -97,7 +97,7 @@ public final class TransferCache {
    * The bytes that attempts are now copying out of interrupted attempts' files. They occupy the
    * disk twice until the old files are deleted.
    */
-  private final AtomicLong doubled = new AtomicLong();
+  private final AtomicLong borrowedBytes = new AtomicLong();
 
   /** Does not create the cache's directory yet, because a store may be read-only. */
   public TransferCache(Path root, DiskReserve disk) {
@@ -119,21 +119,24 @@ public final class TransferCache {
     // Evict empty partial files first. Each attempt during an outage leaves one, and they must not
     // push out files that hold blocks.
     List<Entry> parts =
-        entries(PART).stream().sorted(Comparator.comparing(part -> part.bytes() > 0)).toList();
+        entries(PART_PREFIX).stream()
+            .sorted(Comparator.comparing(part -> part.bytes() > 0))
+            .toList();
     parts
         .subList(0, Math.max(0, parts.size() + 1 - MAX_PARTS))
         .forEach(part -> delete(part.path()));
-    return directory().resolve(partsOf(snapshot, file.segment()) + file.attempt());
+    return directory().resolve(partPrefix(snapshot, file.segment()) + file.attempt());
   }
 
   /**
-   * Returns the partial files that other attempts have written for the same segment as {@code own}.
+   * Returns the partial files that other attempts have written for the same segment as {@code
+   * currentFile}.
    */
-  public List<Path> otherParts(SnapshotId snapshot, SegmentFileName own) {
-    String prefix = partsOf(snapshot, own.segment());
+  public List<Path> otherParts(SnapshotId snapshot, SegmentFileName currentFile) {
+    String prefix = partPrefix(snapshot, currentFile.segment());
     return entries(prefix).stream()
         .filter(part -> part.name().substring(prefix.length()).matches("a-[a-z0-9]{1,32}"))
-        .filter(part -> !part.name().equals(prefix + own.attempt()))
+        .filter(part -> !part.name().equals(prefix + currentFile.attempt()))
         .map(Entry::path)
         .toList();
   }
@@ -143,49 +146,50 @@ public final class TransferCache {
    * keep their files open.
    */
   public void deleteParts(SnapshotId snapshot, int segment) {
-    entries(partsOf(snapshot, segment)).forEach(part -> delete(part.path()));
+    entries(partPrefix(snapshot, segment)).forEach(part -> delete(part.path()));
   }
 
   /** Deletes the files of all attempts at a snapshot. */
   public void deleteParts(SnapshotId snapshot) {
-    entries(PART + snapshot + ".").forEach(part -> delete(part.path()));
+    entries(PART_PREFIX + snapshot + ".").forEach(part -> delete(part.path()));
   }
 
-  private static String partsOf(SnapshotId snapshot, int segment) {
-    return PART + snapshot + "." + segment + ".";
+  private static String partPrefix(SnapshotId snapshot, int segment) {
+    return PART_PREFIX + snapshot + "." + segment + ".";
   }
 
   /**
    * Returns the path of a segment's patch file in the cache.
    *
-   * @param older identifies the older version: a local snapshot id, or any other name without a dot
+   * @param baseName identifies the older version: a local snapshot id, or any other name without a
+   *     dot
    */
-  public Path patch(SnapshotId newer, int segment, String older) {
-    return directory.resolve(PATCH + newer + "." + segment + "." + older);
+  public Path patchPath(SnapshotId snapshot, int segment, String baseName) {
+    return directory.resolve(PATCH_PREFIX + snapshot + "." + segment + "." + baseName);
   }
 
   /** Returns the path of the file with the MACs of a snapshot's checked frames. */
-  public Path checks(SnapshotId snapshot) {
-    return directory.resolve(CHECKS + snapshot);
+  public Path checksPath(SnapshotId snapshot) {
+    return directory.resolve(CHECKS_PREFIX + snapshot);
   }
 
   /** Returns the path of the file with a snapshot's page fingerprints. */
-  public Path pages(SnapshotId snapshot) {
-    return directory.resolve(PAGES + snapshot);
+  public Path pagesPath(SnapshotId snapshot) {
+    return directory.resolve(PAGES_PREFIX + snapshot);
   }
 
   /**
    * Returns a unique temporary path for writing a patch file, which the caller renames to {@code
    * patch} when it is complete.
    */
-  public Path draftOf(Path patch) throws IOException {
-    return directory().resolve(DRAFT + patch.getFileName() + "." + UUID.randomUUID());
+  public Path draftPath(Path patch) throws IOException {
+    return directory().resolve(DRAFT_PREFIX + patch.getFileName() + "." + UUID.randomUUID());
   }
 
   /** Whether this many more bytes of patches fit into the cache without an eviction. */
   public boolean hasRoom(long bytes) {
-    List<Entry> all = patches();
-    return sum(all) + bytes <= limit(all);
+    List<Entry> files = patches();
+    return totalBytes(files) + bytes <= maxPatchBytes(files);
   }
 
   /**
@@ -193,21 +197,21 @@ public final class TransferCache {
    * Returns false if they cannot fit.
    */
   public boolean makeRoom(long bytes) {
-    List<Entry> all = patches();
-    long limit = limit(all);
+    List<Entry> files = patches();
+    long limit = maxPatchBytes(files);
     if (bytes <= limit) {
-      deleteOldest(all, sum(all) + bytes - limit);
+      deleteOldest(files, totalBytes(files) + bytes - limit);
     }
     return bytes <= limit;
   }
 
   /** Deletes files until this many bytes are free above the disk's reserve, if that is possible. */
   public void evictFor(long bytes) {
-    long lacking = bytes - freeBytes();
-    List<Entry> all = lacking > 0 ? entries("") : List.of();
+    long missingBytes = bytes - freeBytes();
+    List<Entry> files = missingBytes > 0 ? entries("") : List.of();
     // Evict only if that frees enough space. Otherwise all patches would be lost for nothing.
-    if (lacking <= sum(all)) {
-      deleteOldest(all, lacking);
+    if (missingBytes <= totalBytes(files)) {
+      deleteOldest(files, missingBytes);
     }
   }
 
@@ -216,14 +220,14 @@ public final class TransferCache {
    * if only the disk's reserved space is left.
    */
   public void requireRoom() throws IOException {
-    if (freeBytes() < WRITER_BYTES) {
+    if (freeBytes() < WRITER_HEADROOM_BYTES) {
       // Evict partial segments last, or a copy on a small disk would lose its progress.
-      for (String kind : List.of(PAGES, PATCH, CHECKS)) {
-        deleteOldest(entries(kind), WRITER_BYTES - freeBytes());
+      for (String prefix : List.of(PAGES_PREFIX, PATCH_PREFIX, CHECKS_PREFIX)) {
+        deleteOldest(entries(prefix), WRITER_HEADROOM_BYTES - freeBytes());
       }
-      if (disk.allFreeBytes() + doubled.get() <= disk.reserveBytes()) {
+      if (disk.allFreeBytes() + borrowedBytes.get() <= disk.reserveBytes()) {
         evictFor(1);
-        disk.require();
+        disk.requireFreeSpace();
       }
     }
   }
@@ -234,11 +238,11 @@ public final class TransferCache {
    * an action that ends the loan, or empty if the reserve is too small.
    */
   public Optional<Runnable> borrowReserve(long bytes) throws IOException {
-    if (disk.allFreeBytes() < doubled.get() + bytes) {
+    if (disk.allFreeBytes() < borrowedBytes.get() + bytes) {
       return Optional.empty();
     }
-    doubled.addAndGet(bytes);
-    return Optional.of(() -> doubled.addAndGet(-bytes));
+    borrowedBytes.addAndGet(bytes);
+    return Optional.of(() -> borrowedBytes.addAndGet(-bytes));
   }
 
   /**
@@ -251,7 +255,7 @@ public final class TransferCache {
   }
 
   /** Deletes all cached files that depend on this snapshot. */
-  public void deleteOf(SnapshotId snapshot) {
+  public void deleteFilesOf(SnapshotId snapshot) {
     entries("").stream()
         .filter(file -> file.snapshots().anyMatch(snapshot::equals))
         .forEach(file -> delete(file.path()));
@@ -265,18 +269,18 @@ public final class TransferCache {
     try {
       // List the cache before the snapshots, or a new snapshot's file could be mistaken for a
       // leftover of a deleted snapshot.
-      List<Entry> all = entries("");
-      if (!all.isEmpty()) {
-        sweep(all, Set.copyOf(store.snapshots()), now);
+      List<Entry> files = entries("");
+      if (!files.isEmpty()) {
+        sweep(files, Set.copyOf(store.snapshots()), now);
       }
     } catch (StoreException e) {
       LOGGER.atInfo().addKeyValue("reason", e.getMessage()).log("spare files are not swept now");
     }
   }
 
-  private void sweep(List<Entry> all, Set<SnapshotId> existing, Instant now) {
-    for (Entry file : all) {
-      boolean isStale = file.expires() && file.usedAt().plus(UNFINISHED_AGE).isBefore(now);
+  private void sweep(List<Entry> files, Set<SnapshotId> existing, Instant now) {
+    for (Entry file : files) {
+      boolean isStale = file.canExpire() && file.usedAt().plus(MAX_ORPHAN_AGE).isBefore(now);
       if (isStale || !file.snapshots().allMatch(existing::contains)) {
         delete(file.path());
       }
@@ -289,11 +293,11 @@ public final class TransferCache {
    * do not count, because they become images.
    */
   private List<Entry> patches() {
-    return entries("").stream().filter(file -> !file.name().startsWith(PART)).toList();
+    return entries("").stream().filter(file -> !file.name().startsWith(PART_PREFIX)).toList();
   }
 
-  private long limit(List<Entry> all) {
-    return Math.min(disk.totalBytes() / DISK_PARTS, (freeBytes() + sum(all)) / 2);
+  private long maxPatchBytes(List<Entry> files) {
+    return Math.min(disk.totalBytes() / DISK_SIZE_DIVISOR, (freeBytes() + totalBytes(files)) / 2);
   }
 
   private long freeBytes() {
@@ -305,16 +309,16 @@ public final class TransferCache {
     }
   }
 
-  private static long sum(List<Entry> files) {
+  private static long totalBytes(List<Entry> files) {
     return files.stream().mapToLong(Entry::bytes).sum();
   }
 
   private static void deleteOldest(List<Entry> files, long bytes) {
-    long left = bytes;
-    for (Iterator<Entry> oldest = files.iterator(); left > 0 && oldest.hasNext(); ) {
-      Entry file = oldest.next();
+    long remainingBytes = bytes;
+    for (Iterator<Entry> iterator = files.iterator(); remainingBytes > 0 && iterator.hasNext(); ) {
+      Entry file = iterator.next();
       delete(file.path());
-      left -= file.bytes();
+      remainingBytes -= file.bytes();
     }
   }
 

@@ -33,7 +33,7 @@ public interface WritableSegmentFile extends AutoCloseable {
    *
    * @throws StoreException if the bytes cannot be read back
    */
-  void read(ByteBuffer into, long position) throws StoreException;
+  void read(ByteBuffer target, long position) throws StoreException;
 
   /**
    * Syncs the bytes written so far to disk, so that a later attempt can resume from them even after
@@ -64,10 +64,10 @@ public interface WritableSegmentFile extends AutoCloseable {
   void close();
 
   /** Fills the buffer from this position of a file, for {@link #read}. */
-  static void readFully(FileChannel file, ByteBuffer into, long position) throws IOException {
-    long end = position + into.remaining();
-    while (into.hasRemaining()) {
-      if (file.read(into, end - into.remaining()) < 0) {
+  static void readFully(FileChannel file, ByteBuffer target, long position) throws IOException {
+    long end = position + target.remaining();
+    while (target.hasRemaining()) {
+      if (file.read(target, end - target.remaining()) < 0) {
         throw new EOFException("the file is too short");
       }
     }

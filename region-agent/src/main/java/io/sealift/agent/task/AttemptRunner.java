@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs one attempt at a task and reports its result. Safe for use by many threads. */
 public record AttemptRunner(
-    TaskHandlerRegistry tasks,
+    TaskHandlerRegistry handlers,
     IdSource ids,
     AttemptMetrics metrics,
     AttemptContext.Dependencies dependencies,
@@ -32,12 +32,13 @@ public record AttemptRunner(
   private static final Logger LOGGER = LoggerFactory.getLogger(AttemptRunner.class);
 
   public AttemptRunner(
-      TaskHandlerRegistry tasks,
+      TaskHandlerRegistry handlers,
       IdSource ids,
       AttemptMetrics metrics,
       AttemptContext.Dependencies dependencies,
       RunningAttempts running) {
-    this(tasks, ids, metrics, dependencies, running, new TaskResultCache(dependencies.runtime()));
+    this(
+        handlers, ids, metrics, dependencies, running, new TaskResultCache(dependencies.runtime()));
   }
 
   /** Returns an epoch before which this agent neither runs nor starts any attempt. */
@@ -64,13 +65,14 @@ public record AttemptRunner(
   /**
    * Returns the task's newer dispatch, with its new tickets, if one arrived and is still needed.
    */
-  private Optional<TaskMessage> runOnce(TaskMessage given, TraceParent trace, Runnable freeSlot)
+  private Optional<TaskMessage> runOnce(
+      TaskMessage dispatchedTask, TraceParent trace, Runnable freeSlot)
       throws ReportFailedException {
     TaskMessage task =
-        given instanceof TaskMessage.CopySegment copy
-                && copy.base().filter(running::hangsIn).isPresent()
+        dispatchedTask instanceof TaskMessage.CopySegment copy
+                && copy.base().filter(running::hasStuckAttemptOnBase).isPresent()
             ? copy.withoutBase()
-            : given;
+            : dispatchedTask;
     AttemptId attempt = new AttemptId(AttemptId.PREFIX + ids.next());
     AttemptContext context =
         new AttemptContext(dependencies, trace, task.head(), attempt, policyOf(task));
@@ -79,31 +81,32 @@ public record AttemptRunner(
       return Optional.empty();
     }
     try {
-      return complete(context, task) ? Optional.empty() : running.ended(context);
+      return runAndReport(context, task) ? Optional.empty() : running.unregister(context);
     } catch (ReportFailedException e) {
-      return Optional.of(running.ended(context).orElseThrow(() -> e));
+      return Optional.of(running.unregister(context).orElseThrow(() -> e));
     } finally {
-      running.ended(context);
+      running.unregister(context);
       dependencies.directives().attemptEnded(task.head().jobId());
     }
   }
 
   /** Does the work unless it is done already, and reports the result. Returns true on success. */
-  private boolean complete(AttemptContext context, TaskMessage task) throws ReportFailedException {
-    Optional<AttemptReport> known = results.of(task);
-    if (known.isPresent()) {
+  private boolean runAndReport(AttemptContext context, TaskMessage task)
+      throws ReportFailedException {
+    Optional<AttemptReport> cachedResult = results.get(task);
+    if (cachedResult.isPresent()) {
       metrics.duplicates("finished").increment();
-      context.publish(known.get());
+      context.publish(cachedResult.get());
       return true;
     }
     long start = context.runtime().nanoTime();
-    AttemptReport result = attempt(context, task);
+    AttemptReport result = runHandler(context, task);
     context.publish(result);
-    count(task, result, context.runtime().nanoTime() - start);
+    recordMetrics(task, result, context.runtime().nanoTime() - start);
     if (result instanceof AttemptFailed) {
       return false;
     }
-    results.succeeded(task, result);
+    results.put(task, result);
     return true;
   }
 
@@ -121,14 +124,14 @@ public record AttemptRunner(
   // Catches everything, so that a bug in one attempt is reported as a failure of that attempt, and
   // the worker thread survives.
   @SuppressWarnings("checkstyle:IllegalCatch")
-  private AttemptReport attempt(AttemptContext context, TaskMessage task)
+  private AttemptReport runHandler(AttemptContext context, TaskMessage task)
       throws ReportFailedException {
     try {
       context.check();
       running.requireRetryUseful(context);
-      return tasks.run(context, task);
+      return handlers.run(context, task);
     } catch (FailureException e) {
-      return failed(context, e);
+      return toFailureReport(context, e);
     } catch (RuntimeException | Error e) {
       LOGGER
           .atError()
@@ -145,7 +148,7 @@ public record AttemptRunner(
     }
   }
 
-  private static AttemptFailed failed(AttemptContext context, FailureException cause) {
+  private static AttemptFailed toFailureReport(AttemptContext context, FailureException cause) {
     String reason = TextSanitizer.printable(String.valueOf(cause.getMessage()));
     LOGGER
         .atInfo()
@@ -163,7 +166,7 @@ public record AttemptRunner(
         new UntrustedText(reason));
   }
 
-  private void count(TaskMessage task, AttemptReport result, long nanos) {
+  private void recordMetrics(TaskMessage task, AttemptReport result, long nanos) {
     boolean failed = result instanceof AttemptFailed;
     metrics
         .durations(StrictJson.nameOf(task.getClass()), failed ? "failed" : "done")

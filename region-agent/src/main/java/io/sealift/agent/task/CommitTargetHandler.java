@@ -33,15 +33,15 @@ import java.util.Set;
  * Writes the manifests of a target's snapshots, after checking that their files together match the
  * digests.
  */
-public record CommitTargetHandler(UnfinishedSnapshots unfinished)
+public record CommitTargetHandler(UnfinishedSnapshots unfinishedSnapshots)
     implements TaskHandler<TaskMessage.CommitTarget> {
 
   @Override
   public TargetCommitted run(AttemptContext context, TaskMessage.CommitTarget task)
       throws FailureException {
     List<byte[]> manifests = new ArrayList<>();
-    for (SnapshotToCommit commit : task.snapshots()) {
-      manifests.add(manifest(context, commit));
+    for (SnapshotToCommit toCommit : task.snapshots()) {
+      manifests.add(buildManifest(context, toCommit));
     }
     List<CommittedSnapshot> committed = new ArrayList<>();
     for (int i = 0; i < manifests.size(); i++) {
@@ -51,39 +51,41 @@ public record CommitTargetHandler(UnfinishedSnapshots unfinished)
     return new TargetCommitted(context.head(), context.attempt(), context.agentId(), committed);
   }
 
-  private byte[] manifest(AttemptContext context, SnapshotToCommit commit) throws FailureException {
-    SnapshotId snapshot = commit.plan().snapshotId();
-    try (UnfinishedSnapshot opened = unfinished.open(commit.prepared(), commit.plan().geometry())) {
-      DataKey dataKey = opened.dataKey();
+  private byte[] buildManifest(AttemptContext context, SnapshotToCommit toCommit)
+      throws FailureException {
+    SnapshotId snapshot = toCommit.plan().snapshotId();
+    try (UnfinishedSnapshot target =
+        unfinishedSnapshots.open(toCommit.prepared(), toCommit.plan().geometry())) {
+      DataKey dataKey = target.dataKey();
       List<SegmentReceipt> receipts = new ArrayList<>();
       List<DiskHashes.Segment> segments = new ArrayList<>();
-      for (SegmentFileName name : commit.segments()) {
+      for (SegmentFileName name : toCommit.segments()) {
         context.check();
-        SegmentHead head = head(snapshot, name, opened);
+        SegmentHead head = readHead(snapshot, name, target);
         receipts.add(head.receipt(name.attempt()));
         segments.add(DiskHashes.Segment.of(head.hashes()));
       }
       // Check the digest: nothing else verifies an import, or detects an omitted segment.
-      DiskHashes hashes = new DiskHashes(commit.plan().geometry(), segments);
-      hashes.require(commit.plan().digest());
+      DiskHashes hashes = new DiskHashes(toCommit.plan().geometry(), segments);
+      hashes.require(toCommit.plan().digest());
       return ManifestCodec.encode(
           new Manifest(
-              unfinished.region(),
+              unfinishedSnapshots.region(),
               snapshot,
-              opened.content(),
-              commit.prepared().wrappedKey(),
+              target.context(),
+              toCommit.prepared().wrappedKey(),
               receipts,
               SealedManifestField.of(hashes, dataKey, snapshot, Salts.generate()),
-              SealedManifestField.of(commit.catalog(), dataKey, snapshot, Salts.generate())),
+              SealedManifestField.of(toCommit.catalog(), dataKey, snapshot, Salts.generate())),
           dataKey);
     }
   }
 
-  private static SegmentHead head(
-      SnapshotId snapshot, SegmentFileName name, UnfinishedSnapshot opened)
+  private static SegmentHead readHead(
+      SnapshotId snapshot, SegmentFileName name, UnfinishedSnapshot target)
       throws FailureException {
     try {
-      return opened.head(name);
+      return target.head(name);
     } catch (StoreException e) {
       if (e.code().isOutage()) {
         throw e;
@@ -97,16 +99,16 @@ public record CommitTargetHandler(UnfinishedSnapshots unfinished)
     }
   }
 
-  private CommittedSnapshot commit(SnapshotToCommit commit, byte[] manifest)
+  private CommittedSnapshot commit(SnapshotToCommit toCommit, byte[] manifest)
       throws FailureException {
-    SnapshotId snapshot = commit.plan().snapshotId();
-    byte[] inEffect = unfinished.store().commit(snapshot, manifest);
-    Set<SegmentFileName> named = new HashSet<>(commit.segments());
-    UnverifiedManifest found;
+    SnapshotId snapshot = toCommit.plan().snapshotId();
+    byte[] effectiveManifest = unfinishedSnapshots.store().commit(snapshot, manifest);
+    Set<SegmentFileName> expectedFiles = new HashSet<>(toCommit.segments());
+    UnverifiedManifest parsedManifest;
     Manifest committed;
     try {
-      found = ManifestCodec.parse(inEffect);
-      committed = found.claims();
+      parsedManifest = ManifestCodec.parse(effectiveManifest);
+      committed = parsedManifest.claims();
     } catch (EnvelopeException e) {
       if (e.code() == FailureCode.NEEDS_UPGRADE) {
         throw e;
@@ -117,19 +119,20 @@ public record CommitTargetHandler(UnfinishedSnapshots unfinished)
               .formatted(snapshot),
           e);
     }
-    Set<SegmentFileName> holds = new HashSet<>();
+    Set<SegmentFileName> committedFiles = new HashSet<>();
     for (SegmentReceipt receipt : committed.segments()) {
-      holds.add(CommittedSnapshots.fileOf(receipt));
+      committedFiles.add(CommittedSnapshots.fileOf(receipt));
     }
-    if (!holds.equals(named) || !committed.sealId().equals(commit.prepared().sealId())) {
+    if (!committedFiles.equals(expectedFiles)
+        || !committed.sealId().equals(toCommit.prepared().sealId())) {
       throw new FailureException(
           FailureCode.INTERNAL,
           "snapshot %s is committed already, with other segments".formatted(snapshot));
     }
     // Delete nothing if a newer release wrote the manifest: its unknown fields may name files.
-    if (Arrays.equals(inEffect, manifest) || !found.hasUnknownFields()) {
-      unfinished.store().retain(snapshot, named);
+    if (Arrays.equals(effectiveManifest, manifest) || !parsedManifest.hasUnknownFields()) {
+      unfinishedSnapshots.store().retain(snapshot, expectedFiles);
     }
-    return committed.committedAs(inEffect);
+    return committed.committedAs(effectiveManifest);
   }
 }

@@ -50,7 +50,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param slots limits how many segments this agent copies at once
  */
 public record CopySegmentHandler(
-    UnfinishedSnapshots unfinished,
+    UnfinishedSnapshots unfinishedSnapshots,
     DeltaBaseProvider bases,
     SourceRegionClients sources,
     CopySlots slots,
@@ -80,7 +80,7 @@ public record CopySegmentHandler(
   @Override
   public SegmentSealed run(AttemptContext context, TaskMessage.CopySegment task)
       throws FailureException {
-    unfinished.store().requireUnfinished(task.snapshot().snapshotId());
+    unfinishedSnapshots.store().requireUnfinished(task.snapshot().snapshotId());
     SourceSnapshot source =
         task.snapshot()
             .source()
@@ -89,21 +89,23 @@ public record CopySegmentHandler(
                     new FailureException(
                         FailureCode.UNSUPPORTED, "a segment to copy has no source"));
     StageTimer timer = metrics.startTimer(context.runtime());
-    String grant = context.requireUsableTicket(task.grantTicket());
-    String ticket = context.requireUsableTicket(task.pullTicket());
-    try (DataKey sourceKey = sources.grants().get(source, grant, context.trace(), context)) {
+    String grantTicket = context.requireUsableTicket(task.grantTicket());
+    String pullTicket = context.requireUsableTicket(task.pullTicket());
+    try (DataKey sourceKey =
+        sources.sourceKeys().get(source, grantTicket, context.trace(), context)) {
       timer.lap(StageTimer.Stage.KEY_SERVICE);
-      SourceManifestCache.VerifiedManifest checked =
-          sources.manifests().get(task, sourceKey, ticket, context.trace(), context);
+      SourceManifestCache.VerifiedManifest verifiedManifest =
+          sources.manifests().get(task, sourceKey, pullTicket, context.trace(), context);
       timer.lap(StageTimer.Stage.SOURCE);
-      SegmentDownloader.SegmentRequest wanted =
+      SegmentDownloader.SegmentRequest request =
           new SegmentDownloader.SegmentRequest(
               source,
               task.snapshot().geometry(),
-              receipt(checked.manifest(), task.segment()),
-              ticket,
+              receipt(verifiedManifest.manifest(), task.segment()),
+              pullTicket,
               task.transfer());
-      return copy(context, task, new Source(source, sourceKey, checked.hashes()), wanted, timer);
+      return copy(
+          context, task, new Source(source, sourceKey, verifiedManifest.hashes()), request, timer);
     }
   }
 
@@ -122,166 +124,180 @@ public record CopySegmentHandler(
       AttemptContext context,
       TaskMessage.CopySegment task,
       Source source,
-      SegmentDownloader.SegmentRequest wanted,
+      SegmentDownloader.SegmentRequest request,
       StageTimer timer)
       throws FailureException {
     SnapshotGeometry geometry = task.snapshot().geometry();
-    try (UnfinishedSnapshot target = unfinished.open(task.prepared(), geometry);
+    try (UnfinishedSnapshot target = unfinishedSnapshots.open(task.prepared(), geometry);
         WritableSegmentFile file = target.create(task.segment(), context.attempt(), context);
-        SegmentDownloader pull = new SegmentDownloader(sources, context, wanted, timer)) {
+        SegmentDownloader downloader = new SegmentDownloader(sources, context, request, timer)) {
       timer.lap(StageTimer.Stage.KEY_SERVICE);
       SegmentReceipt receipt =
-          inTurn(new CopyAttempt(context, task, source, target, file, timer), pull);
+          receiveInSlot(new CopyAttempt(context, task, source, target, file, timer), downloader);
       context.check();
       file.complete();
       // Delete the cached partial files only after the result is reported. If the report is lost,
       // the next attempt reuses their blocks.
       context.afterReport(
           () ->
-              unfinished.store().cache().deleteParts(task.snapshot().snapshotId(), task.segment()));
+              unfinishedSnapshots
+                  .store()
+                  .cache()
+                  .deleteParts(task.snapshot().snapshotId(), task.segment()));
       timer.lap(StageTimer.Stage.SYNC);
-      metrics.written("copied", receipt, geometry);
+      metrics.recordWritten("copied", receipt, geometry);
       return new SegmentSealed(
           context.head(),
           context.attempt(),
           context.agentId(),
           task.snapshot().snapshotId(),
           receipt,
-          pull.receivedBytes().get(),
+          downloader.receivedBytes().get(),
           Optional.of(timer.times()));
     }
   }
 
   // Receives the segment while holding a copy slot. The caller syncs the file after the slot is
   // released, so another attempt can use the processor meanwhile.
-  private SegmentReceipt inTurn(CopyAttempt work, SegmentDownloader pull) throws FailureException {
-    TaskMessage.CopySegment task = work.task();
+  private SegmentReceipt receiveInSlot(CopyAttempt attempt, SegmentDownloader downloader)
+      throws FailureException {
+    TaskMessage.CopySegment task = attempt.task();
     SnapshotGeometry geometry = task.snapshot().geometry();
     // Skip the CPU slot on a high-latency link, where attempts mostly wait for the network.
     // Also skip it for patches, whose concurrency the buffer pool already limits.
-    boolean hasTurn =
-        !sources.links().hasHighLatency(work.source().snapshot().region())
-            && !(task.base().isPresent() && task.patch().isPresent() && pull.prefersPatch());
-    if (hasTurn) {
-      slots.acquire(task.head().jobId(), work.context());
+    boolean needsSlot =
+        !sources.links().hasHighLatency(attempt.source().snapshot().region())
+            && !(task.base().isPresent() && task.patch().isPresent() && downloader.prefersPatch());
+    if (needsSlot) {
+      slots.acquire(task.head().jobId(), attempt.context());
     }
-    work.timer().lap(StageTimer.Stage.TURN);
-    try (pull;
-        BlockBufferPool.Lease loan = buffers.borrow(geometry.blockSizeBytes());
-        DeltaBase older = bases.open(task.base(), geometry)) {
-      work.timer().lap(StageTimer.Stage.KEY_SERVICE);
-      return receive(work, pull, older, loan);
+    attempt.timer().lap(StageTimer.Stage.TURN);
+    try (downloader;
+        BlockBufferPool.Lease lease = buffers.borrow(geometry.blockSizeBytes());
+        DeltaBase base = bases.open(task.base(), geometry)) {
+      attempt.timer().lap(StageTimer.Stage.KEY_SERVICE);
+      return receive(attempt, downloader, base, lease);
     } finally {
-      if (hasTurn) {
-        slots.release(task.head().jobId(), work.context());
+      if (needsSlot) {
+        slots.release(task.head().jobId(), attempt.context());
       }
     }
   }
 
   private SegmentReceipt receive(
-      CopyAttempt work, SegmentDownloader pull, DeltaBase older, BlockBufferPool.Lease loan)
+      CopyAttempt attempt,
+      SegmentDownloader downloader,
+      DeltaBase deltaBase,
+      BlockBufferPool.Lease lease)
       throws FailureException {
-    Source source = work.source();
-    AttemptContext context = work.context();
-    SnapshotPlan plan = work.task().snapshot();
-    SealContext content = new SealContext(source.snapshot().sealId(), plan.geometry());
-    if (!older.isPresent()
-        && !work.target().wasInterrupted(work.task().segment(), context.attempt())) {
-      pull.expectAllBlocks();
+    Source source = attempt.source();
+    AttemptContext context = attempt.context();
+    SnapshotPlan plan = attempt.task().snapshot();
+    SealContext sealContext = new SealContext(source.snapshot().sealId(), plan.geometry());
+    if (!deltaBase.isPresent()
+        && !attempt.target().wasInterrupted(attempt.task().segment(), context.attempt())) {
+      downloader.expectAllBlocks();
     }
     // If the segment has not changed, take its block hashes from the local older version. A repair
     // then asks the source only
     // for damaged blocks, so it also works if the source is damaged elsewhere.
-    Optional<BlockHashes> known =
-        older.hashes(work.task().segment()).filter(source.hashes()::contains);
+    Optional<BlockHashes> baseHashes =
+        deltaBase.hashes(attempt.task().segment()).filter(source.hashes()::contains);
     Optional<PatchDownload.LocalDeltaBase> base =
-        known.isEmpty() && older.isPresent() ? patchBase(work.task(), older) : Optional.empty();
+        baseHashes.isEmpty() && deltaBase.isPresent()
+            ? patchBase(attempt.task(), deltaBase)
+            : Optional.empty();
     try (RemoteSegment segment =
-            new RemoteSegment(source.dataKey(), content, source.hashes(), loan, work.timer());
-        PatchDownload patch = new PatchDownload(sources.control(), context, pull, segment, base);
-        HubPatchCacheWriter hub = new HubPatchCacheWriter(passedOn(work))) {
+            new RemoteSegment(
+                source.dataKey(), sealContext, source.hashes(), lease, attempt.timer());
+        PatchDownload patch =
+            new PatchDownload(sources.control(), context, downloader, segment, base);
+        HubPatchCacheWriter hubCache = new HubPatchCacheWriter(hubCacheWriterFactory(attempt))) {
       Optional<BlockHashes> hashes =
-          known.isEmpty() && pull.prefersPatch() ? patch.hashes() : known;
+          baseHashes.isEmpty() && downloader.prefersPatch() ? patch.hashes() : baseHashes;
       try (EncryptingSegmentWriter writer =
-          work.target()
+          attempt
+              .target()
               .writer(
-                  hashes.isPresent() ? hashes.get() : segment.head(pull).hashes(),
+                  hashes.isPresent() ? hashes.get() : segment.head(downloader).hashes(),
                   plan.compressed(),
-                  work.file(),
-                  work.timer(),
-                  pull.receivedBytes())) {
+                  attempt.file(),
+                  attempt.timer(),
+                  downloader.receivedBytes())) {
         SegmentReceiver receiver =
             new SegmentReceiver(
                 context.runtime(),
                 writer.hashes(),
-                counting(writer, context),
-                loan.block(),
+                withProgress(writer, context),
+                lease.block(),
                 context);
-        work.target().resume(context.attempt(), writer, receiver);
-        reuse(work, older, receiver);
-        WholeBlockFetcher whole = new WholeBlockFetcher(pull, segment, receiver);
-        if (base.isPresent() && whole.wantsPatch()) {
-          patch.apply(receiver, pool, hub);
-          hub.complete();
+        attempt.target().resume(context.attempt(), writer, receiver);
+        reuseBaseBlocks(attempt, deltaBase, receiver);
+        WholeBlockFetcher wholeBlockFetcher = new WholeBlockFetcher(downloader, segment, receiver);
+        if (base.isPresent() && wholeBlockFetcher.prefersPatch()) {
+          patch.apply(receiver, pool, hubCache);
+          hubCache.complete();
         }
-        whole.getAll(context);
+        wholeBlockFetcher.fetchAll(context);
         return writer.finish(context.attempt());
       }
     }
   }
 
   /** Writes the blocks that are equal in the older version. A repair hashes all of them. */
-  private void reuse(CopyAttempt work, DeltaBase older, SegmentReceiver receiver)
+  private void reuseBaseBlocks(CopyAttempt attempt, DeltaBase base, SegmentReceiver receiver)
       throws FailureException {
-    TaskMessage.CopySegment task = work.task();
+    TaskMessage.CopySegment task = attempt.task();
     try (BlockCheckCache checks =
-        task.isRepair().orElse(false) || !older.isPresent()
+        task.isRepair().orElse(false) || !base.isPresent()
             ? BlockCheckCache.NONE
-            : unfinished.caches().checks(bases, task.base(), work.target(), task.segment())) {
-      receiver.take(older, checks);
+            : unfinishedSnapshots
+                .caches()
+                .checks(bases, task.base(), attempt.target(), task.segment())) {
+      receiver.reuseLocalBlocks(base, checks);
     }
   }
 
   private Optional<PatchDownload.LocalDeltaBase> patchBase(
-      TaskMessage.CopySegment task, DeltaBase older) {
+      TaskMessage.CopySegment task, DeltaBase base) {
     return task.patch()
         .map(
             patch ->
                 patch.sourceHasBase() ? ReuseGranularity.ANY_BYTES : ReuseGranularity.WHOLE_PAGES)
         .flatMap(
             reuse ->
-                task.base().map(id -> new PatchDownload.LocalDeltaBase(bases, id, older, reuse)));
+                task.base().map(id -> new PatchDownload.LocalDeltaBase(bases, id, base, reuse)));
   }
 
   /**
    * Returns a factory that caches the received patch under this region's snapshot ids and data key,
    * so that a hub can serve it to its sites. Empty unless the task asks to pass the patch on.
    */
-  private Optional<HubPatchCacheWriter.WriterFactory> passedOn(CopyAttempt work) {
-    TaskMessage.CopySegment task = work.task();
-    TransferCache spare = unfinished.store().cache();
+  private Optional<HubPatchCacheWriter.WriterFactory> hubCacheWriterFactory(CopyAttempt attempt) {
+    TaskMessage.CopySegment task = attempt.task();
+    TransferCache cache = unfinishedSnapshots.store().cache();
     return task.patch()
         .filter(TaskMessage.Patch::isPassedOn)
         .flatMap(patch -> task.base())
         .map(
             base ->
-                head ->
+                table ->
                     new PatchWriter(
-                        spare,
-                        spare.patch(task.snapshot().snapshotId(), task.segment(), base.value()),
+                        cache,
+                        cache.patchPath(task.snapshot().snapshotId(), task.segment(), base.value()),
                         new PatchCipher.KeyMaterial(
-                            work.target().dataKey(),
-                            work.target().content(),
+                            attempt.target().dataKey(),
+                            attempt.target().context(),
                             bases.secret(base, PatchKind.SHARED)),
                         task.segment(),
-                        head.fileLength()));
+                        table.fileLength()));
   }
 
-  private static SegmentWriter counting(SegmentWriter writer, AttemptContext context) {
-    AtomicLong written = new AtomicLong();
+  private static SegmentWriter withProgress(SegmentWriter writer, AttemptContext context) {
+    AtomicLong writtenBytes = new AtomicLong();
     return block -> {
       writer.write(block);
-      context.recordProgress(written.addAndGet(block.length()));
+      context.recordProgress(writtenBytes.addAndGet(block.length()));
     };
   }
 }

@@ -29,8 +29,8 @@ final class ManifestReportBatcher {
   private final List<DiscoveredSnapshot> snapshots = new ArrayList<>();
   private final List<ManifestProblem> problems = new ArrayList<>();
 
-  private Optional<SnapshotId> sent;
-  private Optional<SnapshotId> last;
+  private Optional<SnapshotId> lastSent;
+  private Optional<SnapshotId> lastAdded;
 
   /**
    * Creates an empty batcher.
@@ -40,8 +40,8 @@ final class ManifestReportBatcher {
    */
   ManifestReportBatcher(AttemptContext context, Optional<SnapshotId> after) {
     this.context = context;
-    this.sent = after;
-    this.last = after;
+    this.lastSent = after;
+    this.lastAdded = after;
   }
 
   void add(KeyDescription key) throws ReportFailedException {
@@ -53,26 +53,28 @@ final class ManifestReportBatcher {
 
   void add(ManifestProblem problem) throws ReportFailedException {
     problems.add(problem);
-    added(problem.snapshotId());
+    onAdded(problem.snapshotId());
   }
 
-  void add(DiscoveredSnapshot found) throws ReportFailedException {
-    snapshots.add(found);
-    added(found.snapshotId());
+  void add(DiscoveredSnapshot discovered) throws ReportFailedException {
+    snapshots.add(discovered);
+    onAdded(discovered.snapshotId());
   }
 
-  private void added(SnapshotId snapshot) throws ReportFailedException {
-    last = Optional.of(snapshot);
-    int catalog = snapshots.stream().mapToInt(found -> found.catalog().value().length()).sum();
-    if (snapshots.size() + problems.size() >= MAX_SNAPSHOTS || catalog >= MAX_CATALOG_CHARACTERS) {
+  private void onAdded(SnapshotId snapshot) throws ReportFailedException {
+    lastAdded = Optional.of(snapshot);
+    int catalogCharacters =
+        snapshots.stream().mapToInt(discovered -> discovered.catalog().value().length()).sum();
+    if (snapshots.size() + problems.size() >= MAX_SNAPSHOTS
+        || catalogCharacters >= MAX_CATALOG_CHARACTERS) {
       send();
     }
   }
 
   /** Sends the final batch, and returns the attempt's result. */
-  ManifestsRead end() throws ReportFailedException {
+  ManifestsRead finish() throws ReportFailedException {
     send();
-    return new ManifestsRead(context.head(), context.attempt(), context.agentId(), last);
+    return new ManifestsRead(context.head(), context.attempt(), context.agentId(), lastAdded);
   }
 
   /** Sends everything that was added since the last message. Sends nothing if that is empty. */
@@ -82,8 +84,14 @@ final class ManifestReportBatcher {
     }
     context.publish(
         new ManifestPage(
-            context.head(), context.attempt(), context.agentId(), sent, keys, snapshots, problems));
-    sent = last;
+            context.head(),
+            context.attempt(),
+            context.agentId(),
+            lastSent,
+            keys,
+            snapshots,
+            problems));
+    lastSent = lastAdded;
     keys.clear();
     snapshots.clear();
     problems.clear();

@@ -26,8 +26,8 @@ import java.util.List;
 public record PrepareTargetHandler(
     RegionId region,
     SegmentStore store,
-    KeyWrapper keys,
-    SourceDataKeyProvider grants,
+    KeyWrapper keyWrapper,
+    SourceDataKeyProvider sourceKeys,
     IdSource ids)
     implements TaskHandler<TaskMessage.PrepareTarget> {
   private static final long MEBIBYTE = 1 << 20;
@@ -35,8 +35,8 @@ public record PrepareTargetHandler(
   @Override
   public TargetPrepared run(AttemptContext context, TaskMessage.PrepareTarget task)
       throws FailureException {
-    boolean copies = task.snapshots().stream().anyMatch(plan -> plan.source().isPresent());
-    if (copies && task.grantTickets().size() != task.snapshots().size()) {
+    boolean isCopy = task.snapshots().stream().anyMatch(plan -> plan.source().isPresent());
+    if (isCopy && task.grantTickets().size() != task.snapshots().size()) {
       throw new FailureException(
           FailureCode.UNSUPPORTED, "the task does not have a grant ticket for each snapshot");
     }
@@ -49,7 +49,7 @@ public record PrepareTargetHandler(
       if (plan.source().isPresent()) {
         // Request the source's key now, so that a refusal fails the preflight and not a segment.
         String ticket = context.requireUsableTicket(task.grantTickets().get(i));
-        grants.grant(plan.source().get(), ticket, context.trace(), context).close();
+        sourceKeys.grant(plan.source().get(), ticket, context.trace(), context).close();
       }
       prepared.add(withNewDataKey(task, plan));
     }
@@ -60,16 +60,16 @@ public record PrepareTargetHandler(
     return new TargetPrepared(context.head(), context.attempt(), context.agentId(), prepared);
   }
 
-  private void requireSpace(long wantedBytes) throws FailureException {
-    if (store.space().freeBytes() < wantedBytes) {
-      store.cache().evictFor(wantedBytes);
+  private void requireSpace(long requiredBytes) throws FailureException {
+    if (store.space().freeBytes() < requiredBytes) {
+      store.cache().evictFor(requiredBytes);
     }
     long freeBytes = store.space().freeBytes();
-    if (freeBytes < wantedBytes) {
+    if (freeBytes < requiredBytes) {
       throw new FailureException(
           FailureCode.NO_SPACE,
           "region %s has %d MiB free, the copy needs up to %d MiB"
-              .formatted(region, freeBytes / MEBIBYTE, (wantedBytes + MEBIBYTE - 1) / MEBIBYTE));
+              .formatted(region, freeBytes / MEBIBYTE, (requiredBytes + MEBIBYTE - 1) / MEBIBYTE));
     }
   }
 
@@ -77,11 +77,12 @@ public record PrepareTargetHandler(
       throws KmsException {
     DataKeyId sealId = new DataKeyId(DataKeyId.PREFIX + ids.next());
     EncryptionContext keyContext = new EncryptionContext(region, plan.snapshotId(), sealId);
-    try (GeneratedDataKey pair = keys.generateDataKey(task.key(), task.account(), keyContext)) {
+    try (GeneratedDataKey dataKey =
+        keyWrapper.generateDataKey(task.key(), task.account(), keyContext)) {
       // Without this check, a key that wraps but does not unwrap would be noticed only when the
       // user needs the image.
-      keys.unwrap(pair.wrapped(), keyContext).close();
-      return new PreparedSnapshot(plan.snapshotId(), sealId, pair.wrapped());
+      keyWrapper.unwrap(dataKey.wrapped(), keyContext).close();
+      return new PreparedSnapshot(plan.snapshotId(), sealId, dataKey.wrapped());
     }
   }
 }

@@ -36,18 +36,18 @@ import org.slf4j.LoggerFactory;
  * every other one why it was skipped. Changes nothing.
  */
 public record ReadManifestsHandler(
-    SegmentStore store, KeyCatalog catalog, CommittedSnapshots committed)
+    SegmentStore store, KeyCatalog catalog, CommittedSnapshots committedSnapshots)
     implements TaskHandler<TaskMessage.ReadManifests> {
   private static final Logger LOGGER = LoggerFactory.getLogger(ReadManifestsHandler.class);
 
   @Override
   public ManifestsRead run(AttemptContext context, TaskMessage.ReadManifests task)
       throws FailureException, ReportFailedException {
-    ManifestReportBatcher pages = new ManifestReportBatcher(context, task.after());
+    ManifestReportBatcher batcher = new ManifestReportBatcher(context, task.after());
     Map<KeyId, KeyDescription> keys = new HashMap<>();
     for (KeyDescription key : catalog.list()) {
       keys.put(key.keyId(), key);
-      pages.add(key);
+      batcher.add(key);
     }
     List<SnapshotId> snapshots =
         store.snapshots().stream()
@@ -57,23 +57,23 @@ public record ReadManifestsHandler(
     for (SnapshotId snapshot : snapshots) {
       context.check();
       try {
-        pages.add(read(context, snapshot, keys));
+        batcher.add(read(context, snapshot, keys));
       } catch (StoreException e) {
         // If the whole store hangs or is unmounted, fail the attempt instead of reporting this
         // snapshot as damaged.
         if (e.code() == FailureCode.STALLED || !store.isMounted()) {
           throw e;
         }
-        store.requireWorking(e);
-        pages.add(problem(snapshot, codeOf(e), e, Optional.empty()));
+        store.requireAvailable(e);
+        batcher.add(problem(snapshot, codeOf(e), e, Optional.empty()));
       } catch (KmsException e) {
         if (e.code().retryable()) {
           throw e;
         }
-        pages.add(problem(snapshot, e.code(), e, committed.keyOf(snapshot)));
+        batcher.add(problem(snapshot, e.code(), e, committedSnapshots.keyOf(snapshot)));
       }
     }
-    return pages.end();
+    return batcher.finish();
   }
 
   private DiscoveredSnapshot read(
@@ -87,8 +87,8 @@ public record ReadManifestsHandler(
                     new StoreException(
                         FailureCode.SOURCE_GONE,
                         "it has no manifest: its copy or import was not finished"));
-    try (UnlockedSnapshot opened = committed.open(snapshot)) {
-      Manifest manifest = opened.manifest();
+    try (UnlockedSnapshot unlocked = committedSnapshots.open(snapshot)) {
+      Manifest manifest = unlocked.manifest();
       @Nullable KeyDescription key = keys.get(manifest.wrappedKey().keyId());
       if (key == null) {
         // The key just opened the snapshot, so it is newer than the key list. Fail to get a retry.
@@ -98,18 +98,18 @@ public record ReadManifestsHandler(
       }
       return new DiscoveredSnapshot(
           manifest.geometry(),
-          opened.hashes().digest(),
+          unlocked.hashes().digest(),
           new PreparedSnapshot(snapshot, manifest.sealId(), manifest.wrappedKey()),
           referenceTo(key),
           key.owner(),
           manifest.committedAs(file),
           manifest
-              .openCatalog(opened.dataKey())
+              .openCatalog(unlocked.dataKey())
               .orElseThrow(
                   () ->
                       new StoreException(
                           FailureCode.SOURCE_CORRUPT, "its catalogue entry cannot be decrypted")),
-          damage(context, manifest).map(UntrustedText::new));
+          findDamage(context, manifest).map(UntrustedText::new));
     }
   }
 
@@ -125,12 +125,12 @@ public record ReadManifestsHandler(
    * Checks that the manifest's segment files exist and have the expected lengths, without reading
    * their content. Returns the problem, if any.
    */
-  private Optional<String> damage(AttemptContext context, Manifest manifest)
+  private Optional<String> findDamage(AttemptContext context, Manifest manifest)
       throws FailureException {
     try {
       for (SegmentReceipt receipt : manifest.segments()) {
         context.check();
-        committed.file(manifest.snapshotId(), receipt).close();
+        committedSnapshots.openFile(manifest.snapshotId(), receipt).close();
       }
       return Optional.empty();
     } catch (StoreException e) {
@@ -139,7 +139,7 @@ public record ReadManifestsHandler(
           || !store.isMounted()) {
         throw e;
       }
-      store.requireWorking(e);
+      store.requireAvailable(e);
       return e.isDamage() ? Optional.of(String.valueOf(e.getMessage())) : Optional.empty();
     }
   }

@@ -17,19 +17,22 @@ import java.util.function.Function;
  * once all handlers are registered.
  */
 public final class TaskHandlerRegistry implements TaskHandler<TaskMessage> {
-  private final Map<Class<?>, TaskHandler<TaskMessage>> kinds = new HashMap<>();
+  private final Map<Class<?>, TaskHandler<TaskMessage>> handlers = new HashMap<>();
 
   /**
    * Adds a kind of task.
    *
-   * @param work creates the handler for one attempt, from the audit context for its use of keys
+   * @param handlerFactory creates the handler for one attempt, from the audit context for its use
+   *     of keys
    */
   public <T extends TaskMessage> TaskHandlerRegistry with(
-      Class<T> kind, Function<KeyAuditContext, TaskHandler<T>> work) {
-    kinds.put(
-        kind,
+      Class<T> taskType, Function<KeyAuditContext, TaskHandler<T>> handlerFactory) {
+    handlers.put(
+        taskType,
         (context, task) ->
-            work.apply(KeyAuditContext.of(task).in(context.trace())).run(context, kind.cast(task)));
+            handlerFactory
+                .apply(KeyAuditContext.of(task).in(context.trace()))
+                .run(context, taskType.cast(task)));
     return this;
   }
 
@@ -41,6 +44,6 @@ public final class TaskHandlerRegistry implements TaskHandler<TaskMessage> {
           FailureCode.NEEDS_UPGRADE,
           "for this task, agent %s %s".formatted(context.agentId(), unknown.needs()));
     }
-    return Objects.requireNonNull(kinds.get(task.getClass())).run(context, task);
+    return Objects.requireNonNull(handlers.get(task.getClass())).run(context, task);
   }
 }

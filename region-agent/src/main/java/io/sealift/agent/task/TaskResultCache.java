@@ -29,11 +29,11 @@ public final class TaskResultCache {
             .build();
   }
 
-  Optional<AttemptReport> of(TaskMessage task) {
+  Optional<AttemptReport> get(TaskMessage task) {
     return key(task).map(results::getIfPresent);
   }
 
-  void succeeded(TaskMessage task, AttemptReport result) {
+  void put(TaskMessage task, AttemptReport result) {
     key(task).ifPresent(key -> results.put(key, result));
   }
 
@@ -42,8 +42,8 @@ public final class TaskResultCache {
     if (task instanceof TaskMessage.CopySegment copy) {
       return Optional.of(List.of(task.head().taskId(), copy.prepared().sealId(), copy.segment()));
     }
-    return task instanceof TaskMessage.VerifySnapshots check
-        ? Optional.of(List.of(task.head().taskId(), check.snapshots()))
+    return task instanceof TaskMessage.VerifySnapshots verification
+        ? Optional.of(List.of(task.head().taskId(), verification.snapshots()))
         : Optional.empty();
   }
 }

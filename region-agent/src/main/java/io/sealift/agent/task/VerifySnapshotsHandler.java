@@ -34,12 +34,12 @@ public final class VerifySnapshotsHandler {
   private final AttemptMetrics metrics;
   private final AttemptContext context;
   private final TaskMessage.VerifySnapshots task;
-  private final RateLimiter rate;
+  private final RateLimiter rateLimiter;
   private final List<SnapshotVerificationProblem> problems = new ArrayList<>();
-  private long blocks;
+  private long verifiedBlocks;
   private long plainBytes;
 
-  /** A read from the store, which {@link #twice} repeats if it fails. */
+  /** A read from the store, which {@link #retryOnce} repeats if it fails. */
   private interface Read<T> {
     T get() throws FailureException;
   }
@@ -55,7 +55,7 @@ public final class VerifySnapshotsHandler {
     this.metrics = metrics;
     this.context = context;
     this.task = task;
-    this.rate = new RateLimiter(context.runtime(), task.maxBytesPerSecond());
+    this.rateLimiter = new RateLimiter(context.runtime(), task.maxBytesPerSecond());
   }
 
   /**
@@ -65,46 +65,46 @@ public final class VerifySnapshotsHandler {
    *     KEY_SERVICE_UNAVAILABLE} if the key service does not answer, or if the attempt must stop
    */
   public SnapshotsVerified run() throws FailureException {
-    for (SnapshotVerificationRange check : task.snapshots()) {
+    for (SnapshotVerificationRange range : task.snapshots()) {
       context.check();
-      snapshot(check);
+      verifySnapshot(range);
     }
     // Wait out the last block's delay now: the next task starts at once, with a new limiter.
-    rate.acquire(0, context);
+    rateLimiter.acquire(0, context);
     if (!problems.isEmpty()) {
       store.requireMounted();
     }
     return new SnapshotsVerified(
-        context.head(), context.attempt(), context.agentId(), blocks, plainBytes, problems);
+        context.head(), context.attempt(), context.agentId(), verifiedBlocks, plainBytes, problems);
   }
 
-  private void snapshot(SnapshotVerificationRange check) throws FailureException {
-    SnapshotId id = check.snapshotId();
-    try (UnlockedSnapshot opened = twice(() -> snapshots.open(check));
-        StoredDisk disk = snapshots.disk(opened, (segment, cause) -> {})) {
-      for (SegmentReceipt receipt : opened.manifest().segments()) {
-        if (check.covers(receipt.segment())) {
-          segment(id, disk, receipt.segment());
+  private void verifySnapshot(SnapshotVerificationRange range) throws FailureException {
+    SnapshotId id = range.snapshotId();
+    try (UnlockedSnapshot snapshot = retryOnce(() -> snapshots.open(range));
+        StoredDisk disk = snapshots.disk(snapshot, (segment, cause) -> {})) {
+      for (SegmentReceipt receipt : snapshot.manifest().segments()) {
+        if (range.covers(receipt.segment())) {
+          verifySegment(id, disk, receipt.segment());
         }
       }
     } catch (StoreException e) {
-      problem(id, e, "");
+      recordProblem(id, e, "");
     } catch (KmsException e) {
       if (e.code().retryable()) {
         throw e;
       }
-      problem(id, e.isLost(), String.valueOf(e.getMessage()));
+      recordProblem(id, e.isLost(), String.valueOf(e.getMessage()));
     }
   }
 
-  private void segment(SnapshotId id, StoredDisk disk, int segment) throws FailureException {
+  private void verifySegment(SnapshotId id, StoredDisk disk, int segment) throws FailureException {
     try {
-      BlockSet data = twice(() -> disk.dataBlocks(segment));
+      BlockSet dataBlocks = retryOnce(() -> disk.dataBlocks(segment));
       try (VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(disk.geometry().blockSizeBytes())) {
-        for (int block : data.numbers()) {
+        for (int block : dataBlocks.numbers()) {
           context.check();
-          rate.acquire(data.length(block), context);
-          block(
+          rateLimiter.acquire(dataBlocks.length(block), context);
+          verifyBlock(
               id,
               block,
               () -> {
@@ -114,55 +114,58 @@ public final class VerifySnapshotsHandler {
         }
       }
     } catch (StoreException e) {
-      problem(id, e, "");
+      recordProblem(id, e, "");
     }
   }
 
-  private void block(SnapshotId id, int block, Read<Integer> read) throws FailureException {
+  private void verifyBlock(SnapshotId id, int block, Read<Integer> read) throws FailureException {
     try {
-      int length = twice(read);
+      int length = retryOnce(read);
       plainBytes += length;
-      blocks++;
+      verifiedBlocks++;
       metrics.bytes("verified").increment(length);
       context.recordProgress(plainBytes);
     } catch (StoreException e) {
       boolean altered = e.getCause() instanceof EnvelopeException;
-      problem(id, e, altered ? "" : "block %d: ".formatted(block));
+      recordProblem(id, e, altered ? "" : "block %d: ".formatted(block));
     }
   }
 
   /** Reads again after a failure, because one failed read does not prove damage. */
-  private <T> T twice(Read<T> read) throws FailureException {
+  private <T> T retryOnce(Read<T> read) throws FailureException {
     try {
       return read.get();
     } catch (StoreException e) {
-      store.requireWorking(e);
+      store.requireAvailable(e);
       return read.get();
     }
   }
 
-  private void problem(SnapshotId id, StoreException cause, String place) throws StoreException {
+  private void recordProblem(SnapshotId id, StoreException cause, String messagePrefix)
+      throws StoreException {
     // Fail the attempt instead of recording damage, because the whole store may be hanging.
     if (cause.code() == FailureCode.STALLED) {
       throw cause;
     }
-    store.requireWorking(cause);
-    problem(id, cause.isDamage(), place + cause.getMessage());
+    store.requireAvailable(cause);
+    recordProblem(id, cause.isDamage(), messagePrefix + cause.getMessage());
   }
 
   /**
    * Records a problem. Each snapshot gets an equal share of the report's limit, so that one
    * snapshot's problems cannot hide those of another.
    */
-  private void problem(SnapshotId id, boolean isDamage, String reason) {
-    int room = SnapshotsVerified.MAX_PROBLEMS / task.snapshots().size();
-    long known = problems.stream().filter(problem -> problem.snapshotId().equals(id)).count();
-    if (known < room) {
+  private void recordProblem(SnapshotId id, boolean isDamage, String reason) {
+    int maxProblems = SnapshotsVerified.MAX_PROBLEMS / task.snapshots().size();
+    long problemCount =
+        problems.stream().filter(problem -> problem.snapshotId().equals(id)).count();
+    if (problemCount < maxProblems) {
       problems.add(
           new SnapshotVerificationProblem(
               id,
               isDamage,
-              new UntrustedText(known == 0 || known < room - 1 ? reason : "and more")));
+              new UntrustedText(
+                  problemCount == 0 || problemCount < maxProblems - 1 ? reason : "and more")));
     }
   }
 }

@@ -24,7 +24,7 @@ public record AgentAuthenticator(
   // How far in the future a signature's expiry may be. Signatures last a minute; the rest allows
   // for agents that learn the coordinators' time late.
   private static final long MAX_VALID_SECONDS = 300;
-  private static final Pattern FORM =
+  private static final Pattern SIGNATURE_PATTERN =
       Pattern.compile("(" + IdFormat.NAME + ")\\.(\\d{1,12})\\.([A-Za-z0-9_-]{1,128})");
 
   /**
@@ -33,21 +33,21 @@ public record AgentAuthenticator(
    * @throws TicketRefusedException if the signature is missing, expired or wrong, or its agent is
    *     not registered in this region
    */
-  public AgentRegistered authenticate(String header, SignedRequestFields call, RegionId region)
+  public AgentRegistered authenticate(String header, SignedRequestFields fields, RegionId region)
       throws TicketRefusedException {
-    Matcher matcher = FORM.matcher(header);
+    Matcher matcher = SIGNATURE_PATTERN.matcher(header);
     if (!matcher.matches()) {
       throw new TicketRefusedException("agent signature is missing or malformed");
     }
     QualifiedAgentId caller = new QualifiedAgentId(region, new AgentId(matcher.group(1)));
     long expires = Long.parseLong(matcher.group(2));
-    long now = tickets.timeOf(call.ticket()).getEpochSecond();
+    long now = tickets.signerTimeOf(fields.ticket()).getEpochSecond();
     if (expires < now || expires > now + MAX_VALID_SECONDS) {
       throw new TicketRefusedException("agent signature has expired");
     }
-    AgentRegistered agent = registered(caller);
-    byte[] signed = call.signedBy(caller.agentId(), expires);
-    if (!verifies(agent, signed, matcher.group(3))) {
+    AgentRegistered agent = requireRegistered(caller);
+    byte[] signedBytes = fields.signingInput(caller.agentId(), expires);
+    if (!isSignedBy(agent, signedBytes, matcher.group(3))) {
       throw new TicketRefusedException("agent signature does not match");
     }
     return agent;
@@ -57,8 +57,8 @@ public record AgentAuthenticator(
    * Returns the registration of an agent that was last seen within the maximum lifetime of a
    * ticket. So the key of an agent that stopped without deregistering is not accepted forever.
    */
-  private AgentRegistered registered(QualifiedAgentId caller) throws TicketRefusedException {
-    AgentRegistry.LastRegistration heard =
+  private AgentRegistered requireRegistered(QualifiedAgentId caller) throws TicketRefusedException {
+    AgentRegistry.LastRegistration registration =
         agents
             .find(caller)
             .orElseThrow(
@@ -66,17 +66,17 @@ public record AgentAuthenticator(
                     new TicketRefusedException(
                         "agent %s is not registered in region %s"
                             .formatted(caller.agentId(), caller.region())));
-    if (!heard.isWithin(TicketVerifier.MOST_VALIDITY, clock.instant())) {
+    if (!registration.isWithin(TicketVerifier.MAX_VALIDITY, clock.instant())) {
       throw new TicketRefusedException(
           "agent %s of region %s has not been heard for over %d minutes"
               .formatted(
-                  caller.agentId(), caller.region(), TicketVerifier.MOST_VALIDITY.toMinutes()));
+                  caller.agentId(), caller.region(), TicketVerifier.MAX_VALIDITY.toMinutes()));
     }
-    return heard.agent();
+    return registration.agent();
   }
 
   /** Whether the agent signed this text. False if its key or the signature is malformed. */
-  static boolean verifies(AgentRegistered agent, byte[] text, String signature) {
+  static boolean isSignedBy(AgentRegistered agent, byte[] text, String signature) {
     try {
       return Ed25519.verifies(
           Ed25519.decode(agent.signingPublicKey()), text, Base64.getUrlDecoder().decode(signature));

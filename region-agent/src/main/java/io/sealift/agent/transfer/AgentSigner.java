@@ -28,9 +28,9 @@ public final class AgentSigner {
   }
 
   /** Returns the value of the {@link SignedRequestFields#HEADER} header for one call. */
-  public String header(SignedRequestFields call) {
-    long expires = tickets.timeOf(call.ticket()).getEpochSecond() + VALID_SECONDS;
-    return "%s.%d.%s".formatted(agentId, expires, sign(call.signedBy(agentId, expires)));
+  public String header(SignedRequestFields fields) {
+    long expires = tickets.signerTimeOf(fields.ticket()).getEpochSecond() + VALID_SECONDS;
+    return "%s.%d.%s".formatted(agentId, expires, sign(fields.signingInput(agentId, expires)));
   }
 
   String sign(byte[] text) {

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlockClient implements AutoCloseable {
   private static final int MAX_IDLE_PER_ENDPOINT = 32;
-  private static final int MAX_PROVED = 256;
+  private static final int MAX_VERIFIED_DIALERS = 256;
 
   /**
    * The parts of a file to pull.
@@ -78,14 +78,14 @@ public final class BlockClient implements AutoCloseable {
   private final Timeouts timeouts;
   private final Counter userCopyBytes;
   private final Function<AgentRegistered, AgentDialers> routes;
-  private final Map<PoolKey, Deque<PullConnection>> idle = new HashMap<>();
+  private final Map<PoolKey, Deque<PullConnection>> idleConnections = new HashMap<>();
 
   /**
    * Caches which address to dial for an agent that has several: the address at which its
    * certificate was verified. A failed pull removes the entry.
    */
-  private final Cache<AgentRegistered, Dialer> proved =
-      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_PROVED).build();
+  private final Cache<AgentRegistered, Dialer> verifiedDialers =
+      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_VERIFIED_DIALERS).build();
 
   private boolean closed;
 
@@ -111,27 +111,30 @@ public final class BlockClient implements AutoCloseable {
    *     {@code UNSUPPORTED}, {@code NEEDS_UPGRADE}, {@code STORE_UNAVAILABLE} or {@code
    *     KEY_SERVICE_UNAVAILABLE}
    */
-  public SegmentResponseBody pull(AgentRegistered source, RangeRequest pull, StopSignal stop)
-      throws FailureException {
-    SignedRequestFields request = new SignedRequestFields("GET", pull.path(), pull.ticket());
-    BlockPortRequest call = new BlockPortRequest(source, request, signer.header(request));
-    List<ByteRange> ranges = pull.ranges();
+  public SegmentResponseBody pull(
+      AgentRegistered source, RangeRequest rangeRequest, StopSignal stop) throws FailureException {
+    SignedRequestFields fields =
+        new SignedRequestFields("GET", rangeRequest.path(), rangeRequest.ticket());
+    BlockPortRequest portRequest = new BlockPortRequest(source, fields, signer.header(fields));
+    List<ByteRange> ranges = rangeRequest.ranges();
     try {
       return exchange(
           source,
-          ranges.stream().map(range -> call.head(range.toString())).collect(Collectors.joining()),
+          ranges.stream()
+              .map(range -> portRequest.head(range.toString()))
+              .collect(Collectors.joining()),
           stop,
           connection ->
               new SegmentResponseBody(
                   this,
                   connection,
-                  call,
+                  portRequest,
                   ranges,
-                  call.readPart(connection, ranges.get(0), stop),
+                  portRequest.readRangeHeaders(connection, ranges.get(0), stop),
                   stop));
     } catch (FailureException e) {
       if (SourceAgentSelector.retryMayHelp(e.code())) {
-        proved.invalidate(source);
+        verifiedDialers.invalidate(source);
       }
       if (e.code() == FailureCode.SOURCE_UNREACHABLE) {
         closeIdle(source);
@@ -140,25 +143,25 @@ public final class BlockClient implements AutoCloseable {
     }
   }
 
-  private Dialer blockPort(AgentRegistered source, StopSignal stop) throws FailureException {
-    AgentDialers ports = routes.apply(source);
-    if (ports.others().isEmpty() && ports.tunnels().isEmpty()) {
+  private Dialer blockPortDialer(AgentRegistered source, StopSignal stop) throws FailureException {
+    AgentDialers dialers = routes.apply(source);
+    if (dialers.otherAddresses().isEmpty() && dialers.tunnels().isEmpty()) {
       return Dialer.of(source.blockEndpoint());
     }
-    Dialer port = proved.getIfPresent(source);
+    Dialer dialer = verifiedDialers.getIfPresent(source);
     // Search again when the control port no longer uses the tunnel, because a direct route may work
     // now.
-    if (port == null
-        || (port.ways().get(0).tunnel().isPresent()
-            && ports.control().lastRoute().flatMap(DialRoute::tunnel).isEmpty())) {
+    if (dialer == null
+        || (dialer.routes().get(0).tunnel().isPresent()
+            && dialers.control().lastRoute().flatMap(DialRoute::tunnel).isEmpty())) {
       try {
-        port = findBlockPort(source, ports, timeouts.progress(), stop::check);
+        dialer = findBlockPort(source, dialers, timeouts.progress(), stop::check);
       } catch (IOException e) {
         throw BlockConnection.failure(source.controlEndpoint(), e);
       }
-      proved.put(source, port);
+      verifiedDialers.put(source, dialer);
     }
-    return port;
+    return dialer;
   }
 
   /**
@@ -170,18 +173,20 @@ public final class BlockClient implements AutoCloseable {
    */
   public static <E extends Exception> Dialer findBlockPort(
       AgentRegistered agent,
-      AgentDialers ports,
+      AgentDialers dialers,
       Duration timeout,
-      Dialer.CancellationCheck<E> wanted)
+      Dialer.CancellationCheck<E> cancellationCheck)
       throws IOException, E {
 
-    SSLSocketFactory trust =
+    SSLSocketFactory socketFactory =
         LeafCertificateChecker.pinned(agent.certificateSha256()).getSocketFactory();
     try (DialedConnection control =
-        ports.control().openTls(trust, Timeouts.DEFAULT.connect(), timeout, wanted)) {
+        dialers
+            .control()
+            .openTls(socketFactory, Timeouts.DEFAULT.connect(), timeout, cancellationCheck)) {
       // Shut TLS down cleanly, so that the agent logs no failure.
       control.socket().close();
-      return ports.block(control.way(), agent.blockEndpoint().port());
+      return dialers.block(control.route(), agent.blockEndpoint().port());
     }
   }
 
@@ -191,41 +196,47 @@ public final class BlockClient implements AutoCloseable {
    */
   @FunctionalInterface
   private interface ResponseReader {
-    SegmentResponseBody on(PullConnection connection) throws FailureException;
+    SegmentResponseBody read(PullConnection connection) throws FailureException;
   }
 
   private SegmentResponseBody exchange(
-      AgentRegistered source, String heads, StopSignal stop, ResponseReader answer)
+      AgentRegistered source, String requestHeads, StopSignal stop, ResponseReader responseReader)
       throws FailureException {
-    Dialer port = blockPort(source, stop);
-    @Nullable PullConnection kept = takeIdle(new PoolKey(source.name(), port.endpoint()));
-    if (kept != null && kept.isTunnel() && port.lastRoute().orElse(port.ways().get(0)).isDirect()) {
+    Dialer dialer = blockPortDialer(source, stop);
+    @Nullable PullConnection pooled =
+        takeIdle(new PoolKey(source.qualifiedId(), dialer.endpoint()));
+    if (pooled != null
+        && pooled.isTunnel()
+        && dialer.lastRoute().orElse(dialer.routes().get(0)).isDirect()) {
       // A tunnel that is always reused would keep a long copy from a port that has opened.
-      kept.close();
-    } else if (kept != null) {
+      pooled.close();
+    } else if (pooled != null) {
       try {
-        return exchange(kept, heads, stop, answer);
+        return exchange(pooled, requestHeads, stop, responseReader);
       } catch (FailureException e) {
         // If the server had closed the idle pooled connection, retry on a new one.
-        if (!kept.wasStale()) {
+        if (!pooled.wasStale()) {
           throw e;
         }
       }
     }
-    return exchange(connector.open(port, timeouts, stop), heads, stop, answer);
+    return exchange(connector.open(dialer, timeouts, stop), requestHeads, stop, responseReader);
   }
 
   private static SegmentResponseBody exchange(
-      PullConnection connection, String heads, StopSignal stop, ResponseReader answer)
+      PullConnection connection,
+      String requestHeads,
+      StopSignal stop,
+      ResponseReader responseReader)
       throws FailureException {
-    boolean answered = false;
+    boolean hasResponse = false;
     try {
-      connection.send(heads, stop);
-      SegmentResponseBody body = answer.on(connection);
-      answered = true;
+      connection.send(requestHeads, stop);
+      SegmentResponseBody body = responseReader.read(connection);
+      hasResponse = true;
       return body;
     } finally {
-      if (!answered) {
+      if (!hasResponse) {
         connection.close();
       }
     }
@@ -233,28 +244,28 @@ public final class BlockClient implements AutoCloseable {
 
   /** If a firewall has closed the route, each pooled connection would cost another timeout. */
   private synchronized void closeIdle(AgentRegistered source) {
-    idle.forEach(
+    idleConnections.forEach(
         (key, connections) -> {
-          if (key.agent().equals(source.name())) {
+          if (key.agent().equals(source.qualifiedId())) {
             connections.forEach(PullConnection::close);
             connections.clear();
           }
         });
   }
 
-  void count(int bytes) {
+  void recordCopiedBytes(int bytes) {
     userCopyBytes.increment(bytes);
   }
 
   private synchronized @Nullable PullConnection takeIdle(PoolKey key) {
-    Deque<PullConnection> connections = idle.get(key);
+    Deque<PullConnection> connections = idleConnections.get(key);
     return connections == null ? null : connections.pollFirst();
   }
 
-  synchronized void giveBack(AgentRegistered source, PullConnection connection) {
+  synchronized void release(AgentRegistered source, PullConnection connection) {
     Deque<PullConnection> connections =
-        idle.computeIfAbsent(
-            new PoolKey(source.name(), connection.endpoint()), key -> new ArrayDeque<>());
+        idleConnections.computeIfAbsent(
+            new PoolKey(source.qualifiedId(), connection.endpoint()), key -> new ArrayDeque<>());
     if (closed || connections.size() >= MAX_IDLE_PER_ENDPOINT) {
       connection.close();
     } else {
@@ -265,7 +276,7 @@ public final class BlockClient implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    idle.values().forEach(connections -> connections.forEach(PullConnection::close));
-    idle.clear();
+    idleConnections.values().forEach(connections -> connections.forEach(PullConnection::close));
+    idleConnections.clear();
   }
 }

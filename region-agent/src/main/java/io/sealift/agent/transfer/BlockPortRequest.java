@@ -19,18 +19,18 @@ import java.nio.charset.StandardCharsets;
  *
  * @param signature the value of {@link SignedRequestFields#HEADER}
  */
-record BlockPortRequest(AgentRegistered source, SignedRequestFields call, String signature) {
+record BlockPortRequest(AgentRegistered source, SignedRequestFields fields, String signature) {
   /**
    * Returns the HTTP request line and headers, with {@code range} as the value of the {@code Range}
    * header.
    */
   String head(String range) {
-    return BlockConnection.head(
+    return BlockConnection.formatHead(
         "GET",
-        call.path(),
+        fields.path(),
         source.blockEndpoint(),
         "Authorization",
-        SignedRequestFields.TICKET_SCHEME + call.ticket(),
+        SignedRequestFields.TICKET_SCHEME + fields.ticket(),
         SignedRequestFields.HEADER,
         signature,
         "Range",
@@ -41,11 +41,11 @@ record BlockPortRequest(AgentRegistered source, SignedRequestFields call, String
    * Reads and validates the HTTP response headers for this range. Returns the length of the whole
    * file.
    */
-  long readPart(PullConnection connection, ByteRange range, StopSignal stop)
+  long readRangeHeaders(PullConnection connection, ByteRange range, StopSignal stop)
       throws FailureException {
     ResponseHead response = connection.readHead(stop);
     if (response.status() != 206) {
-      throw refused(connection, response, range.toString(), stop);
+      throw readRefusal(connection, response, range.toString(), stop);
     }
     String contentRange = response.field("Content-Range");
     String total = contentRange.replaceFirst(".*/", "");
@@ -57,23 +57,24 @@ record BlockPortRequest(AgentRegistered source, SignedRequestFields call, String
     return fileLength;
   }
 
-  private FailureException refused(
+  private FailureException readRefusal(
       PullConnection connection, ResponseHead response, String range, StopSignal stop)
       throws FailureException {
     long length =
         Math.max(0, Math.min(SignedRequestFields.MAX_REASON_CHARS, response.contentLength()));
     ByteBuffer body = ByteBuffer.allocate((int) length);
     connection.readFully(body, stop);
-    String reason = SignedRequestFields.reason(new String(body.array(), StandardCharsets.US_ASCII));
-    if (!AgentAuthenticator.verifies(
+    String reason =
+        SignedRequestFields.sanitizeReason(new String(body.array(), StandardCharsets.US_ASCII));
+    if (!AgentAuthenticator.isSignedBy(
         source,
-        call.refusal(signature, range, response.status(), reason),
+        fields.refusalSigningInput(signature, range, response.status(), reason),
         response.field(SignedRequestFields.REFUSAL_HEADER))) {
       return connection.failure("the answer is not signed by agent " + source.agentId());
     }
     String message = "cannot pull from %s: %s".formatted(connection.endpoint(), reason);
-    if (response.status() == PatchPendingException.MAKING
-        || response.status() == PatchPendingException.NEEDS_SURVEY) {
+    if (response.status() == PatchPendingException.STATUS_COMPUTING
+        || response.status() == PatchPendingException.STATUS_NEEDS_FINGERPRINTS) {
       return new PatchPendingException(response.status(), message);
     }
     return new FailureException(

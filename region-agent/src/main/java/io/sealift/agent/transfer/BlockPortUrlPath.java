@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param block the block to check; used only with {@link Kind#CHECKS}
  */
 public record BlockPortUrlPath(Kind kind, SnapshotId snapshot, int segment, int block) {
-  private static final Pattern FORM =
+  private static final Pattern PATH_PATTERN =
       Pattern.compile("/v1/([a-z-]+)/(s-[a-z0-9]{1,32})/(\\d{1,9})(?:/(\\d{1,9}))?");
 
   /** The kind of resource. In the path, it is the constant's name in lower case, with hyphens. */
@@ -35,14 +35,14 @@ public record BlockPortUrlPath(Kind kind, SnapshotId snapshot, int segment, int 
      */
     CHECKS;
 
-    private String word() {
+    private String pathSegment() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 
   /** Returns the URL path of a segment's file or patch. */
   public static String of(Kind kind, SnapshotId snapshot, int segment) {
-    return "/v1/%s/%s/%d".formatted(kind.word(), snapshot, segment);
+    return "/v1/%s/%s/%d".formatted(kind.pathSegment(), snapshot, segment);
   }
 
   public static String ofCheck(SnapshotId snapshot, int segment, int block) {
@@ -51,21 +51,23 @@ public record BlockPortUrlPath(Kind kind, SnapshotId snapshot, int segment, int 
 
   /** Parses a request's path. Empty if it is not a path of the block port. */
   public static Optional<BlockPortUrlPath> parse(String path) {
-    Matcher parts = FORM.matcher(path);
-    if (!parts.matches()) {
+    Matcher matcher = PATH_PATTERN.matcher(path);
+    if (!matcher.matches()) {
       return Optional.empty();
     }
-    @Nullable String block = parts.group(4);
+    @Nullable String block = matcher.group(4);
     return Stream.of(Kind.values())
         .filter(
-            kind -> kind.word().equals(parts.group(1)) && (kind == Kind.CHECKS) == (block != null))
+            kind ->
+                kind.pathSegment().equals(matcher.group(1))
+                    && (kind == Kind.CHECKS) == (block != null))
         .findAny()
         .map(
             kind ->
                 new BlockPortUrlPath(
                     kind,
-                    new SnapshotId(parts.group(2)),
-                    Integer.parseInt(parts.group(3)),
+                    new SnapshotId(matcher.group(2)),
+                    Integer.parseInt(matcher.group(3)),
                     block == null ? 0 : Integer.parseInt(block)));
   }
 }

@@ -22,7 +22,7 @@ import java.util.Arrays;
 @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
 public record FingerprintReply(byte[] secret, byte[] questionHash, byte[] answer) {
   /** The path prefix for replies, which is followed by the snapshot's id. */
-  public static final String PATH = "/v1/surveys/";
+  public static final String PATH_PREFIX = "/v1/surveys/";
 
   private static final int HASH_BYTES = 32;
 

@@ -10,13 +10,13 @@ import io.sealift.model.FailureException;
  */
 public final class PatchPendingException extends FailureException {
   /** The HTTP status with which a source responds while it is still computing the patch. */
-  public static final int MAKING = 425;
+  public static final int STATUS_COMPUTING = 425;
 
   /**
    * The HTTP status of a source that needs the site's answers to a {@link FingerprintExchange}
    * first.
    */
-  public static final int NEEDS_SURVEY = 428;
+  public static final int STATUS_NEEDS_FINGERPRINTS = 428;
 
   private final int status;
 

@@ -15,23 +15,23 @@ import java.util.List;
 public final class SegmentResponseBody implements AutoCloseable {
   private final BlockClient client;
   private final PullConnection connection;
-  private final BlockPortRequest call;
+  private final BlockPortRequest request;
   private final List<ByteRange> ranges;
   private final long fileLength;
   private final StopSignal stop;
-  private int range;
+  private int rangeIndex;
   private long position;
   private boolean closed;
 
   SegmentResponseBody(
       BlockClient client,
       PullConnection connection,
-      BlockPortRequest call,
+      BlockPortRequest request,
       List<ByteRange> ranges,
       long fileLength,
       StopSignal stop) {
     this.connection = connection;
-    this.call = call;
+    this.request = request;
     this.ranges = ranges;
     this.fileLength = fileLength;
     this.stop = stop;
@@ -51,10 +51,10 @@ public final class SegmentResponseBody implements AutoCloseable {
 
   /** Whether the next {@link #readFully} would start at this offset of the remote file. */
   public boolean isAt(long offset) {
-    if (position < ranges.get(range).end()) {
+    if (position < ranges.get(rangeIndex).end()) {
       return position == offset;
     }
-    return range + 1 < ranges.size() && ranges.get(range + 1).first() == offset;
+    return rangeIndex + 1 < ranges.size() && ranges.get(rangeIndex + 1).first() == offset;
   }
 
   /**
@@ -64,18 +64,18 @@ public final class SegmentResponseBody implements AutoCloseable {
    *     or if no byte arrives in time.
    */
   public void readFully(ByteBuffer target) throws FailureException {
-    if (position == ranges.get(range).end() && range + 1 < ranges.size()) {
-      range++;
-      position = ranges.get(range).first();
-      call.readPart(connection, ranges.get(range), stop);
+    if (position == ranges.get(rangeIndex).end() && rangeIndex + 1 < ranges.size()) {
+      rangeIndex++;
+      position = ranges.get(rangeIndex).first();
+      request.readRangeHeaders(connection, ranges.get(rangeIndex), stop);
     }
-    if (target.remaining() > ranges.get(range).end() - position) {
+    if (target.remaining() > ranges.get(rangeIndex).end() - position) {
       throw connection.failure("the answer is shorter than the segment");
     }
     int count = target.remaining();
     connection.readFully(target, stop);
     position += count;
-    client.count(count);
+    client.recordCopiedBytes(count);
   }
 
   @Override
@@ -84,9 +84,9 @@ public final class SegmentResponseBody implements AutoCloseable {
       return;
     }
     closed = true;
-    boolean complete = range == ranges.size() - 1 && position == ranges.get(range).end();
+    boolean complete = rangeIndex == ranges.size() - 1 && position == ranges.get(rangeIndex).end();
     if (complete && !connection.hasUnreadBytes()) {
-      client.giveBack(call.source(), connection);
+      client.release(request.source(), connection);
     } else {
       connection.close();
     }

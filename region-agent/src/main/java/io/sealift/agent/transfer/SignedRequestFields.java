@@ -9,7 +9,8 @@ public record SignedRequestFields(String method, String path, String ticket) {
   public static final String HEADER = "Sealift-Agent";
 
   /**
-   * The HTTP header of an error response that holds the source's signature over {@link #refusal}.
+   * The HTTP header of an error response that holds the source's signature over {@link
+   * #refusalSigningInput}.
    */
   public static final String REFUSAL_HEADER = "Sealift-Refusal";
 
@@ -19,7 +20,7 @@ public record SignedRequestFields(String method, String path, String ticket) {
   public static final String TICKET_SCHEME = "Sealift-Ticket ";
 
   /** Returns the text that an agent signs to prove its identity to other agents. */
-  byte[] signedBy(AgentId agentId, long expiresEpochSecond) {
+  byte[] signingInput(AgentId agentId, long expiresEpochSecond) {
     return "%s\n%s\n%s\n%s\n%d"
         .formatted(method, path, ticket, agentId, expiresEpochSecond)
         .getBytes(StandardCharsets.UTF_8);
@@ -32,7 +33,7 @@ public record SignedRequestFields(String method, String path, String ticket) {
    *
    * @param signature the caller's {@link #HEADER}, which changes each second
    */
-  byte[] refusal(String signature, String range, int status, String reason) {
+  byte[] refusalSigningInput(String signature, String range, int status, String reason) {
     return String.join(
             "\n",
             "sealift refusal v1",
@@ -47,7 +48,7 @@ public record SignedRequestFields(String method, String path, String ticket) {
   }
 
   /** Sanitizes a text for use in an error response, as one short line of printable ASCII. */
-  static String reason(String text) {
+  static String sanitizeReason(String text) {
     String line = text.strip().replaceAll("[^\\x20-\\x7e]", "?");
     return line.substring(0, Math.min(line.length(), MAX_REASON_CHARS)).strip();
   }

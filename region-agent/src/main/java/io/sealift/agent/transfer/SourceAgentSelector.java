@@ -38,8 +38,9 @@ public record SourceAgentSelector(RoleRuntime runtime, AgentRegistry agents, Ins
    */
   public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private static final Duration LIVE = Duration.ofSeconds(AgentMessage.ADDRESS_SILENCE_SECONDS);
-  private static final Duration SILENT_BUT_ASKED = Duration.ofMinutes(10);
+  private static final Duration LIVENESS_TIMEOUT =
+      Duration.ofSeconds(AgentMessage.ADDRESS_TIMEOUT_SECONDS);
+  private static final Duration MAX_CANDIDATE_SILENCE = Duration.ofMinutes(10);
 
   /** A call to one agent. */
   @FunctionalInterface
@@ -50,7 +51,7 @@ public record SourceAgentSelector(RoleRuntime runtime, AgentRegistry agents, Ins
      * @throws FailureException with {@code SOURCE_UNREACHABLE} or {@code TICKET_REFUSED} if another
      *     agent or a later attempt may succeed.
      */
-    T with(AgentRegistered agent) throws FailureException;
+    T call(AgentRegistered agent) throws FailureException;
   }
 
   /**
@@ -66,27 +67,27 @@ public record SourceAgentSelector(RoleRuntime runtime, AgentRegistry agents, Ins
 
   /**
    * Calls the region's agents in turn until one succeeds, and returns its result. Calls with the
-   * same {@code order}, a random number, ask the same agent first.
+   * same {@code seed}, a random number, ask the same agent first.
    *
    * @throws FailureException the call's last failure, or {@code SOURCE_UNREACHABLE} if the region
    *     has no live agent
    */
-  public <T> T callAny(RegionId region, long order, StopSignal stop, Call<T> call)
+  public <T> T callAny(RegionId region, long seed, StopSignal stop, Call<T> call)
       throws FailureException {
-    FailureException last =
+    FailureException lastFailure =
         new FailureException(
             FailureCode.SOURCE_UNREACHABLE,
             "cannot reach region %s: it has no live agent".formatted(region));
-    long begin = runtime.nanoTime();
+    long startNanos = runtime.nanoTime();
     for (int round = 0;
-        round < MAX_ROUNDS && runtime.nanoTime() - begin < TIMEOUT.toNanos();
+        round < MAX_ROUNDS && runtime.nanoTime() - startNanos < TIMEOUT.toNanos();
         round++) {
       pause(
           round == 0 ? 0 : Backoff.CONNECTION.withJitter(round, runtime.random()).toNanos(), stop);
-      for (AgentRegistered agent : candidates(region, order)) {
+      for (AgentRegistered agent : candidates(region, seed)) {
         stop.check();
         try {
-          return call.with(agent);
+          return call.call(agent);
         } catch (FailureException e) {
           if (!retryMayHelp(e.code())) {
             throw e;
@@ -96,27 +97,27 @@ public record SourceAgentSelector(RoleRuntime runtime, AgentRegistry agents, Ins
               .addKeyValue("agentId", agent.agentId())
               .addKeyValue("reason", e.getMessage())
               .log("source agent failed, trying the next one");
-          failed(agent.name(), e);
-          last = e;
+          recordFailure(agent.qualifiedId(), e);
+          lastFailure = e;
         }
       }
     }
-    throw last;
+    throw lastFailure;
   }
 
   /**
    * Records a failed call, so that other agents are tried first until this agent is heard from
    * again.
    */
-  public void failed(QualifiedAgentId agent, FailureException problem) {
+  public void recordFailure(QualifiedAgentId agent, FailureException problem) {
     if (problem.code() == FailureCode.SOURCE_UNREACHABLE) {
-      agents.silentSince(agent, clock.instant().minus(LIVE));
+      agents.markSilentSince(agent, clock.instant().minus(LIVENESS_TIMEOUT));
     }
   }
 
   /** Returns the agents of a region that have been heard from recently. */
-  public List<AgentRegistered> live(RegionId region) {
-    return agents.heardWithin(LIVE, region, clock.instant());
+  public List<AgentRegistered> liveAgents(RegionId region) {
+    return agents.seenWithin(LIVENESS_TIMEOUT, region, clock.instant());
   }
 
   /**
@@ -124,7 +125,7 @@ public record SourceAgentSelector(RoleRuntime runtime, AgentRegistry agents, Ins
    * agent does the work that must run only once per region.
    */
   public boolean hasLowestId(QualifiedAgentId agent) {
-    return live(agent.region()).stream()
+    return liveAgents(agent.region()).stream()
         .filter(other -> other.storeTotalBytes() > 0)
         .noneMatch(other -> other.agentId().compareTo(agent.agentId()) < 0);
   }
@@ -138,24 +139,25 @@ public record SourceAgentSelector(RoleRuntime runtime, AgentRegistry agents, Ins
     return candidates(region, runtime.random().nextLong());
   }
 
-  private List<AgentRegistered> candidates(RegionId region, long order) {
+  private List<AgentRegistered> candidates(RegionId region, long seed) {
     Instant now = clock.instant();
-    Instant live = now.minus(LIVE);
-    List<AgentRegistered> candidates = heard(region, live, Instant.MAX, order);
-    candidates.addAll(heard(region, now.minus(SILENT_BUT_ASKED), live, order));
+    Instant liveSince = now.minus(LIVENESS_TIMEOUT);
+    List<AgentRegistered> candidates = agentsSeenBetween(region, liveSince, Instant.MAX, seed);
+    candidates.addAll(agentsSeenBetween(region, now.minus(MAX_CANDIDATE_SILENCE), liveSince, seed));
     return candidates;
   }
 
-  private List<AgentRegistered> heard(RegionId region, Instant after, Instant until, long order) {
-    List<AgentRegistered> heard = new ArrayList<>();
+  private List<AgentRegistered> agentsSeenBetween(
+      RegionId region, Instant after, Instant until, long seed) {
+    List<AgentRegistered> seenAgents = new ArrayList<>();
     for (AgentRegistry.LastRegistration entry : agents.of(region)) {
       if (entry.at().isAfter(after) && !entry.at().isAfter(until)) {
-        heard.add(entry.agent());
+        seenAgents.add(entry.agent());
       }
     }
-    heard.sort(Comparator.comparing(AgentRegistered::agentId));
-    Collections.shuffle(heard, new Random(order));
-    return heard;
+    seenAgents.sort(Comparator.comparing(AgentRegistered::agentId));
+    Collections.shuffle(seenAgents, new Random(seed));
+    return seenAgents;
   }
 
   /** Whether another agent or another attempt may succeed after this failure. */
@@ -172,9 +174,12 @@ public record SourceAgentSelector(RoleRuntime runtime, AgentRegistry agents, Ins
   private void pause(long nanos, StopSignal stop) throws FailureException {
     long end = runtime.nanoTime() + nanos;
     try {
-      for (long left = nanos; left > 0; left = end - runtime.nanoTime()) {
+      for (long remainingNanos = nanos;
+          remainingNanos > 0;
+          remainingNanos = end - runtime.nanoTime()) {
         stop.check();
-        runtime.sleep(Duration.ofNanos(Math.min(left, StopSignal.CHECK.toNanos())));
+        runtime.sleep(
+            Duration.ofNanos(Math.min(remainingNanos, StopSignal.CHECK_INTERVAL.toNanos())));
       }
     } catch (InterruptedException e) {
       throw InterruptibleWaits.agentStopping(e);

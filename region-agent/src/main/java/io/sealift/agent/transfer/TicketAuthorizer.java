@@ -22,7 +22,10 @@ import java.util.function.UnaryOperator;
  * Safe for use by many threads.
  */
 public record TicketAuthorizer(
-    RegionId region, TicketVerifier tickets, AgentAuthenticator agents, AgentSigner signer) {
+    RegionId region,
+    TicketVerifier tickets,
+    AgentAuthenticator agentAuthenticator,
+    AgentSigner signer) {
   /**
    * Returns the request's ticket, which must be of this kind and for this region.
    *
@@ -32,15 +35,15 @@ public record TicketAuthorizer(
   public <T extends TransferTicket> T require(HttpServerRequest request, Class<T> kind)
       throws HttpRefusalException {
     try {
-      TransferTicket ticket = tickets.verify(text(request));
+      TransferTicket ticket = tickets.verify(ticketText(request));
       if (!kind.isInstance(ticket) || !ticket.region().equals(region)) {
         throw new HttpRefusalException(401, "ticket is for something else");
       }
-      ConnectionGuard.connectionOf(request).authenticated(holderOf(ticket));
+      ConnectionGuard.connectionOf(request).markAuthenticated(holderOf(ticket));
       return kind.cast(ticket);
     } catch (TicketRefusedException e) {
       int status =
-          NewerReleaseException.in(e).isPresent() ? NewerReleaseException.HTTP_STATUS : 401;
+          NewerReleaseException.findIn(e).isPresent() ? NewerReleaseException.HTTP_STATUS : 401;
       throw new HttpRefusalException(status, String.valueOf(e.getMessage()));
     }
   }
@@ -52,7 +55,8 @@ public record TicketAuthorizer(
    * @throws HttpRefusalException with 401 for another hash, 400 for malformed JSON, or {@link
    *     NewerReleaseException#HTTP_STATUS} if the body needs a newer release
    */
-  public static <T> T body(String sha256, byte[] body, Class<T> type) throws HttpRefusalException {
+  public static <T> T parseBody(String sha256, byte[] body, Class<T> type)
+      throws HttpRefusalException {
     if (!sha256.equals(Hashes.sha256Hex(body))) {
       throw new HttpRefusalException(401, "ticket is for something else");
     }
@@ -74,10 +78,10 @@ public record TicketAuthorizer(
    */
   public StopSignal untilWithdrawn(HttpServerRequest request, TransferTicket ticket)
       throws HttpRefusalException {
-    String text = text(request);
+    String ticketText = ticketText(request);
     return () -> {
       try {
-        tickets.requireNotWithdrawn(text, ticket);
+        tickets.requireNotWithdrawn(ticketText, ticket);
       } catch (TicketRefusedException e) {
         throw new FailureException(FailureCode.TICKET_REFUSED, String.valueOf(e.getMessage()), e);
       }
@@ -91,11 +95,11 @@ public record TicketAuthorizer(
    */
   public StopSignal untilExpiry(HttpServerRequest request, TransferTicket ticket)
       throws HttpRefusalException {
-    String text = text(request);
+    String ticketText = ticketText(request);
     StopSignal withdrawn = untilWithdrawn(request, ticket);
     return () -> {
       withdrawn.check();
-      if (tickets.timeOf(text).isAfter(ticket.expires())) {
+      if (tickets.signerTimeOf(ticketText).isAfter(ticket.expires())) {
         throw new FailureException(FailureCode.TICKET_REFUSED, "ticket has expired");
       }
     };
@@ -107,13 +111,14 @@ public record TicketAuthorizer(
    * @throws HttpRefusalException with 401 unless the signer is an agent of the region that the
    *     ticket is for.
    */
-  public AgentRegistered caller(HttpServerRequest request, RegionId target)
+  public AgentRegistered authenticateCaller(HttpServerRequest request, RegionId target)
       throws HttpRefusalException {
-    SignedRequestFields call =
+    SignedRequestFields fields =
         new SignedRequestFields(
-            request.method().name(), String.valueOf(request.path()), text(request));
+            request.method().name(), String.valueOf(request.path()), ticketText(request));
     try {
-      return agents.authenticate(header(request, SignedRequestFields.HEADER), call, target);
+      return agentAuthenticator.authenticate(
+          header(request, SignedRequestFields.HEADER), fields, target);
     } catch (TicketRefusedException e) {
       throw new HttpRefusalException(401, String.valueOf(e.getMessage()));
     }
@@ -124,23 +129,26 @@ public record TicketAuthorizer(
    * received, so the caller can detect an error that an attacker forged, or provoked by altering
    * the request.
    */
-  public void refuse(HttpServerRequest request, HttpRefusalException refused) {
-    UnaryOperator<String> all = name -> String.join(",", request.headers().getAll(name));
-    String authorization = all.apply("Authorization");
-    SignedRequestFields call =
+  public void refuse(HttpServerRequest request, HttpRefusalException refusal) {
+    UnaryOperator<String> headerValues = name -> String.join(",", request.headers().getAll(name));
+    String authorization = headerValues.apply("Authorization");
+    SignedRequestFields fields =
         new SignedRequestFields(
             request.method().name(),
             request.uri(),
             authorization.startsWith(SignedRequestFields.TICKET_SCHEME)
                 ? authorization.substring(SignedRequestFields.TICKET_SCHEME.length())
                 : "");
-    String reason = SignedRequestFields.reason(refused.line());
+    String reason = SignedRequestFields.sanitizeReason(refusal.line());
     byte[] text =
-        call.refusal(
-            all.apply(SignedRequestFields.HEADER), all.apply("Range"), refused.status(), reason);
+        fields.refusalSigningInput(
+            headerValues.apply(SignedRequestFields.HEADER),
+            headerValues.apply("Range"),
+            refusal.status(),
+            reason);
     request
         .response()
-        .setStatusCode(refused.status())
+        .setStatusCode(refusal.status())
         .putHeader(SignedRequestFields.REFUSAL_HEADER, signer.sign(text))
         .end(reason + "\n");
   }
@@ -150,7 +158,7 @@ public record TicketAuthorizer(
    *
    * @throws HttpRefusalException with 401 if the request has no ticket
    */
-  public String text(HttpServerRequest request) throws HttpRefusalException {
+  public String ticketText(HttpServerRequest request) throws HttpRefusalException {
     String authorization = header(request, "Authorization");
     if (!authorization.startsWith(SignedRequestFields.TICKET_SCHEME)) {
       throw new HttpRefusalException(401, "ticket is missing");

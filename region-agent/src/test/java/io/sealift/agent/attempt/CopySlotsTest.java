@@ -27,7 +27,7 @@ class CopySlotsTest {
   void neverMoreThanItsCountMoveBytesAtOnce() throws Exception {
     CopySlots slots = new CopySlots(SystemRuntime.INSTANCE, 2, 0, job -> false);
     AtomicInteger moving = new AtomicInteger();
-    AtomicInteger most = new AtomicInteger();
+    AtomicInteger max = new AtomicInteger();
     ExecutorService attempts = Executors.newFixedThreadPool(8);
     try {
       Future<?>[] running = new Future<?>[8];
@@ -37,7 +37,7 @@ class CopySlotsTest {
                 () -> {
                   for (int round = 0; round < 1_000; round++) {
                     slots.acquire(JOB, StopSignal.NONE);
-                    most.accumulateAndGet(moving.incrementAndGet(), Math::max);
+                    max.accumulateAndGet(moving.incrementAndGet(), Math::max);
                     Thread.onSpinWait();
                     moving.decrementAndGet();
                     slots.release(JOB, StopSignal.NONE);
@@ -51,7 +51,7 @@ class CopySlotsTest {
     } finally {
       attempts.shutdownNow();
     }
-    assertThat(most).hasValueBetween(1, 2);
+    assertThat(max).hasValueBetween(1, 2);
   }
 
   @Test

@@ -14,7 +14,7 @@ class LinkConnectionScalerTest {
   private static final CopyJobId JOB = new CopyJobId("j-1");
   private static final AttemptId FIRST = new AttemptId("a-1");
   private static final AttemptId SECOND = new AttemptId("a-2");
-  private final Semaphore further = new Semaphore(LinkConnectionScaler.MAX);
+  private final Semaphore further = new Semaphore(LinkConnectionScaler.MAX_CONNECTIONS);
   private final LinkConnectionScaler link = new LinkConnectionScaler(further);
   private long nanos;
 
@@ -28,13 +28,15 @@ class LinkConnectionScalerTest {
       nanos += roundTrip.toNanos();
       double roundTrips = (double) roundTrip.toNanos() / Duration.ofSeconds(1).toNanos();
       long arrived =
-          (long) Math.min(rate * 1000 * roundTrips, (double) link.used() * window * 1000);
-      link.arrived(arrived, roundTrip.toNanos(), nanos);
-      while (link.add(FIRST)) {
-        assertThat(link.used()).isLessThanOrEqualTo(LinkConnectionScaler.MAX);
+          (long)
+              Math.min(rate * 1000 * roundTrips, (double) link.openConnections() * window * 1000);
+      link.recordBytesReceived(arrived, roundTrip.toNanos(), nanos);
+      while (link.tryAddConnection(FIRST)) {
+        assertThat(link.openConnections())
+            .isLessThanOrEqualTo(LinkConnectionScaler.MAX_CONNECTIONS);
       }
     }
-    return link.used();
+    return link.openConnections();
   }
 
   @ParameterizedTest
@@ -69,8 +71,8 @@ class LinkConnectionScalerTest {
     link.begin(JOB, FIRST, nanos);
     link.begin(JOB, FIRST, nanos);
 
-    assertThat(link.used()).isEqualTo(2);
-    assertThat(link.add(FIRST)).isFalse();
+    assertThat(link.openConnections()).isEqualTo(2);
+    assertThat(link.tryAddConnection(FIRST)).isFalse();
   }
 
   @Test
@@ -78,12 +80,12 @@ class LinkConnectionScalerTest {
     assertThat(connectionsAfterPulls(18_750, Duration.ofMillis(150), 60)).isEqualTo(32);
     LinkConnectionScaler other = new LinkConnectionScaler(further);
     other.begin(JOB, FIRST, nanos);
-    other.arrived(10_000_000, Duration.ofMillis(150).toNanos(), nanos + 1_000_000_000);
+    other.recordBytesReceived(10_000_000, Duration.ofMillis(150).toNanos(), nanos + 1_000_000_000);
 
-    assertThat(other.add(FIRST)).isTrue();
-    assertThat(other.add(FIRST)).isFalse();
-    link.remove();
-    assertThat(other.add(FIRST)).isTrue();
+    assertThat(other.tryAddConnection(FIRST)).isTrue();
+    assertThat(other.tryAddConnection(FIRST)).isFalse();
+    link.removeConnection();
+    assertThat(other.tryAddConnection(FIRST)).isTrue();
   }
 
   @Test
@@ -91,13 +93,13 @@ class LinkConnectionScalerTest {
     link.begin(JOB, FIRST, nanos);
     link.begin(JOB, SECOND, nanos);
     link.begin(new CopyJobId("j-2"), new AttemptId("a-3"), nanos);
-    link.arrived(10_000_000, Duration.ofMillis(150).toNanos(), nanos + 1_000_000_000);
+    link.recordBytesReceived(10_000_000, Duration.ofMillis(150).toNanos(), nanos + 1_000_000_000);
 
-    assertThat(link.add(SECOND)).isFalse();
-    assertThat(link.add(FIRST)).isTrue();
-    assertThat(link.add(new AttemptId("a-3"))).isTrue();
+    assertThat(link.tryAddConnection(SECOND)).isFalse();
+    assertThat(link.tryAddConnection(FIRST)).isTrue();
+    assertThat(link.tryAddConnection(new AttemptId("a-3"))).isTrue();
     link.markSaturated(FIRST);
-    assertThat(link.add(FIRST)).isFalse();
-    assertThat(link.add(SECOND)).isTrue();
+    assertThat(link.tryAddConnection(FIRST)).isFalse();
+    assertThat(link.tryAddConnection(SECOND)).isTrue();
   }
 }

@@ -72,7 +72,7 @@ class RunningAttemptsTest {
             reporter,
             () -> false,
             fence),
-        new TraceParentFactory().begin(),
+        new TraceParentFactory().newTrace(),
         new TaskHeader(TASK, 1, JOB, SOUTH, epoch),
         new AttemptId("a-" + number),
         StopPolicy.NEVER);
@@ -83,12 +83,12 @@ class RunningAttemptsTest {
   void oneMessageNamesAnyNumberOfAttempts(int count) throws FailureException {
     for (int number = 0; number < count; number++) {
       AttemptContext attempt = attempt(number);
-      running.started(attempt, Optional.empty(), () -> {});
+      running.register(attempt, Optional.empty(), () -> {});
       attempt.recordProgress(number);
       attempt.check();
     }
 
-    assertThat(running.message(AGENT, SOUTH))
+    assertThat(running.progressMessage(AGENT, SOUTH))
         .hasValueSatisfying(message -> assertThat(message.attempts()).hasSize(count));
     assertThat(sent).isEmpty();
   }
@@ -97,7 +97,7 @@ class RunningAttemptsTest {
   void aRestoreStopsOlderAttemptsAndTheAgentNamesItsEpochOnlyWhenTheyHaveEnded()
       throws FailureException {
     AttemptContext older = attempt(1, Optional.of(5L));
-    running.started(older, Optional.empty(), () -> {});
+    running.register(older, Optional.empty(), () -> {});
     older.check();
 
     fence.onViewMessage(
@@ -108,22 +108,22 @@ class RunningAttemptsTest {
     attempt(2, Optional.of(6L)).check();
     attempt(3, Optional.empty()).check();
     assertThat(running.lowestEpoch(fence.epoch())).isEqualTo(5);
-    running.ended(older);
+    running.unregister(older);
     assertThat(running.lowestEpoch(fence.epoch())).isEqualTo(6);
   }
 
   @Test
   void anAgentWithoutAttemptsSaysNothing() {
     AttemptContext attempt = attempt(1);
-    running.started(attempt, Optional.empty(), () -> {});
-    running.ended(attempt);
+    running.register(attempt, Optional.empty(), () -> {});
+    running.unregister(attempt);
 
-    assertThat(running.message(AGENT, SOUTH)).isEmpty();
+    assertThat(running.progressMessage(AGENT, SOUTH)).isEmpty();
   }
 
   private AttemptContext hanging(int number) {
     AttemptContext attempt = attempt(number);
-    running.started(attempt, Optional.of(BASE), freed::incrementAndGet);
+    running.register(attempt, Optional.of(BASE), freed::incrementAndGet);
     for (int second = 0; second < 10; second++) {
       running.watch(LIMIT);
     }
@@ -140,7 +140,7 @@ class RunningAttemptsTest {
             ReportMessage.AttemptFailed.class,
             failed -> assertThat(failed.code()).isEqualTo(FailureCode.STALLED));
     assertThat(freed).hasValue(1);
-    assertThat(running.message(AGENT, SOUTH)).isEmpty();
+    assertThat(running.progressMessage(AGENT, SOUTH)).isEmpty();
     assertThatThrownBy(attempt::check).isInstanceOf(FailureException.class);
   }
 
@@ -148,7 +148,7 @@ class RunningAttemptsTest {
   @Test
   void anAttemptThatWaitsProperlyIsNeverGivenUp() throws FailureException {
     AttemptContext attempt = attempt(1);
-    running.started(attempt, Optional.empty(), freed::incrementAndGet);
+    running.register(attempt, Optional.empty(), freed::incrementAndGet);
 
     for (int round = 0; round < 100; round++) {
       attempt.check();
@@ -175,24 +175,24 @@ class RunningAttemptsTest {
   @Test
   void theTaskAndItsOlderVersionAreAvoidedUntilTheAttemptsReturn() throws FailureException {
     AttemptContext first = hanging(1);
-    assertThat(running.hangsAt(TASK) && running.hangsIn(BASE)).isTrue();
+    assertThat(running.hasStuckAttemptFor(TASK) && running.hasStuckAttemptOnBase(BASE)).isTrue();
     running.requireRetryUseful(attempt(2));
     AttemptContext second = hanging(2);
     assertThatThrownBy(() -> running.requireRetryUseful(attempt(3)))
         .hasMessageContaining("still hangs");
 
-    running.ended(first);
-    running.ended(second);
+    running.unregister(first);
+    running.unregister(second);
 
-    assertThat(running.hangsAt(TASK) || running.hangsIn(BASE)).isFalse();
+    assertThat(running.hasStuckAttemptFor(TASK) || running.hasStuckAttemptOnBase(BASE)).isFalse();
     running.requireRetryUseful(attempt(3));
   }
 
   @Test
   void aHungUploadIsNotBlamedOnTheOlderVersion() {
     AttemptContext attempt = attempt(1);
-    running.started(attempt, Optional.of(BASE), () -> {});
-    attempt.uploading(true);
+    running.register(attempt, Optional.of(BASE), () -> {});
+    attempt.setUploading(true);
 
     running.watch(Duration.ZERO);
 
@@ -201,6 +201,6 @@ class RunningAttemptsTest {
         .isInstanceOfSatisfying(
             ReportMessage.AttemptFailed.class,
             failed -> assertThat(failed.code()).isEqualTo(FailureCode.STORE_UNAVAILABLE));
-    assertThat(running.hangsIn(BASE)).isFalse();
+    assertThat(running.hasStuckAttemptOnBase(BASE)).isFalse();
   }
 }

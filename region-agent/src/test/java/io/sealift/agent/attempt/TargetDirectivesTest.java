@@ -37,7 +37,7 @@ class TargetDirectivesTest {
     directives.attemptEnded(JOB);
     assertThat(directives.rateLimiter(JOB)).isSameAs(limited);
 
-    directives.forget(JOB);
+    directives.remove(JOB);
 
     assertThat(directives.rateLimiter(JOB)).isNotSameAs(limited);
   }

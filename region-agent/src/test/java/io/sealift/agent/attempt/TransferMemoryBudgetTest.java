@@ -25,21 +25,23 @@ class TransferMemoryBudgetTest {
     TransferMemoryBudget memory = new TransferMemoryBudget(heap * MIB, wanted);
 
     assertThat(memory.slots()).isEqualTo(slots);
-    assertThat(memory.furtherConnections()).isEqualTo(further);
+    assertThat(memory.maxExtraConnections()).isEqualTo(further);
 
-    assertThat(memory.userTransfers()).isEqualTo(users);
+    assertThat(memory.maxUserTransfers()).isEqualTo(users);
     long attempt = TransferMemoryBudget.ATTEMPT_BYTES + TransferMemoryBudget.CONNECTION_BYTES;
     long connection = TransferMemoryBudget.CONNECTION_BYTES;
-    assertThat((slots + 4) * attempt + further * connection).isLessThanOrEqualTo(memory.copies());
-    assertThat((long) users * TransferMemoryBudget.USER_BYTES).isLessThanOrEqualTo(memory.users());
+    assertThat((slots + 4) * attempt + further * connection)
+        .isLessThanOrEqualTo(memory.copyBytes());
+    assertThat((long) users * TransferMemoryBudget.USER_TRANSFER_BYTES)
+        .isLessThanOrEqualTo(memory.userTransferBytes());
 
     assertThat(
-            memory.copies()
-                + memory.relays()
-                + memory.users()
-                + memory.pageIndexes()
-                + memory.units()
-                + (long) memory.reads() * TransferMemoryBudget.ATTEMPT_BYTES)
+            memory.copyBytes()
+                + memory.relayBytes()
+                + memory.userTransferBytes()
+                + memory.pageIndexBytes()
+                + memory.patchWindowBytes()
+                + (long) memory.maxReads() * TransferMemoryBudget.ATTEMPT_BYTES)
         .isLessThanOrEqualTo(heap * MIB * 15 / 16);
   }
 

@@ -42,16 +42,17 @@ class SiteBackupServiceTest {
   private final RecoveryKey other = RecoveryKey.generate();
   private final List<AgentMessage> sent = new ArrayList<>();
   private RegionKeyRing ring;
-  private PinnedRecoveryKey pin;
+  private PinnedRecoveryKey pinnedKey;
   private SiteBackupService backups;
 
   @BeforeEach
   void aSiteThatHasJoined() throws Exception {
     Clock clock = Clock.systemUTC();
-    KeyDirectiveTracker known = new KeyDirectiveTracker(SOUTH);
-    ring = new RegionKeyRing(KeyRingLocator.in(home), known, clock, clock, new SecureRandom());
+    KeyDirectiveTracker keyDirectives = new KeyDirectiveTracker(SOUTH);
+    ring =
+        new RegionKeyRing(KeyRingLocator.in(home), keyDirectives, clock, clock, new SecureRandom());
     ring.create(new RandomIdSource());
-    known.apply(
+    keyDirectives.apply(
         new DirectiveMessage.KeyRingAccepted(
             SOUTH,
             Optional.of(ring.check().ringId()),
@@ -61,13 +62,13 @@ class SiteBackupServiceTest {
             true,
             List.of(),
             false));
-    pin = PinnedRecoveryKey.besideRing(home);
-    pin.pin(key.publicHalf());
+    pinnedKey = PinnedRecoveryKey.besideRing(home);
+    pinnedKey.pin(key.publicHalf());
     backups =
         new SiteBackupService(
             new QualifiedAgentId(SOUTH, new AgentId("agent-a")),
             ring,
-            pin,
+            pinnedKey,
             sent::add,
             new ManualRuntime(clock),
             clock);
@@ -87,7 +88,7 @@ class SiteBackupServiceTest {
   private SealedBackup backupBy(RecoveryKey maker) throws IOException {
     var label = new SealedBackup.Label(Optional.empty(), "a", "0".repeat(32), Instant.EPOCH);
     return SealedBackup.read(
-        "file", SealedBackup.seal(label, key.publicHalf(), maker.headOffice(), new byte[1]));
+        "file", SealedBackup.seal(label, key.publicHalf(), maker.headOfficeSigner(), new byte[1]));
   }
 
   private AgentMessage.BackupsChecked send(SealedBackup backup, int offset, int length)
@@ -98,7 +99,7 @@ class SiteBackupServiceTest {
                 backup.id(),
                 (int) backup.size(),
                 offset,
-                Base64.getEncoder().encodeToString(backup.piece(offset, length))));
+                Base64.getEncoder().encodeToString(backup.readRange(offset, length))));
   }
 
   @Test
@@ -113,7 +114,7 @@ class SiteBackupServiceTest {
                     StrictJson.read(content, BackupContents.class).files(),
                     KeyRingLocator.in(home.resolve("new")))
                 .keys())
-        .isEqualTo(KeyRingBackupCopy.read(ring.location()).keys());
+        .isEqualTo(KeyRingBackupCopy.read(ring.locator()).keys());
   }
 
   @Test
@@ -121,7 +122,7 @@ class SiteBackupServiceTest {
     lastAfter(new ViewMessage.BackupWanted(RecoveryKeys.of(other)));
 
     assertThat(sent).hasOnlyElementsOfType(AgentMessage.BackupsChecked.class);
-    assertThat(pin.read()).contains(key.publicHalf());
+    assertThat(pinnedKey.read()).contains(key.publicHalf());
   }
 
   @Test
@@ -132,7 +133,7 @@ class SiteBackupServiceTest {
     }
 
     assertThat(send(backup, 100, 1000).held()).isPresent();
-    assertThat(new BackupDirectory(pin.directory()).list())
+    assertThat(new BackupDirectory(pinnedKey.directory()).list())
         .map(one -> one.backup().id())
         .containsExactly(backup.id());
   }
@@ -140,7 +141,7 @@ class SiteBackupServiceTest {
   @Test
   void aForgedBackupIsReportedAndDoesNotStopTheNext() throws Exception {
     assertThat(send(backupBy(other), 0, 1000).failure()).isPresent();
-    assertThat(new BackupDirectory(pin.directory()).files()).isEmpty();
+    assertThat(new BackupDirectory(pinnedKey.directory()).files()).isEmpty();
 
     assertThat(send(backupBy(key), 0, 1000).failure()).isEmpty();
   }

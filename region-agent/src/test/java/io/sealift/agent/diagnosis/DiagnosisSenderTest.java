@@ -38,11 +38,11 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
   private boolean isFull;
   private boolean hasFault = true;
   private int networkChecks;
-  private DiagnosticStateStore notebook;
+  private DiagnosticStateStore stateStore;
   private DiagnosisSender sender;
 
   @Override
-  public boolean isCutOff() {
+  public boolean isDisconnected() {
     return isCutOff;
   }
 
@@ -70,7 +70,7 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
   @BeforeEach
   void start() {
     log = new RecentLogBuffer();
-    notebook =
+    stateStore =
         new DiagnosticStateStore(
             Optional.of(work.resolve("notes")),
             log,
@@ -78,7 +78,7 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
             new ManualRuntime(() -> now));
     sender =
         new DiagnosisSender(
-            new QualifiedAgentId(new RegionId("south"), new AgentId("agent-a")), this, notebook);
+            new QualifiedAgentId(new RegionId("south"), new AgentId("agent-a")), this, stateStore);
   }
 
   private SiteDiagnosed after(int minutes) throws InterruptedException {
@@ -149,9 +149,9 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
   void aRestartKeepsTheLogWithoutSecretsAndNamesItsCause(
       boolean hasEnded, boolean hasBooted, Cause cause) throws Exception {
     log.add("before token=PLANTED");
-    notebook.change(
-        notes -> notes.withHasEnded(hasEnded).withBootId(hasBooted ? "other" : notes.bootId()));
-    notebook.save();
+    stateStore.update(
+        state -> state.withHasEnded(hasEnded).withBootId(hasBooted ? "other" : state.bootId()));
+    stateStore.save();
     Instant end = now;
     now = now.plusSeconds(900);
     start();
@@ -167,8 +167,8 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
   @Test
   void aRowOfFailedStartsIsOneReportAndOneAbsence() throws Exception {
     for (int i = 0; i < 9; i++) {
-      sender.failed("wrong store");
-      notebook.save();
+      sender.reportFatalError("wrong store");
+      stateStore.save();
       now = now.plusSeconds(8);
       start();
     }
@@ -180,7 +180,7 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
   void theLogNeedsNoDisk() throws Exception {
     Files.delete(work);
     log.add("disk lost");
-    notebook.save();
+    stateStore.save();
     assertThat(after(0).log()).containsExactly(new UntrustedText("disk lost"));
   }
 }

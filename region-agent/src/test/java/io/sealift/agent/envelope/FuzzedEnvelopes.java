@@ -33,22 +33,22 @@ public final class FuzzedEnvelopes {
   }
 
   public static DiskHashes manifest(byte[] file) throws EnvelopeException {
-    Manifest claims = ManifestCodec.parse(file).claims();
-    assertThat(ManifestCodec.parse(ManifestCodec.encode(claims, KEY)).verify(KEY))
-        .isEqualTo(claims);
-    var unused = claims.openCatalog(KEY);
-    return claims.openHashes(KEY);
+    Manifest manifest = ManifestCodec.parse(file).claims();
+    assertThat(ManifestCodec.parse(ManifestCodec.encode(manifest, KEY)).verify(KEY))
+        .isEqualTo(manifest);
+    var unused = manifest.openCatalog(KEY);
+    return manifest.openHashes(KEY);
   }
 
   /** Opens a segment's file, and all its blocks. */
   public static SegmentHead segment(byte[] file) throws EnvelopeException, TamperedBlockException {
-    try (SegmentDecryptor opener =
+    try (SegmentDecryptor decryptor =
         new SegmentDecryptor(KEY, GOLDEN, 0, Arrays.copyOf(file, HEAD_BYTES))) {
-      SegmentHead head = opener.head();
+      SegmentHead head = decryptor.head();
       byte[] whole = Arrays.copyOf(file, (int) head.fileLength());
       for (int block : head.hashes().blocks().numbers()) {
         byte[] sealed = Arrays.copyOfRange(whole, (int) head.offset(block), whole.length);
-        assertThat(opener.open(block, sealed, new byte[SHAPE.blockSizeBytes()])).isPositive();
+        assertThat(decryptor.open(block, sealed, new byte[SHAPE.blockSizeBytes()])).isPositive();
       }
       return head;
     }
@@ -76,14 +76,14 @@ public final class FuzzedEnvelopes {
     Arrays.fill(hashes, (byte) 1);
     PatchTable.WindowLocation unit =
         PatchTable.WindowLocation.at(PatchTable.length(SHAPE, 0), blocks, 100);
-    return new PatchTable(new BlockHashes(blocks, hashes), List.of(unit)).table();
+    return new PatchTable(new BlockHashes(blocks, hashes), List.of(unit)).encode();
   }
 
   public static PatchTable patchTable(byte[] input) throws EnvelopeException {
     byte[] table = Arrays.copyOf(input, validPatchTable().length);
-    PatchTable head = PatchTable.of(SHAPE, 0, table);
-    assertThat(head.table()).isEqualTo(table);
-    assertThat(head.units()).allMatch(unit -> unit.unitBytes() <= unit.blocks().bytes());
-    return head;
+    PatchTable patchTable = PatchTable.of(SHAPE, 0, table);
+    assertThat(patchTable.encode()).isEqualTo(table);
+    assertThat(patchTable.windows()).allMatch(unit -> unit.windowBytes() <= unit.blocks().bytes());
+    return patchTable;
   }
 }

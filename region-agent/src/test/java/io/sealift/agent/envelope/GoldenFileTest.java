@@ -61,10 +61,10 @@ class GoldenFileTest {
   @ParameterizedTest
   @EnumSource(AeadEngine.class)
   void theGoldenSegmentIsWrittenByteForByte(AeadEngine engine) throws IOException {
-    try (SegmentEncryptor sealer =
+    try (SegmentEncryptor encryptor =
         new SegmentEncryptor(key, GOLDEN, disk.hashes(0), counting(32, 32), engine)) {
       SealedFile file =
-          SealedSegments.seal(sealer, new TreeMap<>(Map.of(0, FRAME, 2, disk.block(0, 2))));
+          SealedSegments.seal(encryptor, new TreeMap<>(Map.of(0, FRAME, 2, disk.block(0, 2))));
 
       assertThat(file.bytes()).isEqualTo(goldenSegment());
     }
@@ -75,8 +75,9 @@ class GoldenFileTest {
     byte[] file = goldenSegment();
 
     byte[] opened = new byte[100];
-    try (SegmentDecryptor opener = new SegmentDecryptor(key, GOLDEN, 0, Arrays.copyOf(file, 300))) {
-      opener.open(2, SealedSegments.frame(opener.head(), 2, file), opened);
+    try (SegmentDecryptor decryptor =
+        new SegmentDecryptor(key, GOLDEN, 0, Arrays.copyOf(file, 300))) {
+      decryptor.open(2, SealedSegments.frame(decryptor.head(), 2, file), opened);
     }
 
     assertThat(opened).isEqualTo(counting(0, 100));
@@ -135,9 +136,9 @@ class GoldenFileTest {
 
   private Manifest goldenManifest() throws IOException, EnvelopeException {
     SegmentHead head;
-    try (SegmentDecryptor opener =
+    try (SegmentDecryptor decryptor =
         new SegmentDecryptor(key, GOLDEN, 0, Arrays.copyOf(goldenSegment(), 300))) {
-      head = opener.head();
+      head = decryptor.head();
     }
     return new Manifest(
         new RegionId("region-a"),

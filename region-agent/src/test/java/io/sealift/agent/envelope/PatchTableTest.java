@@ -31,16 +31,18 @@ class PatchTableTest {
 
   @Test
   void unitsFollowEachOtherAndMaySpanAHole() throws Exception {
-    PatchTable head = PatchTable.of(GEOMETRY, 0, table(100, 200, 0, -1));
+    PatchTable table = PatchTable.of(GEOMETRY, 0, table(100, 200, 0, -1));
 
     int start = PatchTable.length(GEOMETRY, 0);
-    assertThat(head.hashes().blocks().numbers()).containsExactly(0, 1, 3);
-    assertThat(head.units()).extracting(unit -> unit.blocks().bitmap()).containsExactly("80", "50");
-    assertThat(head.units())
+    assertThat(table.hashes().blocks().numbers()).containsExactly(0, 1, 3);
+    assertThat(table.windows())
+        .extracting(unit -> unit.blocks().bitmap())
+        .containsExactly("80", "50");
+    assertThat(table.windows())
         .extracting(PatchTable.WindowLocation::range)
         .containsExactly(
             new ByteRange(start, start + 116), new ByteRange(start + 116, start + 332));
-    assertThat(head.table()).isEqualTo(table(100, 200, 0, -1));
+    assertThat(table.encode()).isEqualTo(table(100, 200, 0, -1));
   }
 
   @ParameterizedTest

@@ -75,22 +75,22 @@ final class SealedSegments {
       AeadEngine engine) {
     SortedMap<Integer, byte[]> plain = new TreeMap<>();
     blocks.stream().forEach(block -> plain.put(block, plain(context, segment, block)));
-    try (SegmentEncryptor sealer =
+    try (SegmentEncryptor encryptor =
         new SegmentEncryptor(key, context, hashes(context, segment, blocks), salt, engine)) {
-      return seal(sealer, plain);
+      return seal(encryptor, plain);
     }
   }
 
   /** Seals these frames as they are. */
-  static SealedFile seal(SegmentEncryptor sealer, SortedMap<Integer, byte[]> frames) {
+  static SealedFile seal(SegmentEncryptor encryptor, SortedMap<Integer, byte[]> frames) {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     frames.forEach(
         (block, frame) -> {
           byte[] sealed = new byte[frame.length];
-          sealer.seal(block, frame, frame.length, sealed);
+          encryptor.seal(block, frame, frame.length, sealed);
           body.writeBytes(sealed);
         });
-    SegmentEncryptor.HeadAndPadding ends = sealer.finish(new AttemptId("a-1"));
+    SegmentEncryptor.HeadAndPadding ends = encryptor.finish(new AttemptId("a-1"));
     ByteBuffer file = ByteBuffer.allocate((int) ends.receipt().storedBytes());
     return new SealedFile(
         file.put(ends.head()).put(body.toByteArray()).put(ends.padding()).array(), ends.receipt());
@@ -105,9 +105,9 @@ final class SealedSegments {
   }
 
   static SegmentHead head(DataKey key, SealedFile file) throws EnvelopeException {
-    try (SegmentDecryptor opener =
+    try (SegmentDecryptor decryptor =
         new SegmentDecryptor(key, CONTEXT, file.receipt().segment(), file.head())) {
-      return opener.head();
+      return decryptor.head();
     }
   }
 

@@ -34,13 +34,13 @@ class SegmentEncryptorTest {
     BitSet sealed = blocks(0, 2, 3, 7);
     SealedFile file = SealedSegments.seal(key, CONTEXT, 0, salt(1), sealed, engine);
 
-    try (SegmentDecryptor opener = new SegmentDecryptor(key, CONTEXT, 0, file.head(), engine)) {
-      SegmentHead head = opener.head();
+    try (SegmentDecryptor decryptor = new SegmentDecryptor(key, CONTEXT, 0, file.head(), engine)) {
+      SegmentHead head = decryptor.head();
       assertThat(head.hashes().encode())
           .isEqualTo(SealedSegments.hashes(CONTEXT, 0, sealed).encode());
       for (int block : sealed.stream().toArray()) {
         byte[] opened = new byte[4096];
-        assertThat(opener.open(block, SealedSegments.frame(head, block, file.bytes()), opened))
+        assertThat(decryptor.open(block, SealedSegments.frame(head, block, file.bytes()), opened))
             .isEqualTo(4096);
         assertThat(opened).isEqualTo(plain(CONTEXT, 0, block));
       }
@@ -110,21 +110,21 @@ class SegmentEncryptorTest {
   void aBlockIsNeverSealedTwice() {
     byte[] plain = plain(CONTEXT, 0, 3);
     byte[] out = new byte[plain.length];
-    try (SegmentEncryptor sealer = sealer(0, 2, 3)) {
-      sealer.seal(3, plain, plain.length, out);
+    try (SegmentEncryptor encryptor = sealer(0, 2, 3)) {
+      encryptor.seal(3, plain, plain.length, out);
 
-      assertThatThrownBy(() -> sealer.seal(3, plain, plain.length, out))
+      assertThatThrownBy(() -> encryptor.seal(3, plain, plain.length, out))
           .isInstanceOf(IllegalStateException.class);
-      sealer.seal(2, plain, plain.length, out);
-      assertThatThrownBy(() -> sealer.seal(3, plain, plain.length, out))
+      encryptor.seal(2, plain, plain.length, out);
+      assertThatThrownBy(() -> encryptor.seal(3, plain, plain.length, out))
           .isInstanceOf(IllegalStateException.class);
     }
   }
 
   @Test
   void aBlockWithoutAHashIsNotSealed() {
-    try (SegmentEncryptor sealer = sealer(0, 1)) {
-      assertThatThrownBy(() -> sealer.seal(0, new byte[1], 1, new byte[1]))
+    try (SegmentEncryptor encryptor = sealer(0, 1)) {
+      assertThatThrownBy(() -> encryptor.seal(0, new byte[1], 1, new byte[1]))
           .isInstanceOf(IllegalStateException.class);
     }
   }
@@ -133,18 +133,18 @@ class SegmentEncryptorTest {
   @Test
   void aSegmentIsFinishedOnceAndOnlyWithAllItsBlocks() {
     AttemptId attempt = new AttemptId("a-1");
-    try (SegmentEncryptor sealer = sealer(0, 0)) {
-      assertThatThrownBy(() -> sealer.finish(attempt)).isInstanceOf(IllegalStateException.class);
-      sealer.seal(0, new byte[1], 1, new byte[1]);
-      assertThat(sealer.finish(attempt).receipt().sealedBlocks()).isEqualTo(1);
-      assertThatThrownBy(() -> sealer.finish(attempt)).isInstanceOf(IllegalStateException.class);
+    try (SegmentEncryptor encryptor = sealer(0, 0)) {
+      assertThatThrownBy(() -> encryptor.finish(attempt)).isInstanceOf(IllegalStateException.class);
+      encryptor.seal(0, new byte[1], 1, new byte[1]);
+      assertThat(encryptor.finish(attempt).receipt().sealedBlocks()).isEqualTo(1);
+      assertThatThrownBy(() -> encryptor.finish(attempt)).isInstanceOf(IllegalStateException.class);
     }
   }
 
   @Test
   void aBlockOfAWrongLengthIsRefused() {
-    try (SegmentEncryptor sealer = sealer(1, 2)) {
-      assertThatThrownBy(() -> sealer.seal(2, new byte[4096], 4096, new byte[4096]))
+    try (SegmentEncryptor encryptor = sealer(1, 2)) {
+      assertThatThrownBy(() -> encryptor.seal(2, new byte[4096], 4096, new byte[4096]))
           .isInstanceOf(IllegalArgumentException.class);
     }
   }

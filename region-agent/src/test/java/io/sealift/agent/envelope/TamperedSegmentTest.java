@@ -30,14 +30,14 @@ class TamperedSegmentTest {
   private static void openAll(DataKey key, SealContext context, int segment, byte[] bytes)
       throws EnvelopeException {
     byte[] start = Arrays.copyOf(bytes, Math.min(HEAD, bytes.length));
-    try (SegmentDecryptor opener = new SegmentDecryptor(key, context, segment, start)) {
-      SegmentHead head = opener.head();
+    try (SegmentDecryptor decryptor = new SegmentDecryptor(key, context, segment, start)) {
+      SegmentHead head = decryptor.head();
       if (head.fileLength() != bytes.length) {
         throw new EnvelopeException("file has a wrong length");
       }
       byte[] opened = new byte[context.geometry().blockSizeBytes()];
       for (int block : head.hashes().blocks().numbers()) {
-        opener.open(block, SealedSegments.frame(head, block, bytes), opened);
+        decryptor.open(block, SealedSegments.frame(head, block, bytes), opened);
       }
     }
   }
@@ -64,20 +64,20 @@ class TamperedSegmentTest {
 
   @Test
   void anAlteredBlockIsNamedAndNoneOfItsBytesComeOut() throws EnvelopeException {
-    try (SegmentDecryptor opener = new SegmentDecryptor(key, CONTEXT, 0, file.head())) {
+    try (SegmentDecryptor decryptor = new SegmentDecryptor(key, CONTEXT, 0, file.head())) {
       byte[] opened = new byte[4096 + 1];
       Arrays.fill(opened, (byte) 7);
-      byte[] frame = SealedSegments.frame(opener.head(), 5, file.bytes());
+      byte[] frame = SealedSegments.frame(decryptor.head(), 5, file.bytes());
       frame[4095] ^= 1;
 
-      assertThatThrownBy(() -> opener.open(5, frame, opened))
+      assertThatThrownBy(() -> decryptor.open(5, frame, opened))
           .isInstanceOf(TamperedBlockException.class)
           .hasMessage("cannot open block 5 of segment 0: tag mismatch");
       assertThat(opened).endsWith(7);
       assertThat(Arrays.copyOf(opened, 4096)).containsOnly(0);
 
       frame[4095] ^= 1;
-      opener.open(5, frame, opened);
+      decryptor.open(5, frame, opened);
       assertThat(Arrays.copyOf(opened, 4096)).isEqualTo(plain(CONTEXT, 0, 5));
     }
   }
@@ -85,12 +85,12 @@ class TamperedSegmentTest {
   @ParameterizedTest
   @EnumSource(AeadEngine.class)
   void noEngineReleasesBytesOfAnAlteredBlock(AeadEngine engine) throws EnvelopeException {
-    try (SegmentDecryptor opener = new SegmentDecryptor(key, CONTEXT, 0, file.head(), engine)) {
+    try (SegmentDecryptor decryptor = new SegmentDecryptor(key, CONTEXT, 0, file.head(), engine)) {
       byte[] opened = new byte[4096];
-      byte[] bytes = SealedSegments.frame(opener.head(), 1, file.bytes());
+      byte[] bytes = SealedSegments.frame(decryptor.head(), 1, file.bytes());
       for (int at = 0; at < 4096; at += 61) {
         bytes[at] ^= 1;
-        assertThatThrownBy(() -> opener.open(1, bytes, opened))
+        assertThatThrownBy(() -> decryptor.open(1, bytes, opened))
             .isInstanceOf(TamperedBlockException.class);
         bytes[at] ^= 1;
         assertThat(opened).containsOnly(0);
@@ -204,8 +204,8 @@ class TamperedSegmentTest {
 
   @Test
   void aBlockThatTheTableCallsZeroIsNotOpened() throws EnvelopeException {
-    try (SegmentDecryptor opener = new SegmentDecryptor(key, CONTEXT, 0, file.head())) {
-      assertThatThrownBy(() -> opener.open(0, file.bytes(), new byte[4096]))
+    try (SegmentDecryptor decryptor = new SegmentDecryptor(key, CONTEXT, 0, file.head())) {
+      assertThatThrownBy(() -> decryptor.open(0, file.bytes(), new byte[4096]))
           .isInstanceOf(IllegalArgumentException.class);
     }
   }

@@ -25,16 +25,16 @@ public final class FuzzedSource {
   }
 
   public static DataKey grant(String body) throws FailureException {
-    return SourceControlPortClient.open(KEYS, AGENT, body, "ticket", SEAL);
+    return SourceControlPortClient.openGrant(KEYS, AGENT, body, "ticket", SEAL);
   }
 
   public static Optional<byte[]> question(String body) throws FailureException {
-    return SourceControlPortClient.question(body);
+    return SourceControlPortClient.parseQuestion(body);
   }
 
   /** Returns the body as a refusal with a code. */
   public static FailureException refusal(String body) {
-    FailureException refusal = SourceControlPortClient.refused(AGENT, 422, body);
+    FailureException refusal = SourceControlPortClient.toFailure(AGENT, 422, body);
     assertThat(refusal.getMessage()).matches(TextSanitizer::isPrintable);
     return refusal;
   }

@@ -32,7 +32,7 @@ class NewerSourceTest {
                 catchThrowableOfType(FailureException.class, () -> FuzzedSource.question(NEEDS)),
                 FuzzedSource.refusal(NEEDS),
                 FuzzedSource.refusal("{\"code\":\"LATER\",\"message\":\"99.0.0\"}"),
-                SourceControlPortClient.refused(new AgentId("agent-1"), 426, "99.0.0")))
+                SourceControlPortClient.toFailure(new AgentId("agent-1"), 426, "99.0.0")))
         .allSatisfy(e -> assertThat(e).hasMessageContaining("99.0.0"))
         .allMatch(e -> e.code() == FailureCode.NEEDS_UPGRADE);
   }

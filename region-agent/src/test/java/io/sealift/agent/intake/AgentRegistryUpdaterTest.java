@@ -74,7 +74,7 @@ class AgentRegistryUpdaterTest {
 
     refreshAfter(Duration.ofDays(30));
 
-    assertThat(sources.live(NORTH)).containsExactly(agent);
+    assertThat(sources.liveAgents(NORTH)).containsExactly(agent);
   }
 
   @Test
@@ -83,7 +83,7 @@ class AgentRegistryUpdaterTest {
     listener.onDirective(new AgentAddress(agent, true));
 
     refreshAfter(Duration.ofSeconds(1));
-    assertThat(sources.live(NORTH)).isEmpty();
+    assertThat(sources.liveAgents(NORTH)).isEmpty();
     assertThat(sources.candidates(NORTH)).containsExactly(agent);
     refreshAfter(Duration.ofMinutes(10));
     assertThat(sources.candidates(NORTH)).isEmpty();
@@ -122,7 +122,7 @@ class AgentRegistryUpdaterTest {
   @Test
   void thePeersAddressCountsOnlyWhileTheListNamesIt() {
     peers(NORTH);
-    assertThat(sources.live(NORTH)).containsExactly(agent);
+    assertThat(sources.liveAgents(NORTH)).containsExactly(agent);
 
     peers();
     assertThat(agents.all()).isEmpty();
@@ -133,11 +133,11 @@ class AgentRegistryUpdaterTest {
     AgentAddress address = new AgentAddress(agent, false);
     listener.onDirective(address);
     peers();
-    assertThat(sources.live(NORTH)).containsExactly(agent);
+    assertThat(sources.liveAgents(NORTH)).containsExactly(agent);
 
     peers(NORTH);
     listener.handle(new ConsumerRecord<>(Topics.DIRECTIVES, 0, 0, address.key(), null));
     refreshAfter(Duration.ofHours(1));
-    assertThat(sources.live(NORTH)).containsExactly(agent);
+    assertThat(sources.liveAgents(NORTH)).containsExactly(agent);
   }
 }

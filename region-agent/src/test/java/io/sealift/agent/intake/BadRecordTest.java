@@ -133,13 +133,13 @@ class BadRecordTest {
         "{\"version\":1,\"type\":\"job-directives\",\"jobId\":\"j-1\",\"targets\":{\"south\":{\"state\":\"NEXT\"}}}";
     control.handle(new ConsumerRecord<>(Topics.DIRECTIVES, 0, 7, "j-1", text.getBytes(UTF_8)));
 
-    directives.requireUnderstood(new CopyJobId("j-2"));
-    assertThatThrownBy(() -> directives.requireUnderstood(new CopyJobId("j-1")))
+    directives.requireReadable(new CopyJobId("j-2"));
+    assertThatThrownBy(() -> directives.requireReadable(new CopyJobId("j-1")))
         .hasMessageContaining("region south needs a newer Sealift");
 
     control.handle(
         new ConsumerRecord<>(
             Topics.DIRECTIVES, 0, 8, "j-1", text.replace("NEXT", "RUN").getBytes(UTF_8)));
-    directives.requireUnderstood(new CopyJobId("j-1"));
+    directives.requireReadable(new CopyJobId("j-1"));
   }
 }

@@ -54,7 +54,7 @@ class DirectiveListenerTest {
               Set.of(ACCESS_KEY),
               Instant.now().plusSeconds(600)));
   private final TargetDirectives directives = new TargetDirectives(SystemRuntime.INSTANCE, SOUTH);
-  private final KeyDirectiveTracker keys = new KeyDirectiveTracker(SOUTH);
+  private final KeyDirectiveTracker keyDirectives = new KeyDirectiveTracker(SOUTH);
   private final DirectiveListener listener =
       new DirectiveListener(
           tickets,
@@ -63,7 +63,7 @@ class DirectiveListenerTest {
               SystemRuntime.INSTANCE,
               SOUTH,
               new StoreIdentity(new StoreId("st-1"), Optional.empty())),
-          keys,
+          keyDirectives,
           new CoordinatorTimeEstimator(InstantSource.system(), InstantSource.system()),
           InstantSource.system());
 
@@ -87,13 +87,13 @@ class DirectiveListenerTest {
   void aNewerDirectiveAboutTheOwnStoreOrRingIsNoAbsence() {
     newer("store/north");
     newer("key-ring/north");
-    assertThat(directives.whyNoStore()).startsWith("no coordinator");
-    assertThat(keys.ringNeedsUpgrade()).isEmpty();
+    assertThat(directives.noStoreReason()).startsWith("no coordinator");
+    assertThat(keyDirectives.ringNeedsUpgrade()).isEmpty();
 
     newer("store/south");
     newer("key-ring/south");
-    assertThat(directives.whyNoStore()).contains("needs Sealift 99.0.0");
-    assertThat(keys.ringNeedsUpgrade().orElseThrow()).contains("needs Sealift 99.0.0");
+    assertThat(directives.noStoreReason()).contains("needs Sealift 99.0.0");
+    assertThat(keyDirectives.ringNeedsUpgrade().orElseThrow()).contains("needs Sealift 99.0.0");
   }
 
   @Test
@@ -145,9 +145,9 @@ class DirectiveListenerTest {
     RecordHandler first =
         new AgentRegistryUpdater(
             new AgentRegistry(), clock, new RecordAgeEstimator(clock), listener);
-    first.readingFrom(Map.of(new TopicPartition(Topics.DIRECTIVES, 0), 100L));
+    first.onReadStarted(Map.of(new TopicPartition(Topics.DIRECTIVES, 0), 100L));
 
-    first.recordsLost(Topics.DIRECTIVES);
+    first.onRecordsLost(Topics.DIRECTIVES);
     // The record's timestamp is decades old.
     record("ticket-key/c1", signer.announcement());
 

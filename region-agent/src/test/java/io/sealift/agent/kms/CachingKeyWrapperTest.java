@@ -32,7 +32,7 @@ class CachingKeyWrapperTest extends KeyWrapperContract {
   private final ManualTime clock = new ManualTime(KmsContract.NOW);
   private final List<String> audit = new ArrayList<>();
   private Kms otherAgent;
-  private KeyWrapper keys;
+  private KeyWrapper keyWrapper;
   private WrappedKey wrapped;
 
   @BeforeEach
@@ -47,18 +47,18 @@ class CachingKeyWrapperTest extends KeyWrapperContract {
             new AuditTrail(new AuditTrail.Destinations(audit::add), "a-1", meters, ids, clock),
             meters,
             delay -> {});
-    keys = new CachingKeyWrapper(kms, kms, new ManualRuntime(clock, clock));
+    keyWrapper = new CachingKeyWrapper(kms, kms, new ManualRuntime(clock, clock));
     KmsContract.create(otherAgent, KmsContract.KEY, OWNER);
     wrapped = wrapOnce(otherAgent, KmsContract.CUSTOMER, OWNER);
   }
 
   @Override
   protected KeyWrapper wrapper() {
-    return keys.on(COPY);
+    return keyWrapper.on(COPY);
   }
 
-  private void unwrap(KeyAuditContext work) throws KmsException {
-    keys.on(work).unwrap(wrapped, CONTEXT).close();
+  private void unwrap(KeyAuditContext auditContext) throws KmsException {
+    keyWrapper.on(auditContext).unwrap(wrapped, CONTEXT).close();
   }
 
   private static KeyAuditContext download(AccountId account) {
@@ -109,7 +109,7 @@ class CachingKeyWrapperTest extends KeyWrapperContract {
   @Test
   void uncachedCallsAlwaysAskTheKeyService() throws KmsException {
     unwrap(COPY);
-    keys.on(COPY).uncached().unwrap(wrapped, CONTEXT).close();
+    keyWrapper.on(COPY).uncached().unwrap(wrapped, CONTEXT).close();
 
     assertThat(audit).hasSize(2).allMatch(line -> line.contains("j-1"));
   }

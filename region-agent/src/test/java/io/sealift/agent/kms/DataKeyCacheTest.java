@@ -87,7 +87,7 @@ class DataKeyCacheTest {
     DataKey cached = cachedCopy();
     clock.advance(Duration.ofSeconds(302));
 
-    cache.dropExpired();
+    cache.evictExpired();
 
     assertThat(cached.copy()).isEmpty();
     assertThat(numberOf(mine)).isEqualTo(1);
@@ -98,7 +98,7 @@ class DataKeyCacheTest {
     get().close();
     DataKey older = cachedCopy();
 
-    cache.renew("s-1", this::make).close();
+    cache.reload("s-1", this::make).close();
 
     assertThat(older.copy()).isEmpty();
     assertThat(numberOf(get())).isEqualTo(2);

@@ -43,12 +43,12 @@ public abstract class KeyWrapperContract {
   @Test
   void noTwoDataKeysAreAlikeAndNoBlobShowsOne() throws KmsException {
     KeyWrapper kms = wrapper();
-    try (GeneratedDataKey pair = kms.generateDataKey(KeyReference.DEFAULT, OWNER, CONTEXT);
+    try (GeneratedDataKey dataKey = kms.generateDataKey(KeyReference.DEFAULT, OWNER, CONTEXT);
         GeneratedDataKey other = kms.generateDataKey(KeyReference.DEFAULT, OWNER, CONTEXT)) {
 
-      assertThat(bytesOf(other.dataKey())).isNotEqualTo(bytesOf(pair.dataKey()));
-      assertThat(HexFormat.of().formatHex(Base64.getDecoder().decode(pair.wrapped().blob())))
-          .doesNotContain(HexFormat.of().formatHex(bytesOf(pair.dataKey())));
+      assertThat(bytesOf(other.dataKey())).isNotEqualTo(bytesOf(dataKey.dataKey()));
+      assertThat(HexFormat.of().formatHex(Base64.getDecoder().decode(dataKey.wrapped().blob())))
+          .doesNotContain(HexFormat.of().formatHex(bytesOf(dataKey.dataKey())));
     }
   }
 
@@ -108,8 +108,8 @@ public abstract class KeyWrapperContract {
 
   protected static WrappedKey wrapOnce(KeyWrapper kms, KeyReference key, AccountId caller)
       throws KmsException {
-    try (GeneratedDataKey pair = kms.generateDataKey(key, caller, CONTEXT)) {
-      return pair.wrapped();
+    try (GeneratedDataKey dataKey = kms.generateDataKey(key, caller, CONTEXT)) {
+      return dataKey.wrapped();
     }
   }
 

@@ -67,10 +67,10 @@ public abstract class KmsContract extends KeyWrapperContract {
     Kms kms = kms();
     create(kms, KEY, OWNER);
 
-    try (GeneratedDataKey pair = kms.generateDataKey(CUSTOMER, OWNER, CONTEXT);
-        DataKey unwrapped = kms.unwrap(pair.wrapped(), CONTEXT)) {
-      assertThat(bytesOf(unwrapped)).isEqualTo(bytesOf(pair.dataKey())).hasSize(32);
-      assertThat(pair.wrapped().keyId()).isEqualTo(KEY);
+    try (GeneratedDataKey dataKey = kms.generateDataKey(CUSTOMER, OWNER, CONTEXT);
+        DataKey unwrapped = kms.unwrap(dataKey.wrapped(), CONTEXT)) {
+      assertThat(bytesOf(unwrapped)).isEqualTo(bytesOf(dataKey.dataKey())).hasSize(32);
+      assertThat(dataKey.wrapped().keyId()).isEqualTo(KEY);
     }
   }
 

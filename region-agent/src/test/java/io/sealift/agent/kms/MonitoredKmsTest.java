@@ -93,8 +93,8 @@ class MonitoredKmsTest extends KmsContract {
     lines.clear();
 
     Kms working = kms.on(WORK);
-    try (GeneratedDataKey pair = working.generateDataKey(CUSTOMER, OWNER, CONTEXT)) {
-      working.unwrap(pair.wrapped(), CONTEXT).close();
+    try (GeneratedDataKey dataKey = working.generateDataKey(CUSTOMER, OWNER, CONTEXT)) {
+      working.unwrap(dataKey.wrapped(), CONTEXT).close();
     }
 
     assertThat(records())

@@ -83,8 +83,8 @@ class LinkProbeSchedulerTest {
       heard(new RegionId("not-needed"), number, 1);
       all.add(
           new LinkProbeScheduler(
-              new PortProbe(AgentDialers::of)::of,
-              heard(SOUTH, number, 1).name(),
+              new PortProbe(AgentDialers::of)::probe,
+              heard(SOUTH, number, 1).qualifiedId(),
               new SourceAgentSelector(SystemRuntime.INSTANCE, agents, () -> now),
               NORTH::equals,
               region -> rate));
@@ -125,14 +125,14 @@ class LinkProbeSchedulerTest {
 
   @Test
   void aRemovedRegionHasNoAgentsAndItsOldOnesNeverReturn() {
-    QualifiedAgentId old = heard(NORTH, 1, 1).name();
-    agents.removed(NORTH);
+    QualifiedAgentId old = heard(NORTH, 1, 1).qualifiedId();
+    agents.markRemoved(NORTH);
     assertThat(probesOf(1, Optional.empty())).isZero();
 
-    agents.added(NORTH, now);
+    agents.markAdded(NORTH, now);
 
     assertThat(agents.find(old)).isEmpty();
-    assertThat(agents.find(heard(NORTH, 2, 1).name())).isPresent();
+    assertThat(agents.find(heard(NORTH, 2, 1).qualifiedId())).isPresent();
   }
 
   @Test
@@ -153,7 +153,7 @@ class LinkProbeSchedulerTest {
 
   @Test
   void aClosedPortIsNamed() {
-    LinkProbeResult probe = new PortProbe(AgentDialers::of).of(heard(NORTH, 1, 1), true);
+    LinkProbeResult probe = new PortProbe(AgentDialers::of).probe(heard(NORTH, 1, 1), true);
 
     assertThat(probe.address()).hasToString("127.0.0.1:1");
     assertThat(probe.problem()).contains(new UntrustedText("connection refused"));
@@ -161,8 +161,8 @@ class LinkProbeSchedulerTest {
 
   private LinkProbeScheduler amongThirty() {
     return new LinkProbeScheduler(
-        new PortProbe(AgentDialers::of)::of,
-        heard(SOUTH, 0, 1).name(),
+        new PortProbe(AgentDialers::of)::probe,
+        heard(SOUTH, 0, 1).qualifiedId(),
         new SourceAgentSelector(SystemRuntime.INSTANCE, agents, () -> now),
         region -> !region.equals(SOUTH),
         region -> rate);
@@ -231,8 +231,8 @@ class LinkProbeSchedulerTest {
     assertThat(probed).hasSize(1);
 
     new SourceAgentSelector(SystemRuntime.INSTANCE, agents, () -> now.minusMillis(1))
-        .failed(
-            probed.get(0).name(),
+        .recordFailure(
+            probed.get(0).qualifiedId(),
             new FailureException(FailureCode.SOURCE_UNREACHABLE, "no answer"));
     check(probes, false);
     assertThat(reports).isEqualTo(2);

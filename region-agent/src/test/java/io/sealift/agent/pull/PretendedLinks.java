@@ -16,7 +16,8 @@ public final class PretendedLinks {
     AttemptId attempt = new AttemptId("a-1");
     link.begin(new CopyJobId("j-1"), attempt, 0);
     // The next measurement takes hours, so no test sees its result.
-    link.arrived(Long.MAX_VALUE, Duration.ofHours(1).toNanos(), Duration.ofHours(4).toNanos());
+    link.recordBytesReceived(
+        Long.MAX_VALUE, Duration.ofHours(1).toNanos(), Duration.ofHours(4).toNanos());
     link.end(attempt);
   }
 
@@ -25,7 +26,7 @@ public final class PretendedLinks {
    * busy machine, even loopback looks long.
    */
   public static void makeShort(InboundLinks links, RegionId region) {
-    links.from(region).connections().arrived(0, 0, 0);
+    links.from(region).connections().recordBytesReceived(0, 0, 0);
   }
 
   /** Forgets the bytes of unfinished blocks, as a restart of the agent does. */

@@ -54,7 +54,7 @@ class RateLimiterTest {
             },
             task -> new Thread(task).start());
     assertThat(waits.await(30, TimeUnit.SECONDS)).isTrue();
-    rateLimiter.limit(Optional.empty());
+    rateLimiter.setLimit(Optional.empty());
     passed.get(30, TimeUnit.SECONDS);
   }
 

@@ -46,7 +46,7 @@ class SendRateLimiterTest {
   }
 
   private void runTenSeconds() {
-    limiter.set(Optional.of(RATE));
+    limiter.setLimit(Optional.of(RATE));
     while (now < TimeUnit.SECONDS.toNanos(10)) {
       Timer next = timers.remove();
       now = next.nanos();

@@ -103,12 +103,12 @@ class BodyReaderTest {
 
   @Test
   void afterTheEndOnlyTheServerDecidesWhenTheSocketIsRead() throws Exception {
-    int most = 1 << 20;
-    channel.writeInbound(new DefaultLastHttpContent(bytes(most, 0)));
+    int max = 1 << 20;
+    channel.writeInbound(new DefaultLastHttpContent(bytes(max, 0)));
     assertThat(channel.config().isAutoRead()).isTrue();
     channel.config().setAutoRead(false);
 
-    reader.readFully(new byte[most], most, NEVER);
+    reader.readFully(new byte[max], max, NEVER);
     channel.runPendingTasks();
 
     assertThat(channel.config().isAutoRead()).isFalse();

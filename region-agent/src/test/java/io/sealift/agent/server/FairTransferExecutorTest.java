@@ -22,7 +22,7 @@ class FairTransferExecutorTest {
   void slowTransfersOfOneAccountLeaveThreadsForOthers() throws Exception {
     Semaphore released = new Semaphore(0);
     Semaphore ended = new Semaphore(0);
-    try (FairTransferExecutor threads = new FairTransferExecutor(SystemRuntime.INSTANCE, 8)) {
+    try (FairTransferExecutor executor = new FairTransferExecutor(SystemRuntime.INSTANCE, 8)) {
       Runnable slow =
           () -> {
             released.acquireUninterruptibly();
@@ -32,14 +32,14 @@ class FairTransferExecutorTest {
       assertThatThrownBy(
               () -> {
                 while (true) {
-                  threads.execute(SLOW, slow);
+                  executor.execute(SLOW, slow);
                   accepted.incrementAndGet();
                 }
               })
           .isInstanceOf(RejectedExecutionException.class);
 
       CountDownLatch done = new CountDownLatch(1);
-      threads.execute(OTHER, done::countDown);
+      executor.execute(OTHER, done::countDown);
 
       assertThat(done.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
       released.release(accepted.get());
@@ -54,11 +54,11 @@ class FairTransferExecutorTest {
     Runnable first = released::acquireUninterruptibly;
     Runnable second = runs::incrementAndGet;
     CountDownLatch third = new CountDownLatch(1);
-    try (FairTransferExecutor threads = new FairTransferExecutor(SystemRuntime.INSTANCE, 1)) {
-      List.of(first, second, third::countDown).forEach(each -> threads.execute(SLOW, each));
+    try (FairTransferExecutor executor = new FairTransferExecutor(SystemRuntime.INSTANCE, 1)) {
+      List.of(first, second, third::countDown).forEach(each -> executor.execute(SLOW, each));
 
-      assertThat(threads.withdraw(SLOW, first)).isFalse();
-      assertThat(threads.withdraw(SLOW, second)).isTrue();
+      assertThat(executor.cancelQueued(SLOW, first)).isFalse();
+      assertThat(executor.cancelQueued(SLOW, second)).isTrue();
       released.release();
       assertThat(third.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
       assertThat(runs).hasValue(0);

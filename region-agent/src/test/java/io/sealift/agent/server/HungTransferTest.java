@@ -14,11 +14,11 @@ class HungTransferTest {
     Semaphore disk = new Semaphore(0);
     Runnable hung = disk::acquireUninterruptibly;
     CountDownLatch next = new CountDownLatch(1);
-    try (FairTransferExecutor threads = new FairTransferExecutor(SystemRuntime.INSTANCE, 1)) {
-      threads.execute("host", hung);
-      threads.execute("host", next::countDown);
+    try (FairTransferExecutor executor = new FairTransferExecutor(SystemRuntime.INSTANCE, 1)) {
+      executor.execute("host", hung);
+      executor.execute("host", next::countDown);
 
-      threads.release("host", hung);
+      executor.release("host", hung);
 
       assertThat(next.await(1, TimeUnit.MINUTES)).isTrue();
     } finally {

@@ -13,17 +13,17 @@ class LocalAddressResolverTest {
   void everyAddressOfThisMachineIsItsOwn() throws Exception {
     for (NetworkInterface each : NetworkInterface.networkInterfaces().toList()) {
       for (InetAddress address : each.inetAddresses().toList()) {
-        assertThat(LocalAddressResolver.of(address.getHostAddress())).isEqualTo(address);
+        assertThat(LocalAddressResolver.resolve(address.getHostAddress())).isEqualTo(address);
       }
     }
-    assertThat(LocalAddressResolver.of("0.0.0.0").isAnyLocalAddress()).isTrue();
-    assertThat(LocalAddressResolver.of("localhost").isLoopbackAddress()).isTrue();
+    assertThat(LocalAddressResolver.resolve("0.0.0.0").isAnyLocalAddress()).isTrue();
+    assertThat(LocalAddressResolver.resolve("localhost").isLoopbackAddress()).isTrue();
   }
 
   @Test
   void anotherMachinesAddressIsNot() {
     // Of RFC 5737, which nobody has.
-    assertThatThrownBy(() -> LocalAddressResolver.of("192.0.2.1"))
+    assertThatThrownBy(() -> LocalAddressResolver.resolve("192.0.2.1"))
         .isInstanceOf(UnknownHostException.class)
         .hasMessage("192.0.2.1 is not an address of this machine");
   }

@@ -25,24 +25,24 @@ class ManagementPortTest {
   private static final String THERE = "127.0.0.2";
 
   private final Vertx vertx = AgentHttpServer.newVertx(KnownClientAddresses.inMemory());
-  private final RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
+  private final RoleMetricsRegistry metrics = new RoleMetricsRegistry();
   private final HttpClient http = HttpClient.newHttpClient();
   private Optional<String> wanted = Optional.of(HERE);
 
   @AfterEach
   void stop() {
-    telemetry.close();
+    metrics.close();
     BlockingFutures.await(vertx.close(), "stop");
   }
 
   private ManagementPort open() {
     return new ManagementPort(
-        certificate -> new ManagementServer(vertx, telemetry, Optional::empty, certificate),
+        certificate -> new ManagementServer(vertx, metrics, Optional::empty, certificate),
         this::find,
         0,
         Optional.empty(),
         Clock.systemUTC(),
-        telemetry.registry());
+        metrics.registry());
   }
 
   /** The host keeps its name and changes its address. */

@@ -37,7 +37,7 @@ class PendingTransferRegistryTest {
             () -> {},
             new byte[32],
             TransferMode.FULL,
-            new TraceParentFactory().begin()));
+            new TraceParentFactory().newTrace()));
   }
 
   @Test

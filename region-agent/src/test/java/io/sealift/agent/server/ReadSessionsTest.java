@@ -36,7 +36,12 @@ class ReadSessionsTest {
     sessions.add(
         "one",
         new PendingTransferRegistry.AnnouncedTransfer(
-            "", ticket, StopSignal.NONE, key, TransferMode.FULL, new TraceParentFactory().begin()));
+            "",
+            ticket,
+            StopSignal.NONE,
+            key,
+            TransferMode.FULL,
+            new TraceParentFactory().newTrace()));
   }
 
   private static BlockReadRequest request(long number) {
@@ -44,7 +49,7 @@ class ReadSessionsTest {
   }
 
   private boolean admits(long number) {
-    return sessions.admit(request(number), request(number).authorization(key)).isPresent();
+    return sessions.authenticate(request(number), request(number).authorization(key)).isPresent();
   }
 
   @Test
@@ -62,7 +67,7 @@ class ReadSessionsTest {
                 new BlockReadRequest("one", 1, 1, "80"),
                 new BlockReadRequest("one", 1, 0, "40"),
                 new BlockReadRequest("two", 1, 0, "80")))
-        .allMatch(altered -> sessions.admit(altered, proof).isEmpty());
+        .allMatch(altered -> sessions.authenticate(altered, proof).isEmpty());
     assertThat(admits(1)).isTrue();
   }
 }

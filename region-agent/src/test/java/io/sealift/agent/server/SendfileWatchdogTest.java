@@ -25,7 +25,7 @@ class SendfileWatchdogTest {
   }
 
   private void second() {
-    watch.watch((snapshot, segment) -> suspects.add(snapshot + "/" + segment));
+    watch.checkForHangs((snapshot, segment) -> suspects.add(snapshot + "/" + segment));
   }
 
   @Test
@@ -35,7 +35,7 @@ class SendfileWatchdogTest {
     Runnable unused = watch.begin(new SnapshotId("s-1"), 7, loop);
     loop.runOnContext(nothing -> disk.join());
 
-    IntStream.range(0, 3 * SendfileWatchdog.BLOCKED_SECONDS).forEach(each -> second());
+    IntStream.range(0, 3 * SendfileWatchdog.MAX_BLOCKED_SECONDS).forEach(each -> second());
     disk.complete(true);
 
     assertThat(suspects).containsExactly("s-1/7");
@@ -45,7 +45,7 @@ class SendfileWatchdogTest {
   void aSlowClientIsNoReasonForASuspicion() {
     Runnable unused = watch.begin(new SnapshotId("s-1"), 7, loop);
 
-    for (int each = 0; each < 3 * SendfileWatchdog.BLOCKED_SECONDS; each++) {
+    for (int each = 0; each < 3 * SendfileWatchdog.MAX_BLOCKED_SECONDS; each++) {
       second();
       CompletableFuture<Boolean> turned = new CompletableFuture<>();
       loop.runOnContext(nothing -> turned.complete(true));

@@ -13,12 +13,12 @@ class UploadQuotaReservationsTest {
     AccountId greedy = new AccountId("greedy");
     Optional<Long> room = Optional.of(100L);
     UploadQuotaReservations bytes = new UploadQuotaReservations();
-    bytes.take(greedy, 64, room);
-    bytes.take(greedy, 36, room);
-    bytes.take(new AccountId("other"), 200, room);
+    bytes.reserve(greedy, 64, room);
+    bytes.reserve(greedy, 36, room);
+    bytes.reserve(new AccountId("other"), 200, room);
 
-    assertThatThrownBy(() -> bytes.take(greedy, 1, room)).hasMessageContaining("quota");
-    bytes.free(greedy, 36);
-    assertThatCode(() -> bytes.take(greedy, 1, room)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> bytes.reserve(greedy, 1, room)).hasMessageContaining("quota");
+    bytes.release(greedy, 36);
+    assertThatCode(() -> bytes.reserve(greedy, 1, room)).doesNotThrowAnyException();
   }
 }

@@ -32,10 +32,10 @@ public final class FuzzedSite {
 
   private static HostAuthorizer serving() {
     InstantSource clock = InstantSource.fixed(Instant.EPOCH);
-    HostAuthorizer access =
+    HostAuthorizer authorizer =
         new HostAuthorizer(NORTH, new CoordinatorTimeEstimator(clock, clock), clock);
-    TestViews.serve(access, Optional.empty(), PAGE);
-    return access;
+    TestViews.serve(authorizer, Optional.empty(), PAGE);
+    return authorizer;
   }
 
   public static List<ViewMessage> validMessages() {

@@ -51,24 +51,24 @@ class HostAuthorizerTest extends WithHostService {
     apply(1, KEYS, IMAGES);
 
     steady = steady.plusSeconds(150);
-    assertThat(access.alone()).isEmpty();
+    assertThat(authorizer.offlineStatus()).isEmpty();
     assertThat(read()).isEqualTo(DIGEST);
     steady = steady.plusSeconds(1);
-    assertThat(access.alone()).isPresent();
+    assertThat(authorizer.offlineStatus()).isPresent();
     isRefused(RefusalReason.UNAVAILABLE, this::read);
   }
 
   @Test
   void aSiteWithoutKafkaIsAloneAfter25SecondsAndRefusesAfterItsLimit() {
-    access.cutOffWhen(() -> true);
+    authorizer.setKafkaUnreachableCheck(() -> true);
     maxOffline = Optional.of(60L);
     apply(1, KEYS, IMAGES);
 
     steady = steady.plusSeconds(25);
-    assertThat(access.alone()).isEmpty();
+    assertThat(authorizer.offlineStatus()).isEmpty();
     steady = steady.plusSeconds(34);
-    assertThat(access.find(caller(), ALL).alone()).contains(new HostApi.OfflineStatus(NOON));
-    assertThat(access.secondsAlone()).isEqualTo(59);
+    assertThat(authorizer.find(caller(), ALL).alone()).contains(new HostApi.OfflineStatus(NOON));
+    assertThat(authorizer.secondsOffline()).isEqualTo(59);
     steady = steady.plusSeconds(1);
     isRefused(RefusalReason.UNAVAILABLE, this::read);
     time.recordAnnouncement(NOON.plusSeconds(60), NOON.plusSeconds(60));
@@ -83,7 +83,7 @@ class HostAuthorizerTest extends WithHostService {
     apply(1, KEYS, IMAGES);
     restart();
     Runnable hear = () -> time.recordAnnouncement(NOON, NOON);
-    Runnable catchUp = service.listener(answer -> {})::caughtUp;
+    Runnable catchUp = service.listener(answer -> {})::onCaughtUp;
 
     (hearsFirst ? hear : catchUp).run();
     isRefused(RefusalReason.UNAVAILABLE, this::read);
@@ -100,18 +100,18 @@ class HostAuthorizerTest extends WithHostService {
 
     isRefused(
         RefusalReason.UNKNOWN_ACCESS_KEY,
-        () -> access.authenticate(proof(new AccessKey(HOST.id(), "wrong"))));
+        () -> authorizer.authenticate(proof(new AccessKey(HOST.id(), "wrong"))));
     isRefused(
         RefusalReason.UNKNOWN_ACCESS_KEY,
         () ->
-            access.authenticate(
+            authorizer.authenticate(
                 HostAccessKeyProof.of(HOST, new RegionId("south"), proof.challenge())));
-    isRefused(RefusalReason.UNAUTHENTICATED, () -> access.authenticate(beforeRestart));
+    isRefused(RefusalReason.UNAUTHENTICATED, () -> authorizer.authenticate(beforeRestart));
     isRefused(
         RefusalReason.UNAUTHENTICATED,
-        () -> access.authenticate(HostAccessKeyProof.of(HOST, NORTH, "x")));
+        () -> authorizer.authenticate(HostAccessKeyProof.of(HOST, NORTH, "x")));
     steady = steady.plus(Duration.ofMinutes(30));
-    isRefused(RefusalReason.UNAUTHENTICATED, () -> access.authenticate(proof));
+    isRefused(RefusalReason.UNAUTHENTICATED, () -> authorizer.authenticate(proof));
   }
 
   @Test
@@ -124,20 +124,22 @@ class HostAuthorizerTest extends WithHostService {
     apply(1, KEYS, images);
     assertThat(read()).isEqualTo(DIGEST);
     assertThat(
-            access
+            authorizer
                 .find(
                     caller(),
                     new ImageSelector(Optional.empty(), Optional.of(new ImageId("m-olddb"))))
                 .images())
         .containsExactly(refused.image());
     assertThat(
-            access.find(caller(), new ImageSelector(Optional.of("web"), Optional.empty())).images())
+            authorizer
+                .find(caller(), new ImageSelector(Optional.of("web"), Optional.empty()))
+                .images())
         .containsExactly(WEB.image());
     apply(2, keys(TestViews.host("db")), images);
     isRefused(RefusalReason.KEY_DISABLED, this::read);
     apply(3, keys(TestViews.key(HOST, new AccountId("other"), Optional.empty())), images);
     isRefused(RefusalReason.NO_SUCH_SNAPSHOT, this::read);
-    assertThat(access.find(caller(), ALL).images()).isEmpty();
+    assertThat(authorizer.find(caller(), ALL).images()).isEmpty();
   }
 
   @Test
@@ -156,14 +158,14 @@ class HostAuthorizerTest extends WithHostService {
         1,
         keys(
             TestViews.host("web"), TestViews.key(other, new AccountId("other"), Optional.empty())));
-    VmDiskPassphraseService keys = new VmDiskPassphraseService(access, ring.keyService());
+    VmDiskPassphraseService keys = new VmDiskPassphraseService(authorizer, ring.keyService());
     UUID id = new UUID(0, 1);
     DiskKey disk =
         keys.create(caller(), new NewDiskKey(id, ACME, "web", "service"), TRACE).wrapped();
 
     isRefused(
         RefusalReason.MALFORMED_CIPHERTEXT,
-        () -> keys.unwrap(access.authenticate(proof(other)), disk, TRACE));
+        () -> keys.unwrap(authorizer.authenticate(proof(other)), disk, TRACE));
     isRefused(
         RefusalReason.MALFORMED_CIPHERTEXT,
         () ->
@@ -189,7 +191,7 @@ class HostAuthorizerTest extends WithHostService {
         KEYS,
         TestViews.page(1, List.of(), List.of(), new ImageWithReaders(List.of(ACME), newer)));
 
-    assertThat(access.find(caller(), ALL).images()).containsExactly(newer);
+    assertThat(authorizer.find(caller(), ALL).images()).containsExactly(newer);
     assertThatThrownBy(this::read).hasMessageContaining("needs Sealift 99.0.0");
   }
 

@@ -57,14 +57,14 @@ class SiteViewServiceTest extends WithHostService {
     apply(1, KEYS, IMAGES);
     NewDiskKey wanted = new NewDiskKey(new UUID(0, 1), ACME, "web", "service");
     DiskPassphrase made =
-        new VmDiskPassphraseService(access, ring.keyService()).create(caller(), wanted, TRACE);
+        new VmDiskPassphraseService(authorizer, ring.keyService()).create(caller(), wanted, TRACE);
 
     assertThat(restart()).isTrue();
 
     assertThat(read()).isEqualTo(DIGEST);
-    assertThat(access.greet("ab").isOf(NORTH, lastReport().publicKey())).isTrue();
-    assertThat(access.alone()).contains(new HostApi.OfflineStatus(NOON));
-    VmDiskPassphraseService diskKeys = new VmDiskPassphraseService(access, ring.keyService());
+    assertThat(authorizer.greet("ab").isSignedBy(NORTH, lastReport().publicKey())).isTrue();
+    assertThat(authorizer.offlineStatus()).contains(new HostApi.OfflineStatus(NOON));
+    VmDiskPassphraseService diskKeys = new VmDiskPassphraseService(authorizer, ring.keyService());
     assertThat(diskKeys.unwrap(caller(), made.wrapped(), TRACE).passphrase())
         .isEqualTo(made.passphrase());
     assertThat(diskKeys.create(caller(), wanted, TRACE).passphrase())
@@ -81,7 +81,7 @@ class SiteViewServiceTest extends WithHostService {
     steady = steady.plus(Duration.ofDays(4_000));
 
     assertThat(ring.keyService().list()).isEqualTo(before);
-    assertThat(known.ring().mayRotate()).isFalse();
+    assertThat(keyDirectives.ring().mayRotate()).isFalse();
     assertThat(time.lowerBound()).isEqualTo(Instant.EPOCH);
   }
 
@@ -168,7 +168,7 @@ class SiteViewServiceTest extends WithHostService {
     Path obstacle = Files.createDirectories(state().resolve("head.new/full"));
 
     send(2, IMAGES);
-    service.joined();
+    service.onJoined();
 
     isRefused(RefusalReason.UNKNOWN_ACCESS_KEY, this::read);
     assertThat(lastReport().viewId()).contains("view-1");
@@ -215,8 +215,8 @@ class SiteViewServiceTest extends WithHostService {
     send(2, KEYS, IMAGES);
     isRefused(RefusalReason.UNKNOWN_ACCESS_KEY, this::read);
     send(3, IMAGES);
-    service.listener(answer -> {}).caughtUp();
-    assertThat(access.view().orElseThrow().head().state().position().revision()).isEqualTo(3);
+    service.listener(answer -> {}).onCaughtUp();
+    assertThat(authorizer.view().orElseThrow().head().state().position().revision()).isEqualTo(3);
   }
 
   @Test
@@ -228,9 +228,9 @@ class SiteViewServiceTest extends WithHostService {
         .listener(answer -> {})
         .handle(new ConsumerRecord<>("views", 0, 0, "head", new byte[] {'{'}));
     service.listener(answer -> {}).handle(new ConsumerRecord<>("views", 0, 0, "head", null));
-    service.listener(answer -> {}).recordsLost("views");
+    service.listener(answer -> {}).onRecordsLost("views");
 
-    assertThat(access.find(caller(), ALL).images()).containsExactly(WEB.image());
+    assertThat(authorizer.find(caller(), ALL).images()).containsExactly(WEB.image());
   }
 
   private void sendInSecondTerm(long journal, long endOfFirst) {

@@ -114,10 +114,10 @@ public final class TestViews {
   }
 
   /** Lets an agent without saved state serve a view of one page. */
-  public static void serve(HostAuthorizer access, Optional<Long> maxOffline, ViewPage page) {
-    access.signWith(new TextSigner(List.of(new byte[1])));
-    SiteViewListener listener = new SiteViewListener(access, () -> {});
+  public static void serve(HostAuthorizer authorizer, Optional<Long> maxOffline, ViewPage page) {
+    authorizer.setSigner(new TextSigner(List.of(new byte[1])));
+    SiteViewListener listener = new SiteViewListener(authorizer, () -> {});
     send(listener, page, head(1, maxOffline, page));
-    listener.caughtUp();
+    listener.onCaughtUp();
   }
 }

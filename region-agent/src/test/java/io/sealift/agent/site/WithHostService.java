@@ -55,7 +55,7 @@ abstract class WithHostService {
   static final ViewPage IMAGES = TestViews.page(1, List.of(), List.of(), WEB);
   static final ViewPage KEYS = keys(TestViews.host());
   static final ImageSelector ALL = new ImageSelector(Optional.empty(), Optional.empty());
-  static final TraceParent TRACE = new TraceParentFactory().begin();
+  static final TraceParent TRACE = new TraceParentFactory().newTrace();
 
   @TempDir Path directory;
 
@@ -64,10 +64,10 @@ abstract class WithHostService {
   StoreId store = new StoreId("st-1");
   String agent = "agent-1";
   Optional<Long> maxOffline = Optional.empty();
-  KeyDirectiveTracker known;
+  KeyDirectiveTracker keyDirectives;
   RegionKeyRing ring;
   CoordinatorTimeEstimator time;
-  HostAuthorizer access;
+  HostAuthorizer authorizer;
   SiteViewService service;
 
   @BeforeEach
@@ -82,16 +82,16 @@ abstract class WithHostService {
   }
 
   final boolean start() throws Exception {
-    known = new KeyDirectiveTracker(NORTH);
+    keyDirectives = new KeyDirectiveTracker(NORTH);
     time = new CoordinatorTimeEstimator(() -> NOON.plus(Duration.ofDays(4_000)), () -> steady);
     ring =
         new RegionKeyRing(
             KeyRingLocator.in(directory.resolve("keys")),
-            known,
+            keyDirectives,
             time::now,
             time::lowerBound,
             new SecureRandom());
-    access = new HostAuthorizer(NORTH, time, () -> steady);
+    authorizer = new HostAuthorizer(NORTH, time, () -> steady);
     var owner =
         new SiteViewService.StateOwner(
             new QualifiedAgentId(NORTH, new AgentId(agent)),
@@ -100,7 +100,12 @@ abstract class WithHostService {
             () -> new AgentDialers(new Endpoint("north.example", 7102), Optional.empty()));
     service =
         new SiteViewService(
-            owner, access, ring.keyService(), known, reports::add, SystemRuntime.INSTANCE);
+            owner,
+            authorizer,
+            ring.keyService(),
+            keyDirectives,
+            reports::add,
+            SystemRuntime.INSTANCE);
     return service.resume();
   }
 
@@ -115,9 +120,9 @@ abstract class WithHostService {
 
   void join() throws Exception {
     time.recordAnnouncement(NOON, NOON);
-    LoneKms.create(ring, NORTH, known, new RandomIdSource());
-    service.joined();
-    service.listener(answer -> {}).caughtUp();
+    LoneKms.create(ring, NORTH, keyDirectives, new RandomIdSource());
+    service.onJoined();
+    service.listener(answer -> {}).onCaughtUp();
   }
 
   static ViewPage keys(HostAccessKey... keys) {
@@ -141,15 +146,15 @@ abstract class WithHostService {
   }
 
   HostAccessKeyProof proof(AccessKey key) {
-    return HostAccessKeyProof.of(key, NORTH, access.greet("ab").challenge());
+    return HostAccessKeyProof.of(key, NORTH, authorizer.greet("ab").challenge());
   }
 
   HostAccessKey caller() {
-    return access.authenticate(proof(HOST));
+    return authorizer.authenticate(proof(HOST));
   }
 
   DiskDigest read() {
-    return access.requireReadable(caller(), DISK);
+    return authorizer.requireReadable(caller(), DISK);
   }
 
   static void isRefused(RefusalReason reason, ThrowingCallable call) {

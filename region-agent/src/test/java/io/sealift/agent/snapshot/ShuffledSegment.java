@@ -87,15 +87,15 @@ public final class ShuffledSegment {
 
   /** The head, the frames in order and without gaps, and the padding. */
   public byte[] expectedFile() {
-    try (SegmentEncryptor sealer = sealer()) {
+    try (SegmentEncryptor encryptor = sealer()) {
       ByteArrayOutputStream frames = new ByteArrayOutputStream();
       for (int block : hashes.blocks().numbers()) {
         byte[] frame = frame(block);
         byte[] sealed = new byte[frame.length];
-        sealer.seal(block, frame, frame.length, sealed);
+        encryptor.seal(block, frame, frame.length, sealed);
         frames.writeBytes(sealed);
       }
-      SegmentEncryptor.HeadAndPadding ends = sealer.finish(new AttemptId("a-1"));
+      SegmentEncryptor.HeadAndPadding ends = encryptor.finish(new AttemptId("a-1"));
       return ByteBuffer.allocate((int) ends.receipt().storedBytes())
           .put(ends.head())
           .put(frames.toByteArray())

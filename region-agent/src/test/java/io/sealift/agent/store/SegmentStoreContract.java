@@ -220,7 +220,7 @@ public abstract class SegmentStoreContract {
   }
 
   private Path patch(SnapshotId newer, String older) throws IOException {
-    return Files.write(store.cache().patch(newer, 0, older), bytes("patch"));
+    return Files.write(store.cache().patchPath(newer, 0, older), bytes("patch"));
   }
 
   @Test

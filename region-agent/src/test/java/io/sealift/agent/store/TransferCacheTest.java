@@ -33,13 +33,13 @@ class TransferCacheTest {
 
   @TempDir Path directory;
   private SegmentStore store;
-  private TransferCache spare;
+  private TransferCache cache;
   private int files;
 
   @BeforeEach
   void open() throws Exception {
     store = new FileStore(directory, 0);
-    spare = store.cache();
+    cache = store.cache();
     store.prepare(NEWER);
     store.prepare(OLDER);
   }
@@ -47,18 +47,18 @@ class TransferCacheTest {
   /** Creates a file that was used a second after the last one. */
   private Path created(Path path, long bytes) throws IOException {
     try (RandomAccessFile file =
-        new RandomAccessFile(spare.directory().resolve(path).toFile(), "rw")) {
+        new RandomAccessFile(cache.directory().resolve(path).toFile(), "rw")) {
       file.setLength(bytes);
     }
     return Files.setLastModifiedTime(path, FileTime.from(START.plusSeconds(files++)));
   }
 
   private Path patch(long bytes) throws IOException {
-    return created(spare.patch(NEWER, files, OLDER.value()), bytes);
+    return created(cache.patchPath(NEWER, files, OLDER.value()), bytes);
   }
 
   private Path part(long bytes) throws IOException {
-    return created(spare.newPart(NEWER, new SegmentFileName(files, new AttemptId("a-1"))), bytes);
+    return created(cache.newPart(NEWER, new SegmentFileName(files, new AttemptId("a-1"))), bytes);
   }
 
   private List<Path> patches(int count, long bytes) throws IOException {
@@ -70,7 +70,7 @@ class TransferCacheTest {
   }
 
   private List<Path> left() throws IOException {
-    try (Stream<Path> all = Files.list(spare.directory())) {
+    try (Stream<Path> all = Files.list(cache.directory())) {
       return all.toList();
     }
   }
@@ -80,9 +80,9 @@ class TransferCacheTest {
     long total = directory.toFile().getTotalSpace();
     List<Path> patches = patches(6, total / 25);
     Files.setLastModifiedTime(patches.get(0), FileTime.from(START.plusSeconds(60)));
-    assertThat(spare.hasRoom(0)).isFalse();
+    assertThat(cache.hasRoom(0)).isFalse();
 
-    assertThat(spare.makeRoom(total / 100)).isTrue();
+    assertThat(cache.makeRoom(total / 100)).isTrue();
 
     assertThat(left()).containsExactlyInAnyOrder(patches.get(0), patches.get(5));
   }
@@ -100,7 +100,7 @@ class TransferCacheTest {
   void aFileThatNeverFitsDisplacesNothing() throws Exception {
     Path patch = patch(100);
 
-    assertThat(spare.makeRoom(directory.toFile().getTotalSpace() / 9)).isFalse();
+    assertThat(cache.makeRoom(directory.toFile().getTotalSpace() / 9)).isFalse();
 
     assertThat(patch).exists();
   }
@@ -120,7 +120,7 @@ class TransferCacheTest {
     Path newestPart = part(100);
     Path patch = patch(100);
     store.create(NEWER, 9, new AttemptId("a-2")).close();
-    spare.deleteParts(NEWER, 9);
+    cache.deleteParts(NEWER, 9);
     assertThat(patch).exists();
 
     SegmentStore full = new FileStore(directory, FULL);
@@ -133,11 +133,11 @@ class TransferCacheTest {
   @Test
   void theSweepDeletesTheFilesOfSnapshotsThatAreGone() throws Exception {
     Path kept = patch(100);
-    Path surveyed = created(spare.patch(NEWER, 0, "pages_south_s-9"), 100);
-    created(spare.patch(NEWER, 0, "s-9"), 100);
-    created(spare.patch(new SnapshotId("s-9"), 0, OLDER.value()), 100);
+    Path surveyed = created(cache.patchPath(NEWER, 0, "pages_south_s-9"), 100);
+    created(cache.patchPath(NEWER, 0, "s-9"), 100);
+    created(cache.patchPath(new SnapshotId("s-9"), 0, OLDER.value()), 100);
 
-    spare.sweep(store, START);
+    cache.sweep(store, START);
 
     assertThat(left()).containsExactlyInAnyOrder(kept, surveyed);
   }
@@ -146,22 +146,22 @@ class TransferCacheTest {
   void theSweepDeletesUnfinishedFilesAfterAWeek() throws Exception {
     Path patch = patch(100);
     part(100);
-    created(spare.draftOf(patch), 100);
+    created(cache.draftPath(patch), 100);
 
-    spare.sweep(store, START.plus(Duration.ofDays(6)));
+    cache.sweep(store, START.plus(Duration.ofDays(6)));
     assertThat(left()).hasSize(3);
-    spare.sweep(store, START.plus(Duration.ofDays(8)));
+    cache.sweep(store, START.plus(Duration.ofDays(8)));
     assertThat(left()).containsExactly(patch);
   }
 
   @Test
   void checksAndFingerprintsStayAsLongAsTheirSnapshot() throws Exception {
-    Path checks = created(spare.checks(NEWER), 100);
-    Path pages = created(spare.pages(NEWER), 100);
-    created(spare.checks(new SnapshotId("s-9")), 100);
-    created(spare.pages(new SnapshotId("s-9")), 100);
+    Path checks = created(cache.checksPath(NEWER), 100);
+    Path pages = created(cache.pagesPath(NEWER), 100);
+    created(cache.checksPath(new SnapshotId("s-9")), 100);
+    created(cache.pagesPath(new SnapshotId("s-9")), 100);
 
-    spare.sweep(store, START.plus(Duration.ofDays(400)));
+    cache.sweep(store, START.plus(Duration.ofDays(400)));
 
     assertThat(left()).containsExactlyInAnyOrder(checks, pages);
   }
@@ -199,9 +199,9 @@ class TransferCacheTest {
   @Test
   void theSweepDeletesThePatchesForOneSiteAfterAWeek() throws Exception {
     Path shared = patch(100);
-    created(spare.patch(NEWER, 0, "pages_south_s-9"), 100);
+    created(cache.patchPath(NEWER, 0, "pages_south_s-9"), 100);
 
-    spare.sweep(store, START.plus(Duration.ofDays(8)));
+    cache.sweep(store, START.plus(Duration.ofDays(8)));
 
     assertThat(left()).containsExactly(shared);
   }
@@ -210,7 +210,7 @@ class TransferCacheTest {
   void theBlocksOfAttemptsDoNotCountAgainstTheLimitOfPatches() throws Exception {
     Path large = part(directory.toFile().getTotalSpace() / 5);
 
-    spare.sweep(store, START);
+    cache.sweep(store, START);
 
     assertThat(large).exists();
   }
@@ -240,7 +240,7 @@ class TransferCacheTest {
       Path abandoned =
           Files.createFile(
               own.resolveSibling(String.valueOf(own.getFileName()).replace("a-2", "a-1")));
-      Path kept = created(spare.newPart(NEWER, killed), 100);
+      Path kept = created(cache.newPart(NEWER, killed), 100);
 
       store.create(NEWER, 0, new AttemptId("a-3")).close();
 

@@ -49,7 +49,7 @@ class ManifestReportBatcherTest {
   private static final int RECORD_BYTES = 1 << 20;
 
   private final List<ManifestPage> sent = new ArrayList<>();
-  private final ManifestReportBatcher pages =
+  private final ManifestReportBatcher batcher =
       new ManifestReportBatcher(
           new AttemptContext(
               new AttemptContext.Dependencies(
@@ -68,7 +68,7 @@ class ManifestReportBatcherTest {
                   },
                   () -> false,
                   new EpochFence()),
-              new TraceParentFactory().begin(),
+              new TraceParentFactory().newTrace(),
               new TaskHeader(new TaskId("t-1"), 1, new CopyJobId("j-1"), SOUTH),
               new AttemptId("a-1"),
               StopPolicy.NEVER),
@@ -111,11 +111,11 @@ class ManifestReportBatcherTest {
   @Test
   void manySnapshotsKeysAndProblemsAreManyMessages() throws Exception {
     for (int i = 0; i < 100; i++) {
-      pages.add(key("\u20ac".repeat(8192)));
+      batcher.add(key("\u20ac".repeat(8192)));
     }
     for (int i = 0; i < 100; i++) {
-      pages.add(found("s-" + i, i % 25 == 0 ? SerializedCatalogEntry.MAX_CHARACTERS : 1_300));
-      pages.add(
+      batcher.add(found("s-" + i, i % 25 == 0 ? SerializedCatalogEntry.MAX_CHARACTERS : 1_300));
+      batcher.add(
           new ManifestProblem(
               new SnapshotId("s-p" + i),
               FailureCode.SOURCE_GONE,
@@ -123,7 +123,7 @@ class ManifestReportBatcherTest {
               Optional.empty(),
               Optional.empty()));
     }
-    assertThat(pages.end().last()).contains(new SnapshotId("s-p99"));
+    assertThat(batcher.finish().last()).contains(new SnapshotId("s-p99"));
 
     assertThat(sent.stream().mapToInt(page -> page.keys().size()).sum()).isEqualTo(100);
     assertThat(sent.stream().mapToInt(page -> page.snapshots().size()).sum()).isEqualTo(100);
@@ -135,7 +135,7 @@ class ManifestReportBatcherTest {
 
   @Test
   void nothingIsNoMessage() throws Exception {
-    assertThat(pages.end().last()).isEmpty();
+    assertThat(batcher.finish().last()).isEmpty();
     assertThat(sent).isEmpty();
   }
 }

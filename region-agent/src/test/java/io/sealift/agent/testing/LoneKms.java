@@ -27,31 +27,32 @@ public final class LoneKms {
   public static LocalKms open(
       Path directory, RegionId region, InstantSource clock, IdSource ids, SecureRandom random)
       throws KmsException {
-    KeyDirectiveTracker known = new KeyDirectiveTracker(region);
+    KeyDirectiveTracker keyDirectives = new KeyDirectiveTracker(region);
     RegionKeyRing ring =
-        new RegionKeyRing(KeyRingLocator.in(directory), known, clock, clock, random);
-    create(ring, region, known, ids);
+        new RegionKeyRing(KeyRingLocator.in(directory), keyDirectives, clock, clock, random);
+    create(ring, region, keyDirectives, ids);
     return new LocalKms(ring, clock, random);
   }
 
   /** The same for any place. */
-  public static RegionKeyRing ring(KeyRingLocator place, RegionId region, InstantSource clock)
+  public static RegionKeyRing ring(KeyRingLocator locator, RegionId region, InstantSource clock)
       throws KmsException {
-    KeyDirectiveTracker known = new KeyDirectiveTracker(region);
-    RegionKeyRing ring = new RegionKeyRing(place, known, clock, clock, new SecureRandom());
+    KeyDirectiveTracker keyDirectives = new KeyDirectiveTracker(region);
+    RegionKeyRing ring =
+        new RegionKeyRing(locator, keyDirectives, clock, clock, new SecureRandom());
     ring.migrateToBucket();
-    create(ring, region, known, new RandomIdSource());
+    create(ring, region, keyDirectives, new RandomIdSource());
     ring.check();
     return ring;
   }
 
   /** Creates the ring, and accepts it as a coordinator would. */
   public static void create(
-      RegionKeyRing ring, RegionId region, KeyDirectiveTracker known, IdSource ids)
+      RegionKeyRing ring, RegionId region, KeyDirectiveTracker keyDirectives, IdSource ids)
       throws KmsException {
     ring.create(ids);
     var id = Optional.of(ring.check().ringId());
-    known.apply(
+    keyDirectives.apply(
         new KeyRingAccepted(region, id, Optional.empty(), true, false, true, List.of(), false));
   }
 

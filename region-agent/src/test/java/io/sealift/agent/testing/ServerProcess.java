@@ -79,7 +79,7 @@ final class ServerProcess implements AutoCloseable {
       try {
         return call.call();
       } catch (Exception e) {
-        if (retries.isOver() || !running.orElseThrow().isAlive()) {
+        if (retries.isTimedOut() || !running.orElseThrow().isAlive()) {
           throw new IOException(
               program + " does not work: " + Files.readString(log().file().toPath()), e);
         }

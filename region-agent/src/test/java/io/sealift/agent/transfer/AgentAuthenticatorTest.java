@@ -14,14 +14,14 @@ class AgentAuthenticatorTest {
     try (TransferFixture fixture = new TransferFixture(directory)) {
       AgentAuthenticator authenticator =
           new AgentAuthenticator(fixture.agents, fixture.verifier, fixture.clock);
-      SignedRequestFields call = new SignedRequestFields("GET", "/", fixture.ticket());
+      SignedRequestFields fields = new SignedRequestFields("GET", "/", fixture.ticket());
       for (String id : List.of("1", "a-b", "a".repeat(40))) {
         AgentSigner signer = new AgentSigner(new AgentId(id), fixture.verifier);
         fixture.register(id, TransferFixture.SOUTH, signer);
 
         assertThat(
                 authenticator
-                    .authenticate(signer.header(call), call, TransferFixture.SOUTH)
+                    .authenticate(signer.header(fields), fields, TransferFixture.SOUTH)
                     .agentId())
             .hasToString(id);
       }

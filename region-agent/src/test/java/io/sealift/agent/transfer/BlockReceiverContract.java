@@ -188,7 +188,7 @@ abstract class BlockReceiverContract {
 
   @Test
   void anAgentThatIsSilentForLongerThanAnyTicketIsRefusedUntilItIsHeardAgain() throws Exception {
-    fixture.now = fixture.now.plus(TicketVerifier.MOST_VALIDITY);
+    fixture.now = fixture.now.plus(TicketVerifier.MAX_VALIDITY);
     fixture.client.pull(fixture.source, wanted(0, fixture.ticket()), StopSignal.NONE).close();
 
     fixture.now = fixture.now.plusSeconds(1);

@@ -31,7 +31,7 @@ class SendLimitTest {
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
     north = new TransferFixture(directory);
-    north.sendLimit.set(Optional.of(RATE));
+    north.sendLimit.setLimit(Optional.of(RATE));
     north.sendLimit.charge(1); // The first turn must wait too.
   }
 
@@ -92,7 +92,7 @@ class SendLimitTest {
         SegmentResponseBody body = pull(client, north.ticket())) {
       assertRead(body, 0, count);
       assertThat(north.bytes("sendfile")).isLessThan(100);
-      north.sendLimit.set(Optional.empty());
+      north.sendLimit.setLimit(Optional.empty());
       assertRead(body, count, north.content.length);
     }
   }
@@ -100,7 +100,7 @@ class SendLimitTest {
   @Test
   void offEndsRunningResponsesAndRefusesNewOnes() throws Exception {
     try (SegmentResponseBody body = pull(north.client, north.ticket())) {
-      north.sendLimit.set(Optional.of(0L));
+      north.sendLimit.setLimit(Optional.of(0L));
 
       assertThatThrownBy(() -> assertRead(body, 0, 1000)).hasMessageContaining("closed");
     }
@@ -128,7 +128,7 @@ class SendLimitTest {
 
   @Test
   void aCopyInsideTheRegionHasNoLimit() throws Exception {
-    north.sendLimit.set(Optional.of(0L));
+    north.sendLimit.setLimit(Optional.of(0L));
     north.register("puller", TransferFixture.NORTH, north.puller);
     var ticket =
         TransferFixture.pull(

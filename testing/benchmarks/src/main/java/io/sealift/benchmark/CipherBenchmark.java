@@ -61,9 +61,9 @@ public final class CipherBenchmark {
       ratios.add(each.label() + ", seal", each.seal(), UNIT);
     }
     String unit = "x the processor time";
-    double most = Requirements.CIPHER_TO_NATIVE;
-    ratios.add("open without AVX / native", without.open() / best.open(), unit, most);
-    ratios.add("seal without AVX / native", without.seal() / best.seal(), unit, most);
+    double max = Requirements.CIPHER_TO_NATIVE;
+    ratios.add("open without AVX / native", without.open() / best.open(), unit, max);
+    ratios.add("seal without AVX / native", without.seal() / best.seal(), unit, max);
     return ratios;
   }
 

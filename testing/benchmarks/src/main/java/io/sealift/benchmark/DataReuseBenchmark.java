@@ -69,7 +69,7 @@ record DataReuseBenchmark(
               new ReplicationCopyCases(byPages, LINK).firstSite(PAGES_ONLY));
       ResultGroupBuilder ratios =
           new ResultGroupBuilder(rounds.measure(cases, next.dataBytes(), Optional.empty()));
-      ratios.toTraffic(NEW_NAME, NEW_VERSION, Requirements.MOST_TRAFFIC);
+      ratios.toTraffic(NEW_NAME, NEW_VERSION, Requirements.MAX_TRAFFIC);
       ratios.require(TrafficBaseline.REBUILT.goalOf(NEW_VERSION));
       ratios.require(TrafficBaseline.REBUILT.goalOf(NEW_NAME));
       ratios.require(TrafficBaseline.PAGES_ONLY.goalOf(PAGES_ONLY));
@@ -92,7 +92,7 @@ record DataReuseBenchmark(
       ratios.toTraffic(
           DeltaTransferBenchmark.PRODUCT,
           BaselineDeltaTool.RSYNC.label(),
-          Requirements.MOST_TRAFFIC);
+          Requirements.MAX_TRAFFIC);
       return ratios;
     }
   }

@@ -83,8 +83,8 @@ record DebianDiskBenchmark(InterleavedRunner rounds, Path disks, Path work, bool
       double imported = (double) sent.imported() / sent.copied();
       double exported = (double) sent.exported() / sent.copied();
       if (mode == TransferMode.PLAIN) {
-        ratios.add("import" + name, imported, TO_COPY, Requirements.MOST_TRAFFIC);
-        ratios.add("export" + name, exported, TO_COPY, Requirements.MOST_TRAFFIC);
+        ratios.add("import" + name, imported, TO_COPY, Requirements.MAX_TRAFFIC);
+        ratios.add("export" + name, exported, TO_COPY, Requirements.MAX_TRAFFIC);
       } else {
         ratios.add("import" + name, imported, TO_COPY, Requirements.COMPACT_IMPORT_TO_COPY);
         // An export sends whole changed blocks in every mode, so it has no goal here.

@@ -159,7 +159,7 @@ record LargeVersionBenchmark(
         "this disk / Debian alone",
         rebuilt.sentShare() / small.sentShare(),
         "x the traffic for each byte",
-        Requirements.MOST_TRAFFIC);
+        Requirements.MAX_TRAFFIC);
     report(rebuilt, table);
     follow(sites, rebuilt);
     sites.verifyHost(disk.file());

@@ -25,7 +25,7 @@ record OutageBenchmark(long bytesPerSecond, OutageSchedule outages, String note)
   private static final Duration ROUND_TRIP = Duration.ofMillis(50);
 
   /** A copy that loses its progress may never end, so it is given up at this much traffic. */
-  private static final int MOST_TRAFFIC = 2;
+  private static final int MAX_TRAFFIC = 2;
 
   private static final int QUICK_FACTOR = 10;
   private static final String TRAFFIC = "traffic at the link";
@@ -66,17 +66,17 @@ record OutageBenchmark(long bytesPerSecond, OutageSchedule outages, String note)
   }
 
   private ResultGroupBuilder copy(SourceImage source, SlowLink link) throws InterruptedException {
-    long most = MOST_TRAFFIC * source.storedBytes();
+    long max = MAX_TRAFFIC * source.storedBytes();
     Stopwatch watch = Stopwatch.start();
     long carried;
     try {
-      carried = new ReplicationCopyCases(source).throughOutages(link, outages, most);
+      carried = new ReplicationCopyCases(source).throughOutages(link, outages, max);
     } catch (IOException e) {
       return new ResultGroupBuilder(List.of(new Outcome.NotMeasured(TRAFFIC + note, e)));
     }
     ResultGroupBuilder ratios = new ResultGroupBuilder(List.of());
     ratios.add(
-        carried < most ? "time" : "time until the copy was given up", watch.stop().seconds(), "s");
+        carried < max ? "time" : "time until the copy was given up", watch.stop().seconds(), "s");
     ratios.add("outages", (double) link.outageCount(), "times");
     ratios.add(
         TRAFFIC + note,

@@ -54,7 +54,7 @@ final class Requirements {
    * that of a plain import or export divided by a copy's, and a large image's share divided by a
    * small one's.
    */
-  static final double MOST_TRAFFIC = 1.1;
+  static final double MAX_TRAFFIC = 1.1;
 
   /** Traffic of a compact import, divided by a copy's. An import has no dictionary. */
   static final double COMPACT_IMPORT_TO_COPY = 1.25;

@@ -14,5 +14,5 @@ public interface BackupPartRestorer {
    * @throws CommandFailure with {@code REFUSED} if the backup conflicts with this machine's state,
    *     or {@code NOT_FOUND} if it lacks the data
    */
-  void restore(RestoreContext run) throws IOException, InterruptedException, CommandFailure;
+  void restore(RestoreContext context) throws IOException, InterruptedException, CommandFailure;
 }

@@ -13,18 +13,18 @@ import java.util.Optional;
 /**
  * The inputs and the report of one restore.
  *
- * @param chosen the backup to restore from
+ * @param backup the backup to restore from
  * @param replaceJournal whether an intact journal is replaced, too
  */
 public record RestoreContext(
-    VerifiedHeadOfficeBackup chosen, boolean replaceJournal, Instant now, RestoreReport report) {
+    VerifiedHeadOfficeBackup backup, boolean replaceJournal, Instant now, RestoreReport report) {
   /**
    * Lists the backups in the chosen backup's directory that are newer by file name, newest first.
    */
   public List<Path> newerFiles() throws IOException {
-    List<Path> all =
-        EffectiveUser.asRoot(new BackupDirectory(Directories.of(chosen.file()))::files);
-    return all.subList(0, Math.max(0, all.indexOf(chosen.file().toAbsolutePath())));
+    List<Path> files =
+        EffectiveUser.asRoot(new BackupDirectory(Directories.parentOf(backup.file()))::files);
+    return files.subList(0, Math.max(0, files.indexOf(backup.file().toAbsolutePath())));
   }
 
   /**
@@ -35,9 +35,9 @@ public record RestoreContext(
    */
   public Optional<VerifiedHeadOfficeBackup> openNewer(Path file) throws IOException {
     SealedBackup.Label label = EffectiveUser.asRoot(() -> SealedBackup.read(file)).label();
-    return label.series().equals(chosen.sealed().label().series())
-            && !label.at().isBefore(chosen.at())
-        ? Optional.of(EffectiveUser.asRoot(() -> VerifiedHeadOfficeBackup.of(file, chosen.key())))
+    return label.series().equals(backup.sealed().label().series())
+            && !label.at().isBefore(backup.createdAt())
+        ? Optional.of(EffectiveUser.asRoot(() -> VerifiedHeadOfficeBackup.of(file, backup.key())))
         : Optional.empty();
   }
 
@@ -56,6 +56,6 @@ public record RestoreContext(
         report.unchanged(part, "skipped " + e.getMessage());
       }
     }
-    return chosen;
+    return backup;
   }
 }

@@ -16,7 +16,7 @@ import java.util.Map;
 
 /** Prints what a restore did to each part. Confined to one thread. */
 public final class RestoreReport {
-  private final CommandOutput printout;
+  private final CommandOutput commandOutput;
   private final PrintWriter err;
   private final Map<String, List<Object>> result = new LinkedHashMap<>();
   private boolean changed;
@@ -33,8 +33,8 @@ public final class RestoreReport {
     void run() throws IOException, InterruptedException, CommandFailure;
   }
 
-  public RestoreReport(CommandOutput printout, PrintWriter err) {
-    this.printout = printout;
+  public RestoreReport(CommandOutput commandOutput, PrintWriter err) {
+    this.commandOutput = commandOutput;
     this.err = err;
   }
 
@@ -44,27 +44,27 @@ public final class RestoreReport {
    * @throws IOException if this Sealift version cannot read the data format, which ends the whole
    *     restore
    */
-  public void attempt(String part, RestoreStep work) throws IOException, InterruptedException {
+  public void attempt(String part, RestoreStep step) throws IOException, InterruptedException {
     try {
-      work.run();
+      step.run();
     } catch (IOException | UncheckedIOException e) {
-      DataFormat.rethrowRefusal(e);
+      DataFormat.rethrowFormatException(e);
       if (Thread.interrupted()) {
         throw (InterruptedException) new InterruptedException().initCause(e);
       }
-      failed(part, ExitCode.FAILED, CommandErrorHandler.message(e, printout.program()));
+      failed(part, ExitCode.FAILED, CommandErrorHandler.message(e, commandOutput.hints()));
     } catch (CommandFailure e) {
-      failed(part, e.exitCode(), CommandErrorHandler.message(e, printout.program()));
+      failed(part, e.exitCode(), CommandErrorHandler.message(e, commandOutput.hints()));
     }
   }
 
   public void changed(String part, String text) {
     changed = true;
-    say(part, true, text);
+    reportOutcome(part, true, text);
   }
 
   public void unchanged(String part, String text) {
-    say(part, false, text);
+    reportOutcome(part, false, text);
   }
 
   /** Reports how many missing files were restored to a directory. */
@@ -83,16 +83,16 @@ public final class RestoreReport {
   }
 
   private void add(String field, Object item) {
-    result.computeIfAbsent(field, any -> new ArrayList<>()).add(item);
+    result.computeIfAbsent(field, key -> new ArrayList<>()).add(item);
   }
 
-  private void say(String part, boolean isChange, String text) {
+  private void reportOutcome(String part, boolean isChange, String text) {
     add("parts", new Outcome(part, isChange, text));
-    printout.line(part + ": " + text);
+    commandOutput.line(part + ": " + text);
   }
 
   /** Notes that the journal is a restored one, which an administrator must confirm. */
-  public void awaitsConfirmation() {
+  public void markNeedsConfirmation() {
     needsConfirmation = true;
   }
 
@@ -109,19 +109,19 @@ public final class RestoreReport {
   }
 
   /**
-   * Prints {@code next}, the steps that the user must still take, and returns the exit code of the
-   * whole restore.
+   * Prints {@code nextSteps}, the steps that the user must still take, and returns the exit code of
+   * the whole restore.
    */
-  public ExitCode end(List<String> next) {
-    if (!next.isEmpty()) {
-      printout.line("");
-      printout.line("Next:");
+  public ExitCode finish(List<String> nextSteps) {
+    if (!nextSteps.isEmpty()) {
+      commandOutput.line("");
+      commandOutput.line("Next:");
     }
-    for (String step : next) {
+    for (String step : nextSteps) {
       add("next", step);
-      printout.line("  " + step);
+      commandOutput.line("  " + step);
     }
-    printout.result(result);
+    commandOutput.result(result);
     return exitCode;
   }
 }

@@ -48,7 +48,7 @@ public record VerifiedHeadOfficeBackup(
    * Returns the backup's creation time, taken from its signed metadata. The time in the file's name
    * is not trusted.
    */
-  public Instant at() {
+  public Instant createdAt() {
     return sealed.label().at();
   }
 
@@ -68,7 +68,7 @@ public record VerifiedHeadOfficeBackup(
   }
 
   /** Opens the records of the journal. */
-  public InputStream journal() throws IOException {
+  public InputStream openJournal() throws IOException {
     InputStream input = HeadOfficeBackupParts.open(sealed, key);
     HeadOfficeBackupParts.readFrom(input);
     return input;

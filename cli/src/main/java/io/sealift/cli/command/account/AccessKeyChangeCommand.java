@@ -40,8 +40,8 @@ public abstract class AccessKeyChangeCommand extends ClientCommand {
     @Override
     protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
       client.call(AccountApi.ENABLE_ACCESS_KEY.of(account(), key()));
-      sites().await();
-      done(Map.of("accessKeyId", key()), Map.of());
+      siteSync().await();
+      printResult(Map.of("accessKeyId", key()), Map.of());
     }
   }
 
@@ -50,10 +50,10 @@ public abstract class AccessKeyChangeCommand extends ClientCommand {
   public static final class Delete extends AccessKeyChangeCommand {
     @Override
     protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-      var deletion = AccountApi.DELETE_ACCESS_KEY.of(account(), key());
-      List<RegionId> scope = scope(client);
-      client.call(deletion);
-      done(Map.of("accessKeyId", key()), sitesBehind(scope));
+      var deleteRoute = AccountApi.DELETE_ACCESS_KEY.of(account(), key());
+      List<RegionId> scope = regionsInScope(client);
+      client.call(deleteRoute);
+      printResult(Map.of("accessKeyId", key()), warnOfLaggingSites(scope));
     }
   }
 
@@ -64,38 +64,39 @@ public abstract class AccessKeyChangeCommand extends ClientCommand {
   public static final class Disable extends AccessKeyChangeCommand {
     @Override
     protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-      var disabling = AccountApi.DISABLE_ACCESS_KEY.of(account(), key());
-      List<RegionId> scope = scope(client);
-      DisabledAccessKey disabled = client.call(disabling, new DisableRequest(Optional.empty()));
+      var disableRoute = AccountApi.DISABLE_ACCESS_KEY.of(account(), key());
+      List<RegionId> scope = regionsInScope(client);
+      DisabledAccessKey disabled = client.call(disableRoute, new DisableRequest(Optional.empty()));
       disabled.undone().ifPresent(this::describeUndone);
-      describe(disabled.imported());
+      describeImports(disabled.imported());
       describeHolds(disabled.held().orElse(List.of()));
       describeCopies(disabled.finishedJobs().orElse(List.of()));
-      done(disabled, sitesBehind(scope));
+      printResult(disabled, warnOfLaggingSites(scope));
     }
 
     private void describeUndone(UndoneRecords undone) {
       if (undone.hostReports() > 0) {
-        note(
+        printNote(
             "removed %s of this key; genuine hosts need a new key to report again"
                 .formatted(Plurals.of(undone.hostReports(), "host report")));
       }
       if (undone.mismatchReports() > 0) {
-        note("removed %s of wrong bytes".formatted(Plurals.of(undone.mismatchReports(), "report")));
+        printNote(
+            "removed %s of wrong bytes".formatted(Plurals.of(undone.mismatchReports(), "report")));
       }
       if (!undone.stoppedJobs().isEmpty()) {
-        note("stopped its running jobs: " + ShortList.of(undone.stoppedJobs()));
+        printNote("stopped its running jobs: " + ShortList.of(undone.stoppedJobs()));
       }
     }
 
     private void describeHolds(List<String> versions) throws CommandFailure {
       if (!versions.isEmpty()) {
-        note(
+        printNote(
             "its holds still keep these versions, because a VM may need them: "
                 + ShortList.of(versions));
         String purpose = "if no VM of yours uses one of them";
-        note(
-            program()
+        printNote(
+            hints()
                 .hint(
                     Remedy.of(purpose, "image delete", versions.get(0), "--force")
                         .forAccount(account())));
@@ -104,42 +105,44 @@ public abstract class AccessKeyChangeCommand extends ClientCommand {
 
     private void describeCopies(List<CopyJobId> jobs) throws CommandFailure {
       if (!jobs.isEmpty()) {
-        note("its finished copies stay: " + ShortList.of(jobs));
-        note(
-            program()
-                .hint(Remedy.of("to check one", "job show", jobs.get(0)).forAccount(account())));
+        printNote("its finished copies stay: " + ShortList.of(jobs));
+        printNote(
+            hints().hint(Remedy.of("to check one", "job show", jobs.get(0)).forAccount(account())));
       }
     }
 
-    private void describe(List<ImportedVersion> imported) throws CommandFailure {
+    private void describeImports(List<ImportedVersion> imported) throws CommandFailure {
       if (!imported.isEmpty()) {
-        note("this key has imported these versions; retention now keeps the older ones:");
+        printNote("this key has imported these versions; retention now keeps the older ones:");
       }
-      for (ImportedVersion each : imported) {
-        String repeats = each.repeats().map("; the same build as "::concat).orElse("");
-        note(
+      for (ImportedVersion version : imported) {
+        String repeats = version.repeats().map("; the same build as "::concat).orElse("");
+        printNote(
             "  %s, %s%s"
                 .formatted(
-                    each.version(), QuantityFormat.age(each.importedAt(), Instant.now()), repeats));
+                    version.version(),
+                    QuantityFormat.age(version.importedAt(), Instant.now()),
+                    repeats));
       }
       // A withdrawal affects all versions with the same content. So leave out a version that
       // repeats an older one: withdrawing it would also withdraw the genuine older version.
       Object[] builds =
           imported.stream()
-              .filter(each -> each.repeats().isEmpty())
+              .filter(version -> version.repeats().isEmpty())
               .map(ImportedVersion::version)
               .toArray();
 
       if (builds.length > 0) {
         String purpose = "if it was stolen, remove your own versions from this command, and run it";
-        note(program().hint(Remedy.of(purpose, "image withdraw", builds).forAccount(account())));
+        printNote(hints().hint(Remedy.of(purpose, "image withdraw", builds).forAccount(account())));
       }
-      for (ImportedVersion each : imported) {
-        if (each.repeats().isPresent()) {
+      for (ImportedVersion version : imported) {
+        if (version.repeats().isPresent()) {
           String purpose = "if hosts must not get that older build";
-          note(
-              program()
-                  .hint(Remedy.of(purpose, "image delete", each.version()).forAccount(account())));
+          printNote(
+              hints()
+                  .hint(
+                      Remedy.of(purpose, "image delete", version.version()).forAccount(account())));
         }
       }
     }
@@ -153,12 +156,12 @@ public abstract class AccessKeyChangeCommand extends ClientCommand {
     return UrlPathIdValidator.require("KEY", accessKeyId);
   }
 
-  final void done(Object result, Map<String, Object> behind) {
-    printout.result(result, behind);
-    printout.line(accessKeyId);
+  final void printResult(Object result, Map<String, Object> laggingSites) {
+    commandOutput.result(result, laggingSites);
+    commandOutput.line(accessKeyId);
   }
 
-  final AccessKeyJson listed(ApiClient client)
+  final AccessKeyJson fetchKey(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     return AccountListCommand.accounts(client, Optional.of(accountId)).get(0).accessKeys().stream()
         .filter(key -> key.accessKeyId().equals(accessKeyId))
@@ -173,18 +176,18 @@ public abstract class AccessKeyChangeCommand extends ClientCommand {
    * Returns the regions that the access key is limited to; empty means all. Call it before deleting
    * the key.
    */
-  final List<RegionId> scope(ApiClient client) throws IOException, InterruptedException {
+  final List<RegionId> regionsInScope(ApiClient client) throws IOException, InterruptedException {
     try {
-      return listed(client).scope().map(AccessScopeJson::regions).orElse(List.of());
+      return fetchKey(client).scope().map(AccessScopeJson::regions).orElse(List.of());
     } catch (RestFailure | CommandFailure e) {
       // Ignore the error: the following request fails with a clearer message.
       return List.of();
     }
   }
 
-  final Map<String, Object> sitesBehind(List<RegionId> scope) throws InterruptedException {
+  final Map<String, Object> warnOfLaggingSites(List<RegionId> scope) throws InterruptedException {
     String consequence = "may still accept access key " + accessKeyId;
-    return sites()
+    return siteSync()
         .warnOfLaggingSites(region -> scope.isEmpty() || scope.contains(region), consequence);
   }
 }

@@ -73,21 +73,22 @@ public final class AccessKeyCreateCommand extends ClientCommand {
     if (permission.isEmpty() && !(regions.isEmpty() && images.isEmpty())) {
       throw CommandFailure.usage("--region and --image need --allow or --kafka");
     }
-    List<RegionId> ids = new ArrayList<>();
+    List<RegionId> regionIds = new ArrayList<>();
     for (String region : regions) {
-      ids.add(RegionResolver.id("--region", region));
+      regionIds.add(RegionResolver.parseId("--region", region));
     }
     AccessKeyRequest request =
         new AccessKeyRequest(
             permission,
-            unlessEmpty(ids),
+            unlessEmpty(regionIds),
             unlessEmpty(images),
             expiry.seconds(),
             Optional.ofNullable(description),
             producer.request());
-    var made = client.call(AccountApi.CREATE_ACCESS_KEY.of(account), request);
-    printout.result(made, producer.handOut(made, client.settings(), printout, notes()));
-    sites().await();
+    var newKey = client.call(AccountApi.CREATE_ACCESS_KEY.of(account), request);
+    commandOutput.result(
+        newKey, producer.deliver(newKey, client.settings(), commandOutput, messages()));
+    siteSync().await();
   }
 
   /**

@@ -34,46 +34,47 @@ public final class AccessKeyRotateCommand extends AccessKeyChangeCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    var disabling = AccountApi.DISABLE_ACCESS_KEY.of(account(), key());
-    AccessKeyRequest successor = successor(client);
-    NewAccessKey made = client.call(AccountApi.CREATE_ACCESS_KEY.of(account()), successor);
-    Map<String, String> login = producer.handOut(made, client.settings(), printout, notes());
-    Map<String, Object> behind = Map.of();
+    var disableRoute = AccountApi.DISABLE_ACCESS_KEY.of(account(), key());
+    AccessKeyRequest successor = successorRequest(client);
+    NewAccessKey newKey = client.call(AccountApi.CREATE_ACCESS_KEY.of(account()), successor);
+    Map<String, String> login =
+        producer.deliver(newKey, client.settings(), commandOutput, messages());
+    Map<String, Object> laggingSites = Map.of();
     try {
-      client.call(disabling, new DisableRequest(Optional.of(made.accessKeyId())));
-      behind = sitesBehind(successor.regions().orElse(List.of()));
+      client.call(disableRoute, new DisableRequest(Optional.of(newKey.accessKeyId())));
+      laggingSites = warnOfLaggingSites(successor.regions().orElse(List.of()));
     } finally {
       // Print the new key even if disabling the old key fails, because its secret cannot be fetched
       // again.
-      printout.result(made, login, behind);
+      commandOutput.result(newKey, login, laggingSites);
     }
   }
 
   /** Builds the request for a new access key with the old key's scope and description. */
-  private AccessKeyRequest successor(ApiClient client)
+  private AccessKeyRequest successorRequest(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
-    AccessKeyJson old = listed(client);
-    if (!old.enabled()) {
-      note(
+    AccessKeyJson oldKey = fetchKey(client);
+    if (!oldKey.enabled()) {
+      printNote(
           "%s was already disabled; if you have rotated it before, delete the key from that time"
               .formatted(key()));
     }
-    if (expiry.seconds().isEmpty() && old.expiresAt().isPresent()) {
+    if (expiry.seconds().isEmpty() && oldKey.expiresAt().isPresent()) {
       throw CommandFailure.usage(
           "the old key has an expiry; give one for the new key, as --expires 90d");
     }
-    if (old.kafka().orElse(false) && !producer.isWanted()) {
+    if (oldKey.kafka().orElse(false) && !producer.isRequested()) {
       throw CommandFailure.usage(
           "the old key is for a Kafka producer; name a directory for the new one, as --kafka DIR");
     }
-    Optional<AccessScopeJson> scope = old.scope();
+    Optional<AccessScopeJson> scope = oldKey.scope();
     return new AccessKeyRequest(
         producer.permission(
             scope.isPresent() ? Optional.of(permission(scope.get())) : Optional.empty()),
         scope.map(AccessScopeJson::regions).flatMap(AccessKeyCreateCommand::unlessEmpty),
         scope.map(AccessScopeJson::images).flatMap(AccessKeyCreateCommand::unlessEmpty),
         expiry.seconds(),
-        old.description(),
+        oldKey.description(),
         producer.request());
   }
 
@@ -83,11 +84,11 @@ public final class AccessKeyRotateCommand extends AccessKeyChangeCommand {
    * rights.
    */
   private KeyPermission permission(AccessScopeJson scope) throws CommandFailure {
-    for (KeyPermission known : KeyPermission.values()) {
-      AccessScopeJson same =
-          new AccessScopeJson(OpenEnum.of(known), scope.regions(), scope.images());
-      if (Objects.equals(ApiJson.tree(same), ApiJson.tree(scope))) {
-        return known;
+    for (KeyPermission permission : KeyPermission.values()) {
+      AccessScopeJson knownScope =
+          new AccessScopeJson(OpenEnum.of(permission), scope.regions(), scope.images());
+      if (Objects.equals(ApiJson.tree(knownScope), ApiJson.tree(scope))) {
+        return permission;
       }
     }
     throw CommandFailure.refused(

@@ -31,14 +31,15 @@ public final class AccountCreateCommand extends ClientCommand {
           "administrator, operator or viewer (may not change anything); operator by default.")
   private AccountRole role = AccountRole.OPERATOR;
 
-  @Mixin private LoginPrinter login = new LoginPrinter();
+  @Mixin private LoginPrinter loginPrinter = new LoginPrinter();
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    login.requireWritable();
-    NewAccessKey made =
+    loginPrinter.requireWritable();
+    NewAccessKey newKey =
         client.call(AccountApi.CREATE_ACCOUNT, new NewAccount(accountId, Optional.of(role)));
-    printout.result(made, login.print(made, client.settings(), printout, notes()));
-    sites().await();
+    commandOutput.result(
+        newKey, loginPrinter.print(newKey, client.settings(), commandOutput, messages()));
+    siteSync().await();
   }
 }

@@ -47,10 +47,10 @@ public final class AccountListCommand extends ClientCommand {
               QuantityFormat.age(account.createdAt(), now)));
       account.accessKeys().forEach(key -> keyRows.add(row(id, key, now)));
     }
-    printout.result(Map.of("accounts", accounts));
-    printout.table(List.of("ACCOUNT", "ROLE", "CREATED"), accountRows);
-    printout.line("");
-    printout.table(
+    commandOutput.result(Map.of("accounts", accounts));
+    commandOutput.table(List.of("ACCOUNT", "ROLE", "CREATED"), accountRows);
+    commandOutput.line("");
+    commandOutput.table(
         List.of("ACCOUNT", "ACCESS KEY", "SCOPE", "EXPIRES", "LAST USE", "DESCRIPTION"), keyRows);
   }
 

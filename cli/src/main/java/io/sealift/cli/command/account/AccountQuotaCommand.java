@@ -40,25 +40,26 @@ public final class AccountQuotaCommand extends ClientCommand {
       names = {"-r", "--region"},
       paramLabel = "REGION",
       description = "The region of the quota; by default the only one, or this machine's.")
-  private @Nullable String named;
+  private @Nullable String requestedRegion;
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     UrlPathIdValidator.require("ACCOUNT", accountId);
-    String region = named == null ? RegionResolver.choose(client, Optional.empty()) : named;
+    String region =
+        requestedRegion == null ? RegionResolver.choose(client, Optional.empty()) : requestedRegion;
     UrlPathIdValidator.require("--region", region);
     if (size.equals("none")) {
       client.call(AccountApi.REMOVE_QUOTA.of(accountId, region));
-      printout.result(Map.of("accountId", accountId), Map.of("region", region));
-      printout.line("account %s has no quota in region %s".formatted(accountId, region));
+      commandOutput.result(Map.of("accountId", accountId), Map.of("region", region));
+      commandOutput.line("account %s has no quota in region %s".formatted(accountId, region));
       return;
     }
-    long bytes = bytes();
+    long bytes = parseSize();
     StorageUsage usage =
         client.call(AccountApi.SET_QUOTA.of(accountId, region), new QuotaRequest(bytes));
     long stored = usage.storedBytes();
-    printout.result(usage);
-    printout.line(
+    commandOutput.result(usage);
+    commandOutput.line(
         "account %s uses %s of %s in region %s%s"
             .formatted(
                 accountId,
@@ -68,7 +69,7 @@ public final class AccountQuotaCommand extends ClientCommand {
                 stored < bytes ? "" : "; its images stay, but it can store nothing more"));
   }
 
-  private long bytes() throws CommandFailure {
+  private long parseSize() throws CommandFailure {
     try {
       return size.equals("0") ? 0 : new ByteCountConverter().convert(size);
     } catch (TypeConversionException e) {

@@ -33,9 +33,9 @@ final class KafkaProducerFiles {
               + " and the settings for Java clients and librdkafka.")
   private @Nullable Path directory;
 
-  @Mixin private LoginPrinter login = new LoginPrinter();
+  @Mixin private LoginPrinter loginPrinter = new LoginPrinter();
 
-  boolean isWanted() {
+  boolean isRequested() {
     return directory != null;
   }
 
@@ -44,8 +44,8 @@ final class KafkaProducerFiles {
    * chosen one. The request must name it, so that a coordinator of 0.2.0 refuses the request
    * instead of creating a key with all rights.
    */
-  Optional<KeyPermission> permission(Optional<KeyPermission> chosen) {
-    return isWanted() ? chosen.or(() -> Optional.of(KeyPermission.COPY)) : chosen;
+  Optional<KeyPermission> permission(Optional<KeyPermission> requested) {
+    return isRequested() ? requested.or(() -> Optional.of(KeyPermission.COPY)) : requested;
   }
 
   /**
@@ -55,10 +55,10 @@ final class KafkaProducerFiles {
    */
   Optional<Boolean> request() throws IOException, CommandFailure {
     if (directory == null) {
-      login.requireWritable();
+      loginPrinter.requireWritable();
       return Optional.empty();
     }
-    if (login.hasFile()) {
+    if (loginPrinter.hasFile()) {
       throw CommandFailure.usage("--kafka and --output: use only one of them");
     }
     boolean exists = Files.exists(directory, LinkOption.NOFOLLOW_LINKS);
@@ -66,10 +66,11 @@ final class KafkaProducerFiles {
       throw CommandFailure.usage(
           "--kafka: %s exists; name a new or empty directory".formatted(directory));
     }
-    Path place = exists ? directory : Directories.of(directory);
-    if (!Files.isDirectory(place) || !Files.isWritable(place)) {
+    Path targetDirectory = exists ? directory : Directories.parentOf(directory);
+    if (!Files.isDirectory(targetDirectory) || !Files.isWritable(targetDirectory)) {
       throw CommandFailure.usage(
-          "--kafka: %s is no directory that you can write; name another one".formatted(place));
+          "--kafka: %s is no directory that you can write; name another one"
+              .formatted(targetDirectory));
     }
     return Optional.of(true);
   }
@@ -78,32 +79,36 @@ final class KafkaProducerFiles {
    * Hands a new access key to the user: as files in the {@code --kafka} directory, or else as a
    * printed login. Returns extra fields for the {@code --json} output.
    */
-  Map<String, String> handOut(
-      NewAccessKey made, ClientSettings own, CommandOutput printout, UserMessages notes)
+  Map<String, String> deliver(
+      NewAccessKey newKey,
+      ClientSettings settings,
+      CommandOutput commandOutput,
+      UserMessages messages)
       throws IOException {
     if (directory == null) {
-      return login.print(made, own, printout, notes);
+      return loginPrinter.print(newKey, settings, commandOutput, messages);
     }
     KafkaCredentials kafka =
-        made.kafka()
+        newKey
+            .kafka()
             .orElseThrow(
                 () -> new IOException("the coordinator has sent no certificate for Kafka"));
     try {
       Directories.createPrivate(directory);
-      for (var file : files(made, kafka).entrySet()) {
+      for (var file : files(newKey, kafka).entrySet()) {
         AtomicFile.writePrivate(directory.resolve(file.getKey()), file.getValue());
       }
     } catch (IOException e) {
-      throw LoginPrinter.unsaved(made, directory, e);
+      throw LoginPrinter.saveFailure(newKey, directory, e);
     }
-    printout.line(made.accessKeyId());
-    notes.accept(
+    commandOutput.line(newKey.accessKeyId());
+    messages.accept(
         "Wrote this access key and the settings for Kafka to %s. Keep them secret."
             .formatted(directory));
-    notes.accept("  brokers   " + kafka.bootstrapServers());
-    notes.accept("  requests  " + Topics.COPY_REQUESTS);
-    notes.accept("  events    " + String.join(", ", kafka.eventTopics()));
-    notes.accept("To try them, run in that directory: kcat -F librdkafka.properties -L");
+    messages.accept("  brokers   " + kafka.bootstrapServers());
+    messages.accept("  requests  " + Topics.COPY_REQUESTS);
+    messages.accept("  events    " + String.join(", ", kafka.eventTopics()));
+    messages.accept("To try them, run in that directory: kcat -F librdkafka.properties -L");
     return Map.of("directory", directory.toString());
   }
 
@@ -111,7 +116,7 @@ final class KafkaProducerFiles {
    * Returns the contents of the producer's files, by file name. They contain no absolute paths, so
    * the directory can move to the producer's machine.
    */
-  private static Map<String, String> files(NewAccessKey made, KafkaCredentials kafka) {
+  private static Map<String, String> files(NewAccessKey newKey, KafkaCredentials kafka) {
     String common =
         """
         bootstrap.servers=%s
@@ -119,7 +124,7 @@ final class KafkaProducerFiles {
         # A consumer's group.id must be one of: %s
         """
             .formatted(kafka.bootstrapServers(), String.join(", ", kafka.consumerGroups()));
-    String java =
+    String javaSettings =
         """
         isolation.level=read_committed
         ssl.truststore.type=PEM
@@ -140,7 +145,7 @@ final class KafkaProducerFiles {
         ssl.certificate.location=tls.pem
         ssl.key.location=tls.key
         """;
-    String key =
+    String accessKeyFile =
         """
         SEALIFT_ACCESS_KEY_ID=%s
         SEALIFT_ACCESS_KEY_SECRET=%s
@@ -148,17 +153,17 @@ final class KafkaProducerFiles {
         CONSUMER_GROUP=%s
         """
             .formatted(
-                made.accessKeyId(),
-                made.accessKeySecret(),
+                newKey.accessKeyId(),
+                newKey.accessKeySecret(),
                 String.join(",", kafka.eventTopics()),
                 kafka.consumerGroups().get(0));
     return Map.of(
         "java.properties",
-        common + "group.id=" + kafka.consumerGroups().get(0) + "\n" + java,
+        common + "group.id=" + kafka.consumerGroups().get(0) + "\n" + javaSettings,
         "librdkafka.properties",
         common + librdkafka,
         ClientSettings.FILE,
-        key,
+        accessKeyFile,
         "ca.pem",
         kafka.authorities(),
         "tls.pem",

@@ -60,7 +60,7 @@ final class LoginPrinter {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
       throw CommandFailure.usage("--output: %s exists; name a new file".formatted(file));
     }
-    Path directory = Directories.of(file);
+    Path directory = Directories.parentOf(file);
     if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
       throw CommandFailure.usage(
           "--output: %s is no directory that you can write; name another one".formatted(directory));
@@ -72,68 +72,71 @@ final class LoginPrinter {
    * result of {@code --json}.
    */
   Map<String, String> print(
-      NewAccessKey made, ClientSettings own, CommandOutput printout, UserMessages notes)
+      NewAccessKey newKey,
+      ClientSettings settings,
+      CommandOutput commandOutput,
+      UserMessages messages)
       throws IOException {
-    SecretOutput.protect(notes);
-    LoginString login = choose(made, own, notes);
-    String created =
+    SecretOutput.protect(messages);
+    LoginString login = buildLogin(newKey, settings, messages);
+    String createdMessage =
         "Created access key %s for %s."
-            .formatted(made.accessKeyId(), login.endpoint().replaceFirst("/$", ""));
+            .formatted(newKey.accessKeyId(), login.endpoint().replaceFirst("/$", ""));
     if (file == null) {
-      notes.accept(created + " Its login is shown only once:");
-      printout.line(login.text());
+      messages.accept(createdMessage + " Its login is shown only once:");
+      commandOutput.line(login.text());
     } else {
       try {
         AtomicFile.writePrivate(file, login.text() + "\n");
       } catch (IOException e) {
-        throw unsaved(made, file, e);
+        throw saveFailure(newKey, file, e);
       }
-      notes.accept("%s Its login is in %s.".formatted(created, file));
+      messages.accept("%s Its login is in %s.".formatted(createdMessage, file));
     }
-    notes.accept("Set it as SEALIFT_LOGIN in CI, or paste it into 'sealift login' on a host.");
-    notes.accept("For an SDK, create a key with --json. For a Kafka producer, use --kafka DIR.");
+    messages.accept("Set it as SEALIFT_LOGIN in CI, or paste it into 'sealift login' on a host.");
+    messages.accept("For an SDK, create a key with --json. For a Kafka producer, use --kafka DIR.");
     if (isLocal(login.endpoint())) {
-      notes.accept("No other machine can reach this address.");
+      messages.accept("No other machine can reach this address.");
     }
     return Map.of("login", login.text());
   }
 
   /**
    * Builds the login string for a new access key, normally with the address that the cluster
-   * advertises. Uses the address in {@code own}, the current user's settings, if that has a
+   * advertises. Uses the address in {@code settings}, the current user's settings, if that has a
    * publicly trusted certificate (a reverse proxy), or if the cluster advertises no external
    * address.
    */
-  static LoginString choose(NewAccessKey made, ClientSettings own, UserMessages notes)
+  static LoginString buildLogin(NewAccessKey newKey, ClientSettings settings, UserMessages messages)
       throws IOException {
-    String address = own.endpoint().toString();
-    if (made.login().isPresent()) {
-      LoginString offered = LoginString.parse(made.login().get());
-      boolean isPublic = address.startsWith("https:") && !own.hasAuthorities();
+    String address = settings.endpoint().toString();
+    if (newKey.login().isPresent()) {
+      LoginString advertisedLogin = LoginString.parse(newKey.login().get());
+      boolean isPublic = address.startsWith("https:") && !settings.hasAuthorities();
       if (isLocal(address)
           || Boolean.getBoolean(INTERNAL_ENDPOINT)
-          || !(isPublic || isLocal(offered.endpoint()))) {
-        return offered;
+          || !(isPublic || isLocal(advertisedLogin.endpoint()))) {
+        return advertisedLogin;
       }
     }
-    List<X509Certificate> trusted = own.trusted();
+    List<X509Certificate> trusted = settings.trustedCertificates();
     if (Pem.toDer(trusted).length > MAX_CERTIFICATE_BYTES) {
-      notes.warn("your certificates do not fit into a login, so its user also needs SEALIFT_CA");
+      messages.warn("your certificates do not fit into a login, so its user also needs SEALIFT_CA");
       trusted = List.of();
     }
     return new LoginString(
-        address, new AccessKey(made.accessKeyId(), made.accessKeySecret()), trusted);
+        address, new AccessKey(newKey.accessKeyId(), newKey.accessKeySecret()), trusted);
   }
 
   /** Returns the failure for a new access key whose only copy could not be written. */
-  static IOException unsaved(NewAccessKey made, Path path, IOException cause) {
+  static IOException saveFailure(NewAccessKey newKey, Path path, IOException cause) {
     return new FailureWithRemedy.IoFailure(
         "cannot write %s: %s".formatted(path, Directories.reason(cause)),
         Remedy.of(
             "to delete the unusable key",
             "account key-delete",
-            made.accountId(),
-            made.accessKeyId()));
+            newKey.accountId(),
+            newKey.accessKeyId()));
   }
 
   private static boolean isLocal(String url) {

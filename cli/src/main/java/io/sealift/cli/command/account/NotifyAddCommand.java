@@ -28,11 +28,15 @@ public final class NotifyAddCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException {
-    var added = client.call(AccountApi.ADD_WEBHOOK, new AccountApi.NewWebhook(url, format));
-    printout.result(added);
-    printout.line(added.webhookId());
-    if (format.isEmpty() && added.format().filter(one -> one.is(WebhookFormat.JSON)).isPresent()) {
-      note("this URL gets JSON that Mattermost and Slack read; other chats may need --format");
+    var webhook = client.call(AccountApi.ADD_WEBHOOK, new AccountApi.NewWebhook(url, format));
+    commandOutput.result(webhook);
+    commandOutput.line(webhook.webhookId());
+    if (format.isEmpty()
+        && webhook
+            .format()
+            .filter(detectedFormat -> detectedFormat.is(WebhookFormat.JSON))
+            .isPresent()) {
+      printNote("this URL gets JSON that Mattermost and Slack read; other chats may need --format");
     }
   }
 }

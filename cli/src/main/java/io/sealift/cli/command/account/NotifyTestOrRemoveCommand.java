@@ -18,19 +18,20 @@ import picocli.CommandLine.Parameters;
 @Command
 public final class NotifyTestOrRemoveCommand extends ClientCommand {
   private final ApiRoute<Empty, Empty> route;
-  private final UnaryOperator<String> result;
+  private final UnaryOperator<String> successMessage;
 
   @Parameters(paramLabel = "ID", description = "The id from notify list.")
   private String id = "";
 
-  public NotifyTestOrRemoveCommand(ApiRoute<Empty, Empty> route, UnaryOperator<String> result) {
+  public NotifyTestOrRemoveCommand(
+      ApiRoute<Empty, Empty> route, UnaryOperator<String> successMessage) {
     this.route = route;
-    this.result = result;
+    this.successMessage = successMessage;
   }
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    printout.result(client.call(route.of(UrlPathIdValidator.require("ID", id))));
-    printout.line(result.apply(id));
+    commandOutput.result(client.call(route.of(UrlPathIdValidator.require("ID", id))));
+    commandOutput.line(successMessage.apply(id));
   }
 }

@@ -18,9 +18,9 @@ public final class ResourceGroupCreateCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException {
-    ResourceGroupCreated made =
+    ResourceGroupCreated created =
         client.call(AccountApi.CREATE_RESOURCE_GROUP, new NewResourceGroup(name, Optional.empty()));
-    printout.result(made);
-    printout.line(made.resourceGroupId());
+    commandOutput.result(created);
+    commandOutput.line(created.resourceGroupId());
   }
 }

@@ -18,7 +18,7 @@ public final class ResourceGroupDeleteCommand extends ClientCommand {
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String id = UrlPathIdValidator.require("GROUP", groupId);
-    printout.result(client.call(AccountApi.DELETE_RESOURCE_GROUP.of(id)));
-    printout.line("deleted " + groupId);
+    commandOutput.result(client.call(AccountApi.DELETE_RESOURCE_GROUP.of(id)));
+    commandOutput.line("deleted " + groupId);
   }
 }

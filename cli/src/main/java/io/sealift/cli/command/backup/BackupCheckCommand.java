@@ -57,58 +57,61 @@ public final class BackupCheckCommand extends ClientCommand {
     // Wait for machines that have no backup yet, because users run this command right after the
     // setup.
     BackupApi.BackupsJson status =
-        BackupWaiter.settled(
+        BackupWaiter.awaitBackups(
             client,
             machine ->
                 machine.lastAt().isEmpty()
                     && (machine.state().is(BackupState.PENDING)
                         || machine.state().is(BackupState.OFF)));
-    BackupDownloader backups = BackupDownloader.of(client, key).requireCurrentKey();
-    List<Checked> all = new ArrayList<>();
+    BackupDownloader downloader = BackupDownloader.of(client, key).requireCurrentKey();
+    List<Checked> results = new ArrayList<>();
     for (MachineBackupJson machine : status.machines()) {
-      all.add(check(backups, machine));
+      results.add(check(downloader, machine));
     }
-    printout.result(Map.of("machines", all));
-    printout.line(
+    commandOutput.result(Map.of("machines", results));
+    commandOutput.line(
         "This is the cluster's recovery key (fingerprint %s)."
             .formatted(key.publicHalf().fingerprint()));
-    if (ShortList.isLong(all)) {
-      List<Checked> failed = all.stream().filter(one -> one.failure().isPresent()).toList();
-      printout.line(
+    if (ShortList.isLong(results)) {
+      List<Checked> failed =
+          results.stream().filter(result -> result.failure().isPresent()).toList();
+      commandOutput.line(
           "%d of %d backups open; --json shows each."
-              .formatted(all.size() - failed.size(), all.size()));
-      ShortList.grouped(failed, one -> one.row().get(0), one -> one.failure().orElseThrow())
-          .forEach(printout::line);
+              .formatted(results.size() - failed.size(), results.size()));
+      ShortList.grouped(
+              failed, result -> result.row().get(0), result -> result.failure().orElseThrow())
+          .forEach(commandOutput::line);
     } else {
-      printout.table(
-          List.of("BACKUP OF", "LAST", "RESULT"), all.stream().map(Checked::row).toList());
+      commandOutput.table(
+          List.of("BACKUP OF", "LAST", "RESULT"), results.stream().map(Checked::row).toList());
     }
-    if (all.stream().anyMatch(one -> one.failure().isPresent())) {
+    if (results.stream().anyMatch(result -> result.failure().isPresent())) {
       throw CommandFailure.failed("not every machine has a backup that opens")
           .with(Remedy.of("to make new ones", "backup create"));
     }
     client.call(BackupApi.NOTE_RECOVERY_KEY_CHECK, new BackupApi.RecoveryKeyProof(key.proof()));
-    printout.line("It opens all of them. Keep it away from the cluster.");
+    commandOutput.line("It opens all of them. Keep it away from the cluster.");
   }
 
-  private static Checked check(BackupDownloader backups, MachineBackupJson machine)
+  private static Checked check(BackupDownloader downloader, MachineBackupJson machine)
       throws IOException, InterruptedException {
-    Optional<BackupFileJson> last =
-        backups.ofMachine(machine.region()).filter(BackupFileJson::inUse).findFirst();
+    Optional<BackupFileJson> lastBackup =
+        downloader.ofMachine(machine.region()).filter(BackupFileJson::inUse).findFirst();
     Optional<String> failure = Optional.empty();
     try {
-      backups.open(
-          last.orElseThrow(() -> new IOException(machine.reason().orElse("there is no backup"))),
+      downloader.open(
+          lastBackup.orElseThrow(
+              () -> new IOException(machine.reason().orElse("there is no backup"))),
           OutputStream.nullOutputStream());
     } catch (IOException e) {
       // If the coordinator is unavailable, fail the command instead of reporting the backup as
       // broken.
       if (e instanceof NoCoordinatorException
-          || (e instanceof RestFailure answer && !answer.isFinalRefusal())) {
+          || (e instanceof RestFailure response && !response.isFinalRefusal())) {
         throw e;
       }
       failure = Optional.of(CommandErrorHandler.message(e));
     }
-    return new Checked(machine.region(), last.map(BackupFileJson::storedAt), failure);
+    return new Checked(machine.region(), lastBackup.map(BackupFileJson::storedAt), failure);
   }
 }

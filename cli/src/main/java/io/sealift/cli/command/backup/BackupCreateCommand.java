@@ -27,20 +27,20 @@ public final class BackupCreateCommand extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException {
     client.call(BackupApi.CREATE_BACKUP);
     BackupApi.BackupsJson backups =
-        BackupWaiter.settled(client, machine -> machine.state().is(BackupState.PENDING));
-    printout.result(backups);
+        BackupWaiter.awaitBackups(client, machine -> machine.state().is(BackupState.PENDING));
+    commandOutput.result(backups);
     if (ShortList.isLong(backups.machines())) {
-      printout.line(
+      commandOutput.line(
           "Backups: %s; see: %s"
-              .formatted(BackupTable.summary(backups), program().command("status", "--all")));
+              .formatted(BackupTable.summary(backups), hints().command("status", "--all")));
     } else {
-      BackupTable.print(backups, printout);
+      BackupTable.print(backups, commandOutput);
     }
     backups
         .machines()
         .get(0)
         .file()
-        .ifPresent(file -> printout.line("The head office's last backup is " + file));
+        .ifPresent(file -> commandOutput.line("The head office's last backup is " + file));
     List<String> failures = new ArrayList<>();
     for (MachineBackupJson machine : backups.machines()) {
       if (!machine.state().is(BackupState.SAFE) && !machine.state().is(BackupState.LOCAL)) {

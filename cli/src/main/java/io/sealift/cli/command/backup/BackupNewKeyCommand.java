@@ -34,8 +34,8 @@ public final class BackupNewKeyCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    Optional<RecoveryKey> old = recoveryKey.read(input());
-    if (old.isEmpty() && client.call(BackupApi.LIST_BACKUP_FILES).recoveryKeys().isPresent()) {
+    Optional<RecoveryKey> oldKey = recoveryKey.read(input());
+    if (oldKey.isEmpty() && client.call(BackupApi.LIST_BACKUP_FILES).recoveryKeys().isPresent()) {
       throw CommandFailure.refused("the cluster has a recovery key: name it with --recovery-key")
           .with(
               Remedy.of(
@@ -45,35 +45,37 @@ public final class BackupNewKeyCommand extends ClientCommand {
                   "HOST",
                   "--new-recovery-key"));
     }
-    RecoveryKey key = RecoveryKey.generate();
+    RecoveryKey newKey = RecoveryKey.generate();
     RecoveryKeys keys =
-        old.isPresent()
-            ? BackupDownloader.of(client, old.get())
+        oldKey.isPresent()
+            ? BackupDownloader.of(client, oldKey.get())
                 .requireCurrentKey()
                 .keys()
-                .replacing(old.get(), key)
-            : RecoveryKeys.of(key);
-    SecretOutput.protect(notes());
+                .replacing(oldKey.get(), newKey)
+            : RecoveryKeys.of(newKey);
+    SecretOutput.protect(messages());
     // Print the key before sending it, because the request can succeed although its response is
     // lost.
-    printout.result(
-        Map.of("recoveryKey", key.text(), "fingerprint", key.publicHalf().fingerprint()));
-    printout.line(key.text());
+    commandOutput.result(
+        Map.of("recoveryKey", newKey.text(), "fingerprint", newKey.publicHalf().fingerprint()));
+    commandOutput.line(newKey.text());
     if (spec().commandLine().getOut().checkError() || System.out.checkError()) {
       throw CommandFailure.failed("cannot print the new recovery key, so nothing was changed");
     }
     try {
-      client.call(BackupApi.SET_RECOVERY_KEY, new BackupApi.NewRecoveryKey(keys, key.headOffice()));
+      client.call(
+          BackupApi.SET_RECOVERY_KEY,
+          new BackupApi.NewRecoveryKey(keys, newKey.headOfficeSigner()));
     } catch (IOException e) {
       throw CommandFailure.failed(
               "the cluster may not have taken this key: " + CommandErrorHandler.message(e), e)
           .with(Remedy.of("to find out", "backup check", "--recovery-key", "KEYFILE"));
     }
-    note(
+    printNote(
         "This is the new recovery key. No machine keeps it, so put it into your password manager"
             + " now.");
-    if (old.isPresent()) {
-      note("Keep the old key for 30 days, because the head office's earlier backups need it.");
+    if (oldKey.isPresent()) {
+      printNote("Keep the old key for 30 days, because the head office's earlier backups need it.");
     }
   }
 }

@@ -12,13 +12,13 @@ import java.util.Map;
 
 /** Prints each machine's last backup, and the other machines that keep a copy of it. */
 public final class BackupTable {
-  private static final int NAMED_PLACES = 3;
+  private static final int MAX_LISTED_LOCATIONS = 3;
 
   private BackupTable() {}
 
-  public static void print(BackupApi.BackupsJson backups, CommandOutput printout) {
+  public static void print(BackupApi.BackupsJson backups, CommandOutput commandOutput) {
 
-    printout.table(
+    commandOutput.table(
         List.of("BACKUP OF", "LAST", "STATE", "ON ANOTHER MACHINE"),
         backups.machines().stream().map(BackupTable::row).toList());
   }
@@ -30,19 +30,19 @@ public final class BackupTable {
         .machines()
         .forEach(machine -> counts.merge(DisplayText.constant(machine.state()), 1, Integer::sum));
     return DisplayText.list(
-        counts.entrySet().stream().map(each -> each.getValue() + " " + each.getKey()).toList());
+        counts.entrySet().stream().map(entry -> entry.getValue() + " " + entry.getKey()).toList());
   }
 
   private static List<String> row(MachineBackupJson machine) {
-    List<String> places = machine.keptAt();
-    String named =
-        places.size() > NAMED_PLACES
-            ? "%s and %d more".formatted(places.get(0), places.size() - 1)
-            : String.join(", ", places);
+    List<String> locations = machine.keptAt();
+    String locationsText =
+        locations.size() > MAX_LISTED_LOCATIONS
+            ? "%s and %d more".formatted(locations.get(0), locations.size() - 1)
+            : String.join(", ", locations);
     return List.of(
         machine.machine(),
         machine.lastAt().map(at -> QuantityFormat.age(at, Instant.now())).orElse("never"),
         DisplayText.constant(machine.state()),
-        places.isEmpty() ? "no" : named);
+        locations.isEmpty() ? "no" : locationsText);
   }
 }

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 
 /** Waits for the coordinator's background backups to finish. */
 final class BackupWaiter {
-  private static final Duration MAKING = Duration.ofHours(1);
-  private static final Duration ARRIVAL = Duration.ofSeconds(30);
+  private static final Duration BACKUP_TIMEOUT = Duration.ofHours(1);
+  private static final Duration ARRIVAL_TIMEOUT = Duration.ofSeconds(30);
 
   private BackupWaiter() {}
 
@@ -21,20 +21,21 @@ final class BackupWaiter {
    * Waits until the head office's backup has ended. Then waits up to 30 seconds more while any
    * machine matches {@code isAwaited}. Returns the backup status of all machines.
    */
-  static BackupApi.BackupsJson settled(ApiClient client, Predicate<MachineBackupJson> isAwaited)
+  static BackupApi.BackupsJson awaitBackups(
+      ApiClient client, Predicate<MachineBackupJson> isAwaited)
       throws IOException, InterruptedException {
     BackupApi.BackupsJson backups = client.call(BackupApi.GET_BACKUPS);
-    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, MAKING);
+    for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, BACKUP_TIMEOUT);
         backups.running() || backups.machines().isEmpty(); ) {
-      if (retries.isOver()) {
+      if (retries.isTimedOut()) {
         throw new IOException(
             "the backup has not ended within an hour; check the head office's disk");
       }
       retries.pause();
       backups = client.call(BackupApi.GET_BACKUPS);
     }
-    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, ARRIVAL);
-    while (!retries.isOver() && backups.machines().stream().anyMatch(isAwaited)) {
+    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, ARRIVAL_TIMEOUT);
+    while (!retries.isTimedOut() && backups.machines().stream().anyMatch(isAwaited)) {
       retries.pause();
       backups = client.call(BackupApi.GET_BACKUPS);
     }

@@ -65,24 +65,24 @@ public record ListCommandDefinition<A, T>(
   public record Filter(String name, String label, String description) {}
 
   /** One column of the human-readable table. */
-  public record Column<T>(String head, Function<T, Object> value) {
+  public record Column<T>(String header, Function<T, Object> value) {
     String text(T row) {
       return value.apply(row).toString();
     }
   }
 
-  private static final int MOST_TARGETS = 3;
-  private static final int SHORT_KEY = 12;
+  private static final int MAX_TARGETS = 3;
+  private static final int SHORT_KEY_LENGTH = 12;
 
   private static final Filter REGION = new Filter("region", "REGION", "Only in this region.");
   private static final Filter LIMIT =
       new Filter("limit", "N", "At most this many; all by default.");
 
   public static ListCommandDefinition<JobsJson, JobJson> jobs() {
-    return jobs(MOST_TARGETS);
+    return jobs(MAX_TARGETS);
   }
 
-  static ListCommandDefinition<JobsJson, JobJson> jobs(int mostTargets) {
+  static ListCommandDefinition<JobsJson, JobJson> jobs(int maxTargets) {
     return new ListCommandDefinition<>(
         JobApi.LIST_JOBS,
         JobsJson::jobs,
@@ -97,10 +97,10 @@ public record ListCommandDefinition<A, T>(
             LIMIT),
         List.of(
             new Column<>("ACCOUNT", JobJson::account),
-            new Column<>("IMAGE", ListCommandDefinition::subject),
+            new Column<>("IMAGE", ListCommandDefinition::imageLabel),
             new Column<>("STATE", DisplayText::state),
-            new Column<>("TO", job -> targets(job, mostTargets)),
-            created(JobJson::createdAt),
+            new Column<>("TO", job -> targets(job, maxTargets)),
+            createdColumn(JobJson::createdAt),
             new Column<>("ID", ListCommandDefinition::id)));
   }
 
@@ -111,11 +111,12 @@ public record ListCommandDefinition<A, T>(
         List.of(LIMIT),
         List.of(
             new Column<>("ACCOUNT", OperationJson::account),
-            new Column<>("KIND", work -> DisplayText.constant(work.kind())),
-            new Column<>("NAME", work -> work.subject().orElse("-")),
+            new Column<>("KIND", operation -> DisplayText.constant(operation.kind())),
+            new Column<>("NAME", operation -> operation.subject().orElse("-")),
             new Column<>("REGION", OperationJson::region),
-            new Column<>("STATE", work -> work.waitingReason().isEmpty() ? "running" : "waiting"),
-            created(OperationJson::createdAt),
+            new Column<>(
+                "STATE", operation -> operation.waitingReason().isEmpty() ? "running" : "waiting"),
+            createdColumn(OperationJson::createdAt),
             new Column<>("ID", OperationJson::operationId)));
   }
 
@@ -168,7 +169,7 @@ public record ListCommandDefinition<A, T>(
         List.of(),
         List.of(
             new Column<>("NAME", ResourceGroupJson::name),
-            created(ResourceGroupJson::createdAt),
+            createdColumn(ResourceGroupJson::createdAt),
             new Column<>("ID", ResourceGroupJson::resourceGroupId)));
   }
 
@@ -181,10 +182,13 @@ public record ListCommandDefinition<A, T>(
             new Column<>("TO", WebhookJson::origin),
             new Column<>(
                 "FORMAT",
-                hook ->
-                    hook.format().map(one -> one.text().toLowerCase(Locale.ROOT)).orElse("json")),
+                webhook ->
+                    webhook
+                        .format()
+                        .map(format -> format.text().toLowerCase(Locale.ROOT))
+                        .orElse("json")),
             new Column<>("PENDING", WebhookJson::pendingEvents),
-            new Column<>("FAILURE", hook -> hook.failure().orElse("-")),
+            new Column<>("FAILURE", webhook -> webhook.failure().orElse("-")),
             new Column<>("ID", WebhookJson::webhookId)));
   }
 
@@ -207,15 +211,19 @@ public record ListCommandDefinition<A, T>(
             new Column<>(
                 "LIMIT",
                 region ->
-                    RegionSetCommand.limit(region.limitBytesPerSecond())
+                    RegionSetCommand.formatLimit(region.limitBytesPerSecond())
                         + region
                             .sendLimit()
-                            .map(it -> "; sends " + RegionSetCommand.limit(it.bytesPerSecond()))
+                            .map(
+                                sendLimit ->
+                                    "; sends "
+                                        + RegionSetCommand.formatLimit(sendLimit.bytesPerSecond()))
                             .orElse("")),
             new Column<>("SCRUB", region -> scrub(region.scrub())),
             new Column<>("MAX OFFLINE", RegionSetCommand::offlineLimit),
             new Column<>(
-                "SEALIFT", region -> region.program().map(ProgramJson::words).orElse("unknown"))));
+                "SEALIFT",
+                region -> region.program().map(ProgramJson::displayText).orElse("unknown"))));
   }
 
   public static ListCommandDefinition<AgentsJson, AgentJson> agents() {
@@ -228,10 +236,10 @@ public record ListCommandDefinition<A, T>(
             new Column<>("REGION", AgentJson::region),
             new Column<>("STATE", agent -> agent.alive() ? "up" : "down"),
             new Column<>("ADDRESS", AgentJson::blockEndpoint),
-            new Column<>("SEALIFT", agent -> agent.program().words())));
+            new Column<>("SEALIFT", agent -> agent.program().displayText())));
   }
 
-  private static <T> Column<T> created(Function<T, Instant> time) {
+  private static <T> Column<T> createdColumn(Function<T, Instant> time) {
     return new Column<>("CREATED", row -> QuantityFormat.age(time.apply(row), Instant.now()));
   }
 
@@ -248,13 +256,13 @@ public record ListCommandDefinition<A, T>(
    * Returns the job's image for the table, as {@code web:7} or {@code web:7 (repair)}. The suffix
    * explains jobs that the cluster has started by itself.
    */
-  private static String subject(JobJson job) {
+  private static String imageLabel(JobJson job) {
     return ImageNames.version(job) + (job.kind().is(JobKind.REPAIR) ? " (repair)" : "");
   }
 
   private static String shortKey(String key) {
-    return key.startsWith(KeyId.PREFIX) && key.length() > SHORT_KEY
-        ? key.substring(0, SHORT_KEY)
+    return key.startsWith(KeyId.PREFIX) && key.length() > SHORT_KEY_LENGTH
+        ? key.substring(0, SHORT_KEY_LENGTH)
         : key;
   }
 
@@ -275,24 +283,24 @@ public record ListCommandDefinition<A, T>(
         .orElse(job.jobId().value());
   }
 
-  private static String targets(JobJson job, int most) {
+  private static String targets(JobJson job, int max) {
     List<String> targets =
         job.targets().stream().map(target -> target.region() + progress(job, target)).toList();
     if (job.group().isPresent()) {
       JobJson.JobGroup group = job.group().get();
-      int open = group.regions() - group.available();
+      int pendingRegions = group.regions() - group.available();
       String regions = Plurals.of(group.regions(), "region");
-      return open == 0
+      return pendingRegions == 0
           ? regions
           : "%s%s; %s"
               .formatted(
                   group.available() == 0 ? "" : group.available() + " of ",
                   regions,
-                  open > most
-                      ? "%s and %d more".formatted(targets.get(0), open - 1)
+                  pendingRegions > max
+                      ? "%s and %d more".formatted(targets.get(0), pendingRegions - 1)
                       : String.join(", ", targets));
     }
-    return targets.size() > most ? targets.size() + " regions" : String.join(", ", targets);
+    return targets.size() > max ? targets.size() + " regions" : String.join(", ", targets);
   }
 
   /**
@@ -301,13 +309,13 @@ public record ListCommandDefinition<A, T>(
    */
   private static String progress(JobJson job, TargetJson target) {
     if (target.state().is(TargetStateName.CREATING)) {
-      return " " + target.progress() + "%" + JobWatcher.waitsFor(target);
+      return " " + target.progress() + "%" + JobWatcher.waitingSuffix(target);
     }
-    boolean isClear =
+    boolean isImplied =
         target.state().isAnyOf(TargetStateName.AVAILABLE, TargetStateName.CANCELLED)
             || job.state().is(JobState.FAILED);
-    return isClear && job.group().isEmpty()
+    return isImplied && job.group().isEmpty()
         ? ""
-        : " " + DisplayText.constant(target.state()) + JobWatcher.waitsFor(target);
+        : " " + DisplayText.constant(target.state()) + JobWatcher.waitingSuffix(target);
   }
 }

@@ -33,27 +33,27 @@ public final class ResourceListCommand extends ClientCommand {
   private static final String VERSION = "version";
 
   /** The number of archived jobs that the API returns per page. */
-  private static final int ARCHIVE_PAGE = 100;
+  private static final int ARCHIVE_PAGE_SIZE = 100;
 
-  private final ListCommandDefinition<?, ?> listing;
+  private final ListCommandDefinition<?, ?> definition;
 
-  public ResourceListCommand(ListCommandDefinition<?, ?> listing) {
-    this.listing = listing;
+  public ResourceListCommand(ListCommandDefinition<?, ?> definition) {
+    this.definition = definition;
   }
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     Map<String, String> query = new TreeMap<>();
-    for (ListCommandDefinition.Filter filter : listing.filters()) {
+    for (ListCommandDefinition.Filter filter : definition.filters()) {
       String value =
           spec().commandLine().getParseResult().matchedOptionValue("--" + filter.name(), "");
       if (!value.isEmpty()) {
-        query.put(filter.name(), filter.name().equals(STATE) ? constant(value) : value);
+        query.put(filter.name(), filter.name().equals(STATE) ? toEnumName(value) : value);
       }
     }
     String image = spec().commandLine().getParseResult().matchedPositionalValue(0, "");
     if (!image.isEmpty()) {
-      ImageName parts =
+      ImageName imageName =
           ImageName.parse(image)
               .filter(
                   name ->
@@ -62,13 +62,13 @@ public final class ResourceListCommand extends ClientCommand {
                           && !image.endsWith(":latest"))
               .orElseThrow(
                   () -> CommandFailure.usage("NAME: must be a name or a version, as web or web:7"));
-      query.put(NAME, parts.name());
-      parts.version().ifPresent(number -> query.put(VERSION, number));
+      query.put(NAME, imageName.name());
+      imageName.version().ifPresent(number -> query.put(VERSION, number));
     }
     if (query.containsKey(VERSION)) {
       print(ListCommandDefinition.jobs(Integer.MAX_VALUE), client, new ListFilter(query));
     } else {
-      print(listing, client, new ListFilter(query));
+      print(definition, client, new ListFilter(query));
     }
   }
 
@@ -92,7 +92,7 @@ public final class ResourceListCommand extends ClientCommand {
 
   private void pointToHiddenJobs(List<JobJson> jobs, boolean hasName) {
     if (hasName) {
-      note("for archived jobs: " + program().command("job list", "--state", "archived"));
+      printNote("for archived jobs: " + hints().command("job list", "--state", "archived"));
     }
     jobs.stream()
         .filter(job -> job.group().isPresent())
@@ -102,48 +102,51 @@ public final class ResourceListCommand extends ClientCommand {
   }
 
   private <A, T> void print(
-      ListCommandDefinition<A, T> shown, ApiClient client, ListFilter selected)
+      ListCommandDefinition<A, T> definition, ApiClient client, ListFilter userFilter)
       throws IOException, InterruptedException, CommandFailure {
     // Administrators see the jobs and operations of all accounts, with the account in the first
     // column. Archived jobs are an exception: they can be listed for only one account.
-    boolean hasAccounts = List.of(JobApi.LIST_JOBS, JobApi.LIST_OPERATIONS).contains(shown.route());
-    boolean isArchive = "ARCHIVED".equals(selected.parameters().get(STATE));
-    Optional<AccountId> overseer =
+    boolean hasAccounts =
+        List.of(JobApi.LIST_JOBS, JobApi.LIST_OPERATIONS).contains(definition.route());
+    boolean isArchive = "ARCHIVED".equals(userFilter.parameters().get(STATE));
+    Optional<AccountId> administrator =
         hasAccounts && !isArchive ? administratorAccount(client) : Optional.empty();
-    ListFilter filter = overseer.isPresent() ? selected.allAccounts() : selected;
+    ListFilter filter = administrator.isPresent() ? userFilter.allAccounts() : userFilter;
     Map<String, String> query = filter.parameters();
     boolean byVersion =
-        shown.route().equals(JobApi.LIST_JOBS)
-            && !printout.asJson()
+        definition.route().equals(JobApi.LIST_JOBS)
+            && !commandOutput.asJson()
             && !isArchive
             && !query.containsKey(VERSION);
-    A answer = fetch(client, shown.route(), filter, byVersion);
-    if (answer instanceof JobsJson first && isArchive) {
+    A response = fetch(client, definition.route(), filter, byVersion);
+    if (response instanceof JobsJson firstPage && isArchive) {
       // The archive rejects requests while it is busy. Use a longer retry timeout, so that the
       // pages fetched so far are not wasted.
-      JobsJson all = withFurtherPages(client.withTimeout(JobWatcher.TIMEOUT), filter, first);
-      answer = shown.route().answer().cast(all);
+      JobsJson allJobs =
+          fetchRemainingPages(client.withTimeout(JobWatcher.TIMEOUT), filter, firstPage);
+      response = definition.route().responseType().cast(allJobs);
     }
-    List<T> rows = shown.rows().apply(answer);
+    List<T> rows = definition.rows().apply(response);
     if (rows.isEmpty() && query.containsKey(REGION)) {
       // Check that the region exists, so that a typo gives an error instead of an empty list.
       RegionResolver.requireKnown(client, query.get(REGION));
     }
-    boolean hasOthers =
-        overseer.isPresent()
+    boolean hasOtherAccounts =
+        administrator.isPresent()
             && rows.stream()
-                .map(shown.columns().get(0).value())
-                .anyMatch(account -> !account.equals(overseer.get()));
-    int hidden = hasAccounts && !hasOthers ? 1 : 0;
-    List<ListCommandDefinition.Column<T>> columns = shown.columns().stream().skip(hidden).toList();
-    printout.result(answer);
-    printout.table(
-        columns.stream().map(ListCommandDefinition.Column::head).toList(),
+                .map(definition.columns().get(0).value())
+                .anyMatch(account -> !account.equals(administrator.get()));
+    int hiddenColumns = hasAccounts && !hasOtherAccounts ? 1 : 0;
+    List<ListCommandDefinition.Column<T>> columns =
+        definition.columns().stream().skip(hiddenColumns).toList();
+    commandOutput.result(response);
+    commandOutput.table(
+        columns.stream().map(ListCommandDefinition.Column::header).toList(),
         rows.stream()
             .map(row -> columns.stream().map(column -> column.text(row)).toList())
             .toList());
-    if (answer instanceof JobsJson jobs) {
-      jobs.notice().ifPresent(this::note);
+    if (response instanceof JobsJson jobs) {
+      jobs.notice().ifPresent(this::printNote);
       pointToHiddenJobs(jobs.jobs(), query.containsKey(NAME));
     }
   }
@@ -152,30 +155,35 @@ public final class ResourceListCommand extends ClientCommand {
    * Fetches the remaining pages of archived jobs. The archive caps its page size regardless of the
    * limit.
    */
-  private static JobsJson withFurtherPages(ApiClient client, ListFilter filter, JobsJson first)
+  private static JobsJson fetchRemainingPages(
+      ApiClient client, ListFilter filter, JobsJson firstPage)
       throws IOException, InterruptedException {
     String limit = filter.parameters().get(LIMIT);
-    int wanted =
-        limit == null ? first.total() : Math.min(first.total(), Integer.parseInt(limit.strip()));
-    List<JobJson> jobs = new ArrayList<>(first.jobs());
+    int requestedCount =
+        limit == null
+            ? firstPage.total()
+            : Math.min(firstPage.total(), Integer.parseInt(limit.strip()));
+    List<JobJson> jobs = new ArrayList<>(firstPage.jobs());
     // The next offset is passed + newer. "passed" counts full pages, even if unreadable records
     // were omitted. "newer" counts jobs archived meanwhile, which push older jobs down the list.
-    int passed = ARCHIVE_PAGE;
-    int newer = 0;
-    while (passed < wanted) {
-      ListFilter next = limit == null ? filter : filter.limit(wanted - passed);
-      JobsJson page = client.call(JobApi.LIST_JOBS, next.offset(passed + newer));
-      int added = page.total() - first.total();
-      if (added == newer) {
+    int offset = ARCHIVE_PAGE_SIZE;
+    int newlyArchived = 0;
+    while (offset < requestedCount) {
+      ListFilter pageFilter = limit == null ? filter : filter.limit(requestedCount - offset);
+      JobsJson page = client.call(JobApi.LIST_JOBS, pageFilter.offset(offset + newlyArchived));
+      int added = page.total() - firstPage.total();
+      if (added == newlyArchived) {
         jobs.addAll(page.jobs());
-        passed += ARCHIVE_PAGE;
+        offset += ARCHIVE_PAGE_SIZE;
       }
-      newer = added;
+      newlyArchived = added;
     }
-    return wanted > ARCHIVE_PAGE ? new JobsJson(jobs, first.total(), first.notice()) : first;
+    return requestedCount > ARCHIVE_PAGE_SIZE
+        ? new JobsJson(jobs, firstPage.total(), firstPage.notice())
+        : firstPage;
   }
 
-  private static String constant(String words) {
-    return words.toUpperCase(Locale.ROOT).replace('-', '_').replace(' ', '_');
+  private static String toEnumName(String text) {
+    return text.toUpperCase(Locale.ROOT).replace('-', '_').replace(' ', '_');
   }
 }

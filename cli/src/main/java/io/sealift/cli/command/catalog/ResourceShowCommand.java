@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 public final class ResourceShowCommand extends ClientCommand {
   private final ResourceResolver.Kind kind;
 
-  @Mixin private ResourceArgument object = new ResourceArgument();
+  @Mixin private ResourceArgument argument = new ResourceArgument();
 
   public ResourceShowCommand(ResourceResolver.Kind kind) {
     this.kind = kind;
@@ -30,24 +30,25 @@ public final class ResourceShowCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    SiteRequestRouter.HeadOfficeCall<Record, CommandFailure> atOffice = () -> find(client);
-    Record found =
-        kind == ResourceResolver.Kind.IMAGE && program().account().isEmpty()
-            ? hostSites(client)
-                .askOfficeFirst(object.region(), site -> site.show(object.name()), atOffice)
-            : atOffice.ask();
+    SiteRequestRouter.HeadOfficeCall<Record, CommandFailure> headOfficeCall = () -> find(client);
+    Record resource =
+        kind == ResourceResolver.Kind.IMAGE && hints().account().isEmpty()
+            ? siteRouter(client)
+                .askHeadOfficeFirst(
+                    argument.region(), site -> site.show(argument.name()), headOfficeCall)
+            : headOfficeCall.ask();
     ResourceDetailFormatter details;
-    if (found instanceof ImageFound image) {
-      printout.result(image.image(), Map.of("notice", image.notice()));
+    if (resource instanceof ImageFound image) {
+      commandOutput.result(image.image(), Map.of("notice", image.notice()));
       details = ResourceDetailFormatter.of(image);
     } else {
-      printout.result(found);
+      commandOutput.result(resource);
       details =
-          found instanceof KeyJson key
+          resource instanceof KeyJson key
               ? ResourceDetailFormatter.of(key)
-              : ResourceDetailFormatter.of((SnapshotJson) found);
+              : ResourceDetailFormatter.of((SnapshotJson) resource);
     }
-    details.lines(Instant.now()).forEach(printout::line);
+    details.lines(Instant.now()).forEach(commandOutput::line);
   }
 
   /**
@@ -57,12 +58,12 @@ public final class ResourceShowCommand extends ClientCommand {
    */
   private Record find(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     try {
-      return object.find(client, kind).answer();
+      return argument.find(client, kind).answer();
     } catch (CommandFailure e) {
       if (kind != ResourceResolver.Kind.IMAGE || e.exitCode() != ExitCode.NOT_FOUND) {
         throw e;
       }
-      return object.find(forNamedOwner(client).orElseThrow(() -> e), kind).answer();
+      return argument.find(clientForOwner(client).orElseThrow(() -> e), kind).answer();
     }
   }
 }

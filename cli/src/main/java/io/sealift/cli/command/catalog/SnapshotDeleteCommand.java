@@ -14,12 +14,13 @@ import picocli.CommandLine.Mixin;
 @Command(name = "delete", aliases = "rm", description = "Delete a snapshot.")
 public final class SnapshotDeleteCommand extends ClientCommand {
 
-  @Mixin private ResourceArgument object = new ResourceArgument();
+  @Mixin private ResourceArgument argument = new ResourceArgument();
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    String id = new ResourceResolver(client).idOfSnapshotToDelete(object.name(), object.region());
-    printout.result(client.call(ImageApi.DELETE_SNAPSHOT.of(id)));
-    printout.line("deleted " + id);
+    String id =
+        new ResourceResolver(client).idOfSnapshotToDelete(argument.name(), argument.region());
+    commandOutput.result(client.call(ImageApi.DELETE_SNAPSHOT.of(id)));
+    commandOutput.line("deleted " + id);
   }
 }

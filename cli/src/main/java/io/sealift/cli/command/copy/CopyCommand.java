@@ -49,7 +49,7 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
   private final ResourceResolver.Kind kind;
 
   @Mixin private ResourceArgument source = new ResourceArgument();
-  @Mixin private CopyOptions copy = new CopyOptions();
+  @Mixin private CopyOptions options = new CopyOptions();
 
   @Option(names = "--wait", description = "Show the progress until the job ends.")
   private boolean wait;
@@ -60,69 +60,70 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    ApiClient starting = wait ? client.withTimeout(JobWatcher.START_TIMEOUT) : client;
-    ResolvedResource original = source.find(starting, kind);
-    original.notice().ifPresent(this::note);
-    CopyRequest request = copy.request(starting, kind, original);
-    if (copy.dryRun()) {
-      exitWith(printPlan(starting.call(JobApi.PLAN_JOB, request), request.region()));
+    ApiClient submitClient = wait ? client.withTimeout(JobWatcher.START_TIMEOUT) : client;
+    ResolvedResource original = source.find(submitClient, kind);
+    original.notice().ifPresent(this::printNote);
+    CopyRequest request = options.request(submitClient, kind, original);
+    if (options.dryRun()) {
+      exitWith(printPlan(submitClient.call(JobApi.PLAN_JOB, request), request.region()));
       return;
     }
-    String name = copy.nameFor(original);
-    SubmittedCopyRequest started =
-        copy.hasToken()
-            ? SubmittedCopyRequest.submit(starting, request)
-            : SubmittedCopyRequest.submitOrJoin(starting, request, name);
+    String name = options.nameFor(original);
+    SubmittedCopyRequest submitted =
+        options.hasToken()
+            ? SubmittedCopyRequest.submit(submitClient, request)
+            : SubmittedCopyRequest.submitOrJoin(submitClient, request, name);
     List<Object> targets = new ArrayList<>();
-    for (AcceptedTarget target : started.targets()) {
-      Optional<CopyJobId> joined = Optional.ofNullable(started.joined().get(target));
-      if (!ShortList.isLong(started.targets())) {
-        print(name, target, joined);
+    for (AcceptedTarget target : submitted.targets()) {
+      Optional<CopyJobId> joinedJobId = Optional.ofNullable(submitted.joined().get(target));
+      if (!ShortList.isLong(submitted.targets())) {
+        print(name, target, joinedJobId);
       }
-      targets.add(ApiJson.merged(target, Map.of("jobId", joined)));
+      targets.add(ApiJson.merged(target, Map.of("jobId", joinedJobId)));
     }
-    if (ShortList.isLong(started.targets())) {
+    if (ShortList.isLong(submitted.targets())) {
       ShortList.grouped(
-              started.targets(),
+              submitted.targets(),
               AcceptedTarget::region,
               target ->
-                  started.joined().containsKey(target)
+                  submitted.joined().containsKey(target)
                       ? "a job already runs, and keeps its own options"
                       : target.present() ? "up to date" : "will get " + name)
-          .forEach(printout::line);
+          .forEach(commandOutput::line);
     }
     Optional<Integer> version =
-        started.targets().stream().findFirst().flatMap(AcceptedTarget::version);
-    Optional<String> ofCopy = Optional.empty();
+        submitted.targets().stream().findFirst().flatMap(AcceptedTarget::version);
+    Optional<String> copyNotice = Optional.empty();
     if (version.isPresent() && !name.equals(original.name())) {
       // If the new name already has a version with this content, the copy becomes part of that
       // version. Warn if that version is withdrawn.
-      ofCopy =
+      copyNotice =
           new ResourceResolver(client)
               .find(kind, name + ":" + version.get(), Optional.empty())
               .notice();
-      ofCopy.ifPresent(this::note);
+      copyNotice.ifPresent(this::printNote);
     }
     Result result =
-        new Result(targets, version, original.notice().isPresent() ? original.notice() : ofCopy);
-    if (started.changesNothing()) {
-      printout.result(started.accepted(), result, Map.of("state", JobState.SUCCEEDED));
+        new Result(
+            targets, version, original.notice().isPresent() ? original.notice() : copyNotice);
+    if (submitted.changesNothing()) {
+      commandOutput.result(submitted.accepted(), result, Map.of("state", JobState.SUCCEEDED));
       return;
     }
-    ShortList.lines(started.jobs().keySet().stream().map(id -> "job: " + id).toList())
-        .forEach(printout::line);
+    ShortList.lines(submitted.jobs().keySet().stream().map(id -> "job: " + id).toList())
+        .forEach(commandOutput::line);
     if (!wait) {
-      printout.result(started.accepted(), result);
-      suggest("follow it", "job watch", started.accepted().jobId());
+      commandOutput.result(submitted.accepted(), result);
+      suggest("follow it", "job watch", submitted.accepted().jobId());
       return;
     }
-    JobJson job = follow(client, started);
-    printout.result(started.accepted(), result, Map.of("state", job.state()));
+    JobJson job = follow(client, submitted);
+    commandOutput.result(submitted.accepted(), result, Map.of("state", job.state()));
     exitWith(JobWatcher.exitCode(job));
   }
 
-  private void print(String name, AcceptedTarget target, Optional<CopyJobId> joined) {
-    printout.line(
+  private void print(String name, AcceptedTarget target, Optional<CopyJobId> joinedJobId) {
+    commandOutput.line(
         "%s%s in %s: %s%s"
             .formatted(
                 name,
@@ -133,19 +134,20 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
                     .map(ImageId::value)
                     .orElseGet(() -> DisplayText.list(target.snapshotIds())),
                 target.present() ? " (up to date)" : ""));
-    if (joined.isPresent()) {
-      note(
+    if (joinedJobId.isPresent()) {
+      printNote(
           "%s: a job already runs, and keeps its own options; to change its rate: %s"
               .formatted(
                   target.region(),
-                  program().command("job limit", joined.get(), "--max-rate", "RATE")));
+                  hints().command("job limit", joinedJobId.get(), "--max-rate", "RATE")));
     }
   }
 
   private ExitCode printPlan(PlannedJob plan, String source) {
-    printout.result(plan);
-    long refused = plan.targets().stream().filter(target -> target.problem().isPresent()).count();
-    ExitCode code = refused > 0 ? ExitCode.REFUSED : ExitCode.DONE;
+    commandOutput.result(plan);
+    long refusedCount =
+        plan.targets().stream().filter(target -> target.problem().isPresent()).count();
+    ExitCode code = refusedCount > 0 ? ExitCode.REFUSED : ExitCode.DONE;
     if (ShortList.isLong(plan.targets())) {
       List<PlannedTarget> sorted =
           plan.targets().stream()
@@ -157,26 +159,27 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
               sorted,
               PlannedTarget::region,
               target ->
-                  planned(target) + target.waitingReason().map(reason -> "; " + reason).orElse(""))
-          .forEach(printout::line);
-      printout.line(
+                  formatPlan(target)
+                      + target.waitingReason().map(reason -> "; " + reason).orElse(""))
+          .forEach(commandOutput::line);
+      commandOutput.line(
           "%d of %d regions can get it; --json shows each"
-              .formatted(sorted.size() - refused, sorted.size()));
+              .formatted(sorted.size() - refusedCount, sorted.size()));
       return code;
     }
     for (PlannedTarget target : plan.targets()) {
-      printout.line(target.region() + ": " + planned(target));
-      target.base().ifPresent(base -> printout.line("  reuses " + base.name()));
-      target.waitingReason().ifPresent(reason -> printout.line("  " + reason));
+      commandOutput.line(target.region() + ": " + formatPlan(target));
+      target.base().ifPresent(base -> commandOutput.line("  reuses " + base.name()));
+      target.waitingReason().ifPresent(reason -> commandOutput.line("  " + reason));
       List<String> route = target.route().stream().map(RegionId::value).toList();
       if (!route.isEmpty() && !route.equals(List.of(source, target.region().value()))) {
-        printout.line("  route: " + String.join(" -> ", route));
+        commandOutput.line("  route: " + String.join(" -> ", route));
       }
     }
     return code;
   }
 
-  private String planned(PlannedTarget target) {
+  private String formatPlan(PlannedTarget target) {
     if (target.problem().isPresent()) {
       TargetProblem problem = target.problem().get();
       return FieldToOptionMapper.of(spec().commandLine().getParseResult())
@@ -186,21 +189,22 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
       return "up to date";
     }
     String size = QuantityFormat.bytes(target.bytes());
-    long expected = target.estimatedTransferBytes().orElse(target.bytes());
+    long estimatedBytes = target.estimatedTransferBytes().orElse(target.bytes());
     return "%s (%s)%s%s%s, %s key %s"
         .formatted(
             size,
-            expected < target.bytes()
-                ? "about %s to send, at most %s".formatted(QuantityFormat.bytes(expected), size)
+            estimatedBytes < target.bytes()
+                ? "about %s to send, at most %s"
+                    .formatted(QuantityFormat.bytes(estimatedBytes), size)
                 : "at most %s to send".formatted(size),
-            target.storeFreeBytes().map(CopyCommand::room).orElse(""),
-            start(target),
-            time(target),
+            target.storeFreeBytes().map(CopyCommand::formatFreeSpace).orElse(""),
+            formatStart(target),
+            formatDuration(target),
             target.keyName().orElse(EncryptionKeyChoice.DEFAULT),
-            keyCheck(target));
+            formatKeyCheck(target));
   }
 
-  private static String keyCheck(PlannedTarget target) {
+  private static String formatKeyCheck(PlannedTarget target) {
     if (target.keyCheck().filter(check -> check.is(KeyCheck.WORKS)).isPresent()) {
       return "works";
     }
@@ -214,7 +218,7 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
    * now"}. Returns an empty string if the coordinator gave a reason for waiting, which is printed
    * on a separate line.
    */
-  private static String start(PlannedTarget target) {
+  private static String formatStart(PlannedTarget target) {
     if (target.waitingReason().isPresent()) {
       return "";
     }
@@ -224,20 +228,20 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
     return target.storeFreeBytes().isPresent() ? ", starts now" : ", waits for an agent";
   }
 
-  private static String room(long free) {
-    return free == StoreStatus.UNLIMITED_BYTES
+  private static String formatFreeSpace(long freeBytes) {
+    return freeBytes == StoreStatus.UNLIMITED_BYTES
         ? ", the store has no limit"
-        : " of %s free".formatted(QuantityFormat.bytes(free));
+        : " of %s free".formatted(QuantityFormat.bytes(freeBytes));
   }
 
-  private static String time(PlannedTarget target) {
-    long full = target.estimatedFullSeconds().orElse(0L);
+  private static String formatDuration(PlannedTarget target) {
+    long fullSeconds = target.estimatedFullSeconds().orElse(0L);
     return target
             .estimatedSeconds()
-            .map(time -> ", about " + QuantityFormat.duration(time))
+            .map(seconds -> ", about " + QuantityFormat.duration(seconds))
             .orElse("")
-        + (full > target.estimatedSeconds().orElse(0L)
-            ? ", %s if all data is sent".formatted(QuantityFormat.duration(full))
+        + (fullSeconds > target.estimatedSeconds().orElse(0L)
+            ? ", %s if all data is sent".formatted(QuantityFormat.duration(fullSeconds))
             : "");
   }
 }

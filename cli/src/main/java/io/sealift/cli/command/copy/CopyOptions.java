@@ -48,7 +48,7 @@ public final class CopyOptions {
               + " default.")
   private @Nullable String name;
 
-  @Mixin private ImageMetadataOptions labels = new ImageMetadataOptions();
+  @Mixin private ImageMetadataOptions metadata = new ImageMetadataOptions();
 
   @Option(
       names = "--request-token",
@@ -100,9 +100,9 @@ public final class CopyOptions {
 
   CopyRequest request(ApiClient client, ResourceResolver.Kind kind, ResolvedResource source)
       throws IOException, InterruptedException, CommandFailure {
-    List<CopyTargetRequest> list = new ArrayList<>();
-    for (String target : targets(client, source.region())) {
-      list.add(target(client, kind, target));
+    List<CopyTargetRequest> targetRequests = new ArrayList<>();
+    for (String target : expandTargets(client, source.region())) {
+      targetRequests.add(targetRequest(client, kind, target));
     }
     boolean isImage = kind == ResourceResolver.Kind.IMAGE;
     return new CopyRequest(
@@ -110,44 +110,46 @@ public final class CopyOptions {
         source.region(),
         isImage ? Optional.of(source.id()) : Optional.empty(),
         isImage ? Optional.empty() : Optional.of(source.id()),
-        list,
+        targetRequests,
         Optional.ofNullable(priority),
         Optional.ofNullable(maxRate),
         dryRun ? Optional.of(true) : Optional.empty(),
-        transfer.word());
+        transfer.apiName());
   }
 
   /** The values of {@code --to}. {@code all} means every region but the source's. */
-  private List<String> targets(ApiClient client, String source)
+  private List<String> expandTargets(ApiClient client, String source)
       throws IOException, InterruptedException, CommandFailure {
-    Optional<String> all = TargetRegionArgument.allIn(targets);
-    return all.isEmpty()
+    Optional<String> wildcard = TargetRegionArgument.findWildcard(targets);
+    return wildcard.isEmpty()
         ? targets
         : TargetRegionArgument.expand(
             targets,
-            all.get(),
-            RegionResolver.all(client).stream().filter(region -> !region.equals(source)).toList());
+            wildcard.get(),
+            RegionResolver.listRegions(client).stream()
+                .filter(region -> !region.equals(source))
+                .toList());
   }
 
-  private CopyTargetRequest target(ApiClient client, ResourceResolver.Kind kind, String text)
+  private CopyTargetRequest targetRequest(ApiClient client, ResourceResolver.Kind kind, String text)
       throws IOException, InterruptedException, CommandFailure {
-    TargetRegionArgument to = TargetRegionArgument.parse(text);
+    TargetRegionArgument argument = TargetRegionArgument.parse(text);
     EncryptionKeyChoice key =
         text.contains("=")
-            ? EncryptionKeyChoice.of(client, to.region(), to.key())
+            ? EncryptionKeyChoice.of(client, argument.region(), argument.key())
             : EncryptionKeyChoice.NONE;
     Optional<String> baseId =
         base == null
             ? Optional.empty()
-            : new ResourceResolver(client).idOfOlderVersion(kind, base, to.region(), hasToken());
+            : new ResourceResolver(client).idOfBase(kind, base, argument.region(), hasToken());
     return new CopyTargetRequest(
-        to.region(),
+        argument.region(),
         key.encrypt(),
         key.keyId(),
         Optional.ofNullable(name),
-        labels.description(),
-        labels.resourceGroup(),
-        labels.tags(),
+        metadata.description(),
+        metadata.resourceGroup(),
+        metadata.tags(),
         Optional.empty(),
         baseId);
   }

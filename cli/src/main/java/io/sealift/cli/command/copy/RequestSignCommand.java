@@ -79,9 +79,9 @@ public final class RequestSignCommand extends Subcommand {
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
     AccessKey key = options.accessKey(environment());
-    byte[] given = read();
-    String recordKey = check(given);
-    byte[] value = headersOnly ? given : oneLine(given);
+    byte[] json = readRequest();
+    String recordKey = validateAndGetRecordKey(json);
+    byte[] value = headersOnly ? json : oneLine(json);
     String date = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
     String signature = KafkaRecordSignature.sign(key.secret(), topic, key.id(), date, value);
     Map<String, String> fields = new LinkedHashMap<>();
@@ -93,39 +93,39 @@ public final class RequestSignCommand extends Subcommand {
             .map(field -> field.getKey() + ":" + field.getValue())
             .collect(Collectors.joining(","));
     String text = new String(value, StandardCharsets.UTF_8);
-    printout.result(new Result(topic, recordKey, fields, text));
-    if (!printout.asJson()) {
+    commandOutput.result(new Result(topic, recordKey, fields, text));
+    if (!commandOutput.asJson()) {
       String line = withKey ? headers + "\t" + recordKey + "\t" + text : headers + "\t" + text;
       spec().commandLine().getOut().println(headersOnly ? headers : line);
       spec().commandLine().getOut().flush();
     }
   }
 
-  private byte[] read() throws IOException, CommandFailure {
-    byte[] given;
+  private byte[] readRequest() throws IOException, CommandFailure {
+    byte[] json;
     if (file == null) {
-      given = readInput(MAX_BYTES + 1);
+      json = readInput(MAX_BYTES + 1);
     } else {
       try (InputStream stream = SymlinkSafeFile.newInputStream(file)) {
-        given = stream.readNBytes(MAX_BYTES + 1);
+        json = stream.readNBytes(MAX_BYTES + 1);
       }
     }
-    if (given.length > MAX_BYTES) {
+    if (json.length > MAX_BYTES) {
       throw CommandFailure.refused("request: is larger than 1 MiB");
     }
-    return given;
+    return json;
   }
 
   /**
    * Validates the request's JSON, and returns the key for its Kafka record: the request token of a
    * copy request, or the id that a cancel request names.
    */
-  private static String check(byte[] given) throws CommandFailure {
+  private static String validateAndGetRecordKey(byte[] json) throws CommandFailure {
     try {
-      Optional<CancelRequest> cancel = PartiallyParsedRequest.cancelIn(given);
+      Optional<CancelRequest> cancel = PartiallyParsedRequest.parseCancel(json);
       return cancel.isPresent()
           ? cancel.get().cancel().value()
-          : JsonMessageCodec.of(CopyRequest.class).decode(given).requestToken();
+          : JsonMessageCodec.of(CopyRequest.class).decode(json).requestToken();
     } catch (MessageFormatException e) {
       throw CommandFailure.refused("request: " + e.getMessage(), e);
     }

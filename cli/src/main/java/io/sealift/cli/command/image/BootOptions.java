@@ -65,29 +65,30 @@ final class BootOptions {
    * Returns a copy of {@code build} in which the user's options override the boot mode,
    * architecture and platform.
    */
-  Build over(Build build) throws CommandFailure {
-    ImportRequestBuilder typed = addTo(ImportRequestBuilder.builder());
+  Build applyTo(Build build) throws CommandFailure {
+    ImportRequestBuilder overrides = addTo(ImportRequestBuilder.builder());
     return new Build(
         build.digest(),
-        typed.bootMode().or(build::bootMode),
-        typed.architecture().or(build::architecture),
-        typed.platform().or(build::platform));
+        overrides.bootMode().or(build::bootMode),
+        overrides.architecture().or(build::architecture),
+        overrides.platform().or(build::platform));
   }
 
   /**
    * Adds the boot facts detected in the files to the request. Warns if {@code --boot-mode}
    * overrides an OVA's firmware.
    */
-  static ImportRequest withFindings(ImportRequest request, BootFindings found, UserMessages notes) {
-    Optional<String> stated = found.ovaFirmware().map(Enum::name);
-    if (stated.isPresent()
+  static ImportRequest withFindings(
+      ImportRequest request, BootFindings findings, UserMessages messages) {
+    Optional<String> ovaFirmware = findings.ovaFirmware().map(Enum::name);
+    if (ovaFirmware.isPresent()
         && request.bootMode().isPresent()
-        && !stated.equals(request.bootMode())) {
-      notes.warn(
+        && !ovaFirmware.equals(request.bootMode())) {
+      messages.warn(
           "the OVA states %s, but --boot-mode sets %s"
-              .formatted(stated.get(), request.bootMode().get()));
+              .formatted(ovaFirmware.get(), request.bootMode().get()));
     }
     return request.withFindings(
-        found.equals(BootFindings.NONE) ? Optional.empty() : Optional.of(found));
+        findings.equals(BootFindings.NONE) ? Optional.empty() : Optional.of(findings));
   }
 }

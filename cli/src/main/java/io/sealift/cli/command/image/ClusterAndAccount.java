@@ -18,12 +18,12 @@ record ClusterAndAccount(URI endpoint, AccountId accountId) {
    *
    * @param source where the cluster's address was configured, such as {@code context berlin}
    */
-  static ClusterAndAccount announce(ApiClient client, String source, Consumer<String> notes)
+  static ClusterAndAccount announce(ApiClient client, String source, Consumer<String> messages)
       throws IOException, InterruptedException {
     AccountId account =
         client.withTimeout(JobWatcher.TIMEOUT).call(AccountApi.GET_SESSION).accountId();
     ClusterAndAccount cluster = new ClusterAndAccount(client.endpoint(), account);
-    notes.accept(cluster.line(source));
+    messages.accept(cluster.line(source));
     return cluster;
   }
 

@@ -6,11 +6,11 @@ import picocli.CommandLine.TypeConversionException;
 
 /** The option {@code --connections} of transfers. */
 final class ConnectionsOption implements ITypeConverter<Integer> {
-  static final int USUAL = 3;
+  static final int DEFAULT_COUNT = 3;
 
   @Option(
       names = "--connections",
-      defaultValue = "" + USUAL,
+      defaultValue = "" + DEFAULT_COUNT,
       paramLabel = "N",
       converter = ConnectionsOption.class,
       description = "Number of parallel connections, 1 to 16; 3 by default.")

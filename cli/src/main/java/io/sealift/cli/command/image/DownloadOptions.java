@@ -54,66 +54,68 @@ final class DownloadOptions {
    * fetch a checksum list such as SHA256SUMS, but does not read the disk file yet.
    */
   ImportInput resolve(
-      DiskInput file,
+      DiskInput input,
       Map<String, String> environment,
-      DirectoryOpener directory,
-      UserMessages notes)
+      DirectoryOpener directoryOpener,
+      UserMessages messages)
       throws IOException, InterruptedException, CommandFailure {
     if (checksum != null && noChecksum) {
       throw CommandFailure.usage("--checksum and --no-checksum exclude each other");
     }
-    if (checksum != null && file instanceof DiskInput.FromNbd) {
+    if (checksum != null && input instanceof DiskInput.FromNbd) {
       throw CommandFailure.usage("--checksum: is not for an NBD export");
     }
-    if (checksum == null && !noChecksum && file instanceof DiskInput.FromUrl) {
+    if (checksum == null && !noChecksum && input instanceof DiskInput.FromUrl) {
       throw CommandFailure.usage(
           "a URL needs --checksum sha256:HEX, --checksum URL-OF-A-LIST or --no-checksum");
     }
     Optional<Checksum> expected = checksum == null ? Optional.empty() : Checksum.parse(checksum);
     if (checksum != null && expected.isEmpty()) {
       expected =
-          Optional.of(listed(checksum, file, new HttpDownloadClient(environment, notes), notes));
+          Optional.of(
+              findInChecksumList(
+                  checksum, input, new HttpDownloadClient(environment, messages), messages));
     }
     Optional<ResumableDownload> download = Optional.empty();
-    if (file instanceof DiskInput.FromUrl remote) {
+    if (input instanceof DiskInput.FromUrl remote) {
       download =
           Optional.of(
               new ResumableDownload(
-                  remote.address(),
+                  remote.url(),
                   expected,
-                  directory.open(),
-                  new HttpDownloadClient(environment, notes),
+                  directoryOpener.open(),
+                  new HttpDownloadClient(environment, messages),
                   maxDownloadBytes,
-                  notes));
+                  messages));
     }
-    return new ImportInput(file, expected, download);
+    return new ImportInput(input, expected, download);
   }
 
-  private static Checksum listed(
-      String text, DiskInput file, HttpDownloadClient web, UserMessages notes)
+  private static Checksum findInChecksumList(
+      String text, DiskInput input, HttpDownloadClient client, UserMessages messages)
       throws IOException, InterruptedException, CommandFailure {
     DiskInput list = DiskInput.parse(text, "--checksum");
     byte[] content;
     if (list instanceof DiskInput.FromUrl remote) {
-      if (!remote.address().isSecure()) {
-        notes.warn(
+      if (!remote.url().isSecure()) {
+        messages.warn(
             "the checksums come over http, so they detect damage but no attack; use https"
                 + " or sha256:HEX");
       }
-      content = web.read(remote.address(), ChecksumList.MAX_BYTES);
+      content = client.read(remote.url(), ChecksumList.MAX_BYTES);
     } else {
-      content = read(text);
+      content = readChecksumList(text);
     }
     try {
-      return ChecksumList.find(content, file.fileName().orElse(""));
+      return ChecksumList.find(content, input.fileName().orElse(""));
     } catch (CommandFailure e) {
-      String shown = list instanceof DiskInput.FromUrl remote ? remote.address().toString() : text;
+      String listName = list instanceof DiskInput.FromUrl remote ? remote.url().toString() : text;
       throw new CommandFailure(
-          e.exitCode(), "--checksum: %s %s".formatted(shown, e.getMessage()), e);
+          e.exitCode(), "--checksum: %s %s".formatted(listName, e.getMessage()), e);
     }
   }
 
-  private static byte[] read(String list) throws IOException, CommandFailure {
+  private static byte[] readChecksumList(String list) throws IOException, CommandFailure {
     if (!Files.exists(Path.of(list)) || Files.isDirectory(Path.of(list))) {
       throw CommandFailure.usage(
           "--checksum: must be sha256: with 64 digits, sha512: with 128 digits, or the URL or path"

@@ -23,10 +23,10 @@ final class ExportOutputOptions {
    * The extensions of archives and disk formats that an export cannot write, and that {@link
    * ImageFormat} does not know either.
    */
-  private static final Set<String> FOREIGN =
+  private static final Set<String> UNSUPPORTED_EXTENSIONS =
       Set.of("ova ovf qcow qed vpc vma dmg tar tgz zip 7z gz xz zst bz2 lz4 lzo lzma".split(" "));
 
-  private static final Set<String> WRITTEN = Set.of("raw", "qcow2");
+  private static final Set<String> SUPPORTED_FORMATS = Set.of("raw", "qcow2");
 
   enum Kind {
     FILES,
@@ -66,21 +66,24 @@ final class ExportOutputOptions {
    * Returns the output format, raw or qcow2. Refuses a file extension that implies another format.
    */
   ImageFormat format() throws CommandFailure {
-    if (format != null && !WRITTEN.contains(format)) {
+    if (format != null && !SUPPORTED_FORMATS.contains(format)) {
       throw CommandFailure.usage("--format: must be raw or qcow2");
     }
-    String named = extension().replace(".", "").toLowerCase(Locale.ROOT);
-    if (WRITTEN.contains(named)) {
-      if (format != null && !format.equals(named)) {
+    String extension = extension().replace(".", "").toLowerCase(Locale.ROOT);
+    if (SUPPORTED_FORMATS.contains(extension)) {
+      if (format != null && !format.equals(extension)) {
         throw CommandFailure.usage(
             "--format: %s contradicts the name %s; change one of them".formatted(format, path));
       }
-    } else if (FOREIGN.contains(named) || ImageFormat.named(named).isPresent()) {
+    } else if (UNSUPPORTED_EXTENSIONS.contains(extension)
+        || ImageFormat.ofLabel(extension).isPresent()) {
       throw CommandFailure.usage(
           "--output: cannot write .%s files; export to .qcow2 or .raw, and convert that"
-              .formatted(named));
+              .formatted(extension));
     }
-    return named.equals("qcow2") || "qcow2".equals(format) ? ImageFormat.QCOW2 : ImageFormat.RAW;
+    return extension.equals("qcow2") || "qcow2".equals(format)
+        ? ImageFormat.QCOW2
+        : ImageFormat.RAW;
   }
 
   /** Returns the output file's extension including the dot, or an empty string. */
@@ -92,10 +95,10 @@ final class ExportOutputOptions {
   }
 
   /** Returns the name of the n-th file: {@code web.raw}, {@code web-disk1.raw}, and so on. */
-  Path file(int n) {
+  Path file(int index) {
     String name = String.valueOf(path.getFileName());
     String stem = name.substring(0, name.length() - extension().length());
-    return n == 0 ? path : path.resolveSibling(ImageNames.diskName(stem, n) + extension());
+    return index == 0 ? path : path.resolveSibling(ImageNames.diskName(stem, index) + extension());
   }
 
   /**
@@ -103,7 +106,7 @@ final class ExportOutputOptions {
    * device or standard output.
    */
   Kind check() throws IOException, CommandFailure {
-    ImageFormat chosen = format();
+    ImageFormat outputFormat = format();
     if (path.toString().equals("-")) {
       requireNoTerminal();
       return Kind.STREAM;
@@ -112,7 +115,7 @@ final class ExportOutputOptions {
       checkFile(path);
       return Kind.FILES;
     }
-    if (chosen != ImageFormat.RAW) {
+    if (outputFormat != ImageFormat.RAW) {
       throw refusal("%s is a block device, which takes only raw".formatted(path));
     }
     if (!force) {
@@ -154,13 +157,13 @@ final class ExportOutputOptions {
   }
 
   private static boolean isQcow2(Path file) throws IOException {
-    try (DataInputStream start = new DataInputStream(Files.newInputStream(file))) {
-      return Files.size(file) >= Integer.BYTES && start.readInt() == Qcow2Layout.MAGIC;
+    try (DataInputStream input = new DataInputStream(Files.newInputStream(file))) {
+      return Files.size(file) >= Integer.BYTES && input.readInt() == Qcow2Layout.MAGIC;
     }
   }
 
   private static void checkDirectory(Path file) throws CommandFailure {
-    Path directory = Directories.of(file).normalize();
+    Path directory = Directories.parentOf(file).normalize();
     // A mistyped device name would create a regular file in /dev, which is backed by RAM.
     if (directory.startsWith("/dev") && !directory.startsWith("/dev/shm")) {
       throw CommandFailure.notFound("--output: no such block device: " + file);

@@ -31,10 +31,10 @@ final class FollowOptions {
    * Matches the VM template names that all hypervisor platforms and systemd accept. Names such as
    * {@code web.v7} are excluded, because they are reserved for the templates of older versions.
    */
-  private static final String NAME =
+  private static final String TEMPLATE_NAME_PATTERN =
       "(?!.*\\.v[0-9]+$)[A-Za-z0-9]([A-Za-z0-9.-]{0,48}[A-Za-z0-9])?";
 
-  private static final int USUAL_KEEP = 2;
+  private static final int DEFAULT_KEEP = 2;
   private static final String SSH_KEYS = "sshkeys";
 
   @Option(
@@ -107,7 +107,7 @@ final class FollowOptions {
    * Merges the command line's options into the settings that an earlier {@code image follow} has
    * saved. Options that are not given keep their saved values.
    */
-  ImageFollowConfig over(ImageFollowConfig saved) throws IOException, CommandFailure {
+  ImageFollowConfig applyTo(ImageFollowConfig saved) throws IOException, CommandFailure {
     requireValid(saved.kind());
     return new ImageFollowConfig(
         saved.image(),
@@ -116,10 +116,10 @@ final class FollowOptions {
         saved.kind(),
         saved.place(),
         keep == null ? saved.keep() : keep,
-        settingsOver(saved.settings(), saved.kind()),
+        mergeSettings(saved.settings(), saved.kind()),
         bus().or(saved::bus),
         Optional.ofNullable(reserve).or(saved::reserveBytes),
-        trust == null ? saved.trust() : trust());
+        trust == null ? saved.trust() : trustFile());
   }
 
   boolean isEmpty() {
@@ -128,17 +128,17 @@ final class FollowOptions {
         && settings.isEmpty();
   }
 
-  boolean namesPlace() {
+  boolean hasDestination() {
     return kind().isPresent();
   }
 
-  boolean namesRegion() {
+  boolean hasRegion() {
     return region != null;
   }
 
   /** Sets the region as if {@code --region} were given, so it is saved with the other options. */
-  void assumeRegion(String known) {
-    region = known;
+  void setRegion(String regionName) {
+    region = regionName;
   }
 
   RegionId region() throws CommandFailure {
@@ -159,48 +159,49 @@ final class FollowOptions {
       throw CommandFailure.usage("give either --into PLATFORM or --run PROGRAM");
     }
     requireValid(kind().orElseThrow());
-    String chosen = name == null ? image.substring(image.indexOf('/') + 1) : name;
-    if (!chosen.matches(NAME)) {
+    String templateName = name == null ? image.substring(image.indexOf('/') + 1) : name;
+    if (!templateName.matches(TEMPLATE_NAME_PATTERN)) {
       throw CommandFailure.usage(
           "--as: \"%s\" cannot name a template; choose up to 50 letters, digits and hyphens"
-              .formatted(chosen));
+              .formatted(templateName));
     }
-    return chosen;
+    return templateName;
   }
 
   /** Builds the follow entry from the options. The region must be set already. */
-  ImageFollowConfig entry(String image, Map<String, String> environment)
+  ImageFollowConfig toConfig(String image, Map<String, String> environment)
       throws CommandFailure, IOException {
-    String chosen = check(image);
-    String place =
+    String templateName = check(image);
+    String location =
         program != null
-            ? new HostCommandRunner(Path.of(""), environment).find(program).toString()
+            ? new HostCommandRunner(Path.of(""), environment).findProgram(program).toString()
             : String.valueOf(into).replaceFirst("[^:]*:?", "");
     return new ImageFollowConfig(
         image,
         region(),
-        chosen,
+        templateName,
         kind().orElseThrow(),
-        place,
-        keep == null ? USUAL_KEEP : keep,
-        settingsOver(Map.of(), kind().orElseThrow()),
+        location,
+        keep == null ? DEFAULT_KEEP : keep,
+        mergeSettings(Map.of(), kind().orElseThrow()),
         bus(),
         Optional.ofNullable(reserve),
-        trust());
+        trustFile());
   }
 
   /**
    * Validates the trust file and returns its path, so that a bad file is refused before the systemd
    * timer is installed or changed.
    */
-  private Optional<String> trust() throws IOException, CommandFailure {
+  private Optional<String> trustFile() throws IOException, CommandFailure {
     if (trust == null || trust.equals(TrustedPublishersOption.NONE)) {
       return Optional.empty();
     }
     Path file = Path.of(trust).toAbsolutePath().normalize();
     RootPathChecks.requireOnlyRoot(file, "--trust", "copy it to a directory of root");
     if (!Files.isRegularFile(file)) {
-      throw CommandFailure.usage("--trust: %s: %s".formatted(file, Directories.whyNoFile(file)));
+      throw CommandFailure.usage(
+          "--trust: %s: %s".formatted(file, Directories.missingFileReason(file)));
     }
     return Optional.of(TrustedKeysFile.read(file).path().toString());
   }
@@ -218,12 +219,12 @@ final class FollowOptions {
   }
 
   private Optional<DiskBus> bus() throws CommandFailure {
-    Optional<DiskBus> known =
-        Stream.of(DiskBus.values()).filter(each -> each.word().equals(bus)).findAny();
-    if (bus != null && known.isEmpty()) {
+    Optional<DiskBus> parsedBus =
+        Stream.of(DiskBus.values()).filter(candidate -> candidate.word().equals(bus)).findAny();
+    if (bus != null && parsedBus.isEmpty()) {
       throw CommandFailure.usage("--bus: must be scsi, virtio, sata or ide");
     }
-    return known;
+    return parsedBus;
   }
 
   /**
@@ -231,75 +232,75 @@ final class FollowOptions {
    *
    * @param kind the hypervisor platform, such as {@code proxmox}
    */
-  private Map<String, String> settingsOver(Map<String, String> saved, String kind)
+  private Map<String, String> mergeSettings(Map<String, String> saved, String kind)
       throws IOException, CommandFailure {
-    Map<String, String> all = new TreeMap<>(saved);
-    all.putAll(settings);
-    all.values().removeIf(String::isEmpty);
-    String keys = settings.getOrDefault(SSH_KEYS, "");
+    Map<String, String> merged = new TreeMap<>(saved);
+    merged.putAll(settings);
+    merged.values().removeIf(String::isEmpty);
+    String sshKeysPath = settings.getOrDefault(SSH_KEYS, "");
     // Save an absolute path, because Proxmox's qm reads the key file again for each version, from
     // another
     // directory.
-    if (!keys.isEmpty() && kind.equals("proxmox")) {
-      Path file = Path.of(keys).toAbsolutePath().normalize();
+    if (!sshKeysPath.isEmpty() && kind.equals("proxmox")) {
+      Path file = Path.of(sshKeysPath).toAbsolutePath().normalize();
       if (!Files.isRegularFile(file)) {
         throw CommandFailure.usage(
-            "--set sshkeys: %s: %s".formatted(file, Directories.whyNoFile(file)));
+            "--set sshkeys: %s: %s".formatted(file, Directories.missingFileReason(file)));
       }
       RootPathChecks.requireOnlyRoot(file, "--set sshkeys", "copy it to a directory of root");
-      all.put(SSH_KEYS, file.toString());
+      merged.put(SSH_KEYS, file.toString());
     }
-    return all;
+    return merged;
   }
 
   private Optional<String> kind() {
     return Optional.ofNullable(into)
-        .map(given -> given.split(":", -1)[0])
-        .or(() -> Optional.ofNullable(program).map(any -> ImageFollowConfig.RUN));
+        .map(destination -> destination.split(":", -1)[0])
+        .or(() -> Optional.ofNullable(program).map(unused -> ImageFollowConfig.RUN));
   }
 
   /**
    * Whether a saved {@link ImageFollowConfig} has the platform, template name and region from the
    * command line. An absent option matches any value.
    */
-  boolean match(ImageFollowConfig entry) {
-    return kind().orElse(entry.kind()).equals(entry.kind())
-        && (name == null || name.equals(entry.name()))
-        && (region == null || region.equals(entry.region().value()));
+  boolean matches(ImageFollowConfig config) {
+    return kind().orElse(config.kind()).equals(config.kind())
+        && (name == null || name.equals(config.name()))
+        && (region == null || region.equals(config.region().value()));
   }
 
   /**
    * Returns the arguments for a suggested {@code image follow} command: those that select this
    * configuration, followed by {@code option}, such as {@code --stop}.
    */
-  static Object[] naming(ImageFollowConfig entry, String option) {
-    return Stream.concat(name(entry).stream(), Stream.of(option)).toArray();
+  static Object[] identifyingArgumentsWith(ImageFollowConfig config, String option) {
+    return Stream.concat(identifyingArguments(config).stream(), Stream.of(option)).toArray();
   }
 
   /**
    * Returns the {@code image follow} arguments that identify a {@link ImageFollowConfig}: image,
    * region, template name and destination.
    */
-  static List<String> name(ImageFollowConfig entry) {
-    return arguments(entry).subList(0, 4);
+  static List<String> identifyingArguments(ImageFollowConfig config) {
+    return arguments(config).subList(0, 4);
   }
 
   /**
    * Returns the {@code image follow} arguments that reproduce all settings of a {@link
    * ImageFollowConfig}.
    */
-  static List<String> arguments(ImageFollowConfig entry) {
-    List<String> words =
+  static List<String> arguments(ImageFollowConfig config) {
+    List<String> arguments =
         new ArrayList<>(
-            List.of(entry.image(), "--region=" + entry.region(), "--as=" + entry.name()));
-    words.addAll(
-        entry.kind().equals(ImageFollowConfig.RUN)
-            ? List.of("--run=" + entry.place())
-            : List.of("--into=" + entry.destination(), "--keep=" + entry.keep()));
-    entry.bus().ifPresent(chosen -> words.add("--bus=" + chosen.word()));
-    entry.reserveBytes().ifPresent(bytes -> words.add("--disk-reserve=" + bytes));
-    entry.trust().ifPresent(file -> words.add("--trust=" + file));
-    entry.settings().forEach((key, value) -> words.add("--set=%s=%s".formatted(key, value)));
-    return words;
+            List.of(config.image(), "--region=" + config.region(), "--as=" + config.name()));
+    arguments.addAll(
+        config.kind().equals(ImageFollowConfig.RUN)
+            ? List.of("--run=" + config.place())
+            : List.of("--into=" + config.destination(), "--keep=" + config.keep()));
+    config.bus().ifPresent(diskBus -> arguments.add("--bus=" + diskBus.word()));
+    config.reserveBytes().ifPresent(bytes -> arguments.add("--disk-reserve=" + bytes));
+    config.trust().ifPresent(file -> arguments.add("--trust=" + file));
+    config.settings().forEach((key, value) -> arguments.add("--set=%s=%s".formatted(key, value)));
+    return arguments;
   }
 }

@@ -19,7 +19,7 @@ record FollowPaths(Map<String, String> environment, String userHome) {
    * @throws CommandFailure with {@code USAGE} without any home, because a pass in another working
    *     directory would not find the rollback guard's state
    */
-  Path work(ImageFollowConfig entry) throws CommandFailure {
+  Path workDirectory(ImageFollowConfig config) throws CommandFailure {
     String home = environment.getOrDefault("HOME", "");
     String cache = environment.getOrDefault("XDG_CACHE_HOME", "");
     if (cache.isBlank() && home.isBlank()) {
@@ -29,7 +29,7 @@ record FollowPaths(Map<String, String> environment, String userHome) {
       }
       home = userHome;
     }
-    return Path.of(cache.isBlank() ? home + "/.cache" : cache, "sealift", "follow", entry.id())
+    return Path.of(cache.isBlank() ? home + "/.cache" : cache, "sealift", "follow", config.id())
         .toAbsolutePath();
   }
 
@@ -37,11 +37,11 @@ record FollowPaths(Map<String, String> environment, String userHome) {
    * Returns the rollback guard's state file, preferably outside the deletable cache. Release 0.1.0
    * put it into the cache if HOME was not set, and such a file stays in use.
    */
-  Path decisions(ImageFollowConfig entry) throws CommandFailure {
-    String name = entry.id() + ".json";
-    Path cached = work(entry).resolve(name);
+  Path rollbackStateFile(ImageFollowConfig config) throws CommandFailure {
+    String name = config.id() + ".json";
+    Path cached = workDirectory(config).resolve(name);
     return SavedContexts.directory(environment)
-        .map(own -> own.resolve("follow").resolve(name))
+        .map(configDirectory -> configDirectory.resolve("follow").resolve(name))
         .filter(file -> Files.exists(file) || !Files.exists(cached))
         .orElse(cached);
   }

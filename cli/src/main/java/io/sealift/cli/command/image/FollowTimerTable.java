@@ -20,24 +20,29 @@ final class FollowTimerTable {
   private FollowTimerTable() {}
 
   /** Prints the table, and returns the same entries for {@code --json}. */
-  static List<Object> print(CommandOutput printout) throws IOException {
+  static List<Object> print(CommandOutput commandOutput) throws IOException {
     List<Object> json = new ArrayList<>();
     List<List<String>> rows = new ArrayList<>();
-    for (Saved saved : SystemdFollowTimers.all()) {
-      ImageFollowConfig entry = saved.entry();
-      Optional<LastFollowResult> last = LastFollowResult.read(Path.of(saved.directory()));
-      json.add(ApiJson.merged(entry, Map.of("lastPass", last)));
+    for (Saved timer : SystemdFollowTimers.list()) {
+      ImageFollowConfig config = timer.entry();
+      Optional<LastFollowResult> lastResult = LastFollowResult.read(Path.of(timer.directory()));
+      json.add(ApiJson.merged(config, Map.of("lastPass", lastResult)));
       rows.add(
           List.of(
-              entry.name(),
-              entry.destination(),
-              entry.region().value(),
-              entry.image()
-                  + last.flatMap(it -> it.report().version()).map(n -> ":" + n).orElse(""),
-              last.map(it -> QuantityFormat.age(it.at(), Instant.now())).orElse("never"),
-              last.map(it -> it.report().error().orElse("ok")).orElse("-")));
+              config.name(),
+              config.destination(),
+              config.region().value(),
+              config.image()
+                  + lastResult
+                      .flatMap(result -> result.report().version())
+                      .map(version -> ":" + version)
+                      .orElse(""),
+              lastResult
+                  .map(result -> QuantityFormat.age(result.at(), Instant.now()))
+                  .orElse("never"),
+              lastResult.map(result -> result.report().error().orElse("ok")).orElse("-")));
     }
-    printout.table(List.of("NAME", "INTO", "REGION", "IMAGE", "LAST PASS", "RESULT"), rows);
+    commandOutput.table(List.of("NAME", "INTO", "REGION", "IMAGE", "LAST PASS", "RESULT"), rows);
     return json;
   }
 }

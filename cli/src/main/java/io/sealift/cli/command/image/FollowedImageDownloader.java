@@ -37,12 +37,12 @@ import java.util.stream.IntStream;
  * thread-safe.
  */
 final class FollowedImageDownloader implements ImageFollowUpdater.Cluster {
-  private static final Duration REPORT_LIMIT = Duration.ofSeconds(15);
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(15);
 
   private final TemplateDiskCache cache;
   private final SiteRequestRouter sites;
-  private final Supplier<ProgressDisplay> displays;
-  private final UserMessages notes;
+  private final Supplier<ProgressDisplay> displayFactory;
+  private final UserMessages messages;
   private Optional<SiteImageCatalog> catalog = Optional.empty();
   private Optional<IOException> failure = Optional.empty();
   private long receivedBytes;
@@ -50,27 +50,27 @@ final class FollowedImageDownloader implements ImageFollowUpdater.Cluster {
   /**
    * Creates the source for one run of {@code image follow}.
    *
-   * @param displays creates a progress display for each disk
+   * @param displayFactory creates a progress display for each disk
    */
   FollowedImageDownloader(
       TemplateDiskCache cache,
       SiteRequestRouter sites,
-      Supplier<ProgressDisplay> displays,
-      UserMessages notes) {
+      Supplier<ProgressDisplay> displayFactory,
+      UserMessages messages) {
     this.cache = cache;
     this.sites = sites;
-    this.displays = displays;
-    this.notes = notes;
+    this.displayFactory = displayFactory;
+    this.messages = messages;
   }
 
   @Override
   public void report(HostReport report) throws IOException, InterruptedException {
-    var unused = sites.atOffice(() -> send(sites.client(), report));
+    var unused = sites.callHeadOffice(() -> send(sites.client(), report));
   }
 
   /** Gives up soon, because the next run repeats a report that the head office has not got. */
   static Empty send(ApiClient client, HostReport report) throws IOException, InterruptedException {
-    return client.callWithin(REPORT_LIMIT, HostReportApi.REPORT_HOST, report);
+    return client.callWithin(REPORT_TIMEOUT, HostReportApi.REPORT_HOST, report);
   }
 
   long receivedBytes() {
@@ -81,10 +81,11 @@ final class FollowedImageDownloader implements ImageFollowUpdater.Cluster {
   @Override
   public SiteImageCatalog catalog() throws IOException, InterruptedException {
     if (catalog.isEmpty() && failure.isEmpty()) {
-      Optional<String> name = ImageName.parse(cache.entry().image()).map(ImageName::name);
+      Optional<String> name = ImageName.parse(cache.config().image()).map(ImageName::name);
       try {
         catalog =
-            Optional.of(sites.askOnlySite(cache.entry().region().value(), site -> site.list(name)));
+            Optional.of(
+                sites.askOnlySite(cache.config().region().value(), site -> site.list(name)));
       } catch (IOException e) {
         failure = Optional.of(e);
       }
@@ -95,7 +96,7 @@ final class FollowedImageDownloader implements ImageFollowUpdater.Cluster {
   /** Whether the region has lost its latest version, as after the replacement of its machine. */
   boolean hasLostLatest() throws InterruptedException {
     try {
-      return catalog().find(cache.entry().image()).image().status().is(ImageStatus.LOST);
+      return catalog().find(cache.config().image()).image().status().is(ImageStatus.LOST);
     } catch (IOException e) {
       return false; // The error is cached, and the next call of catalog() throws it again.
     }
@@ -117,11 +118,11 @@ final class FollowedImageDownloader implements ImageFollowUpdater.Cluster {
 
   private List<DiskDownload> downloads(ImageJson image)
       throws IOException, InterruptedException, CommandFailure {
-    DiskDownload.DownloadSettings route =
-        ImageExportCommand.route(
-            sites, image, ConnectionsOption.USUAL, new TransferModeOption(), notes);
+    DiskDownload.DownloadSettings settings =
+        ImageExportCommand.downloadSettings(
+            sites, image, ConnectionsOption.DEFAULT_COUNT, new TransferModeOption(), messages);
     return IntStream.range(0, image.disks().size())
-        .mapToObj(number -> new DiskDownload(route, number))
+        .mapToObj(number -> new DiskDownload(settings, number))
         .toList();
   }
 
@@ -130,22 +131,25 @@ final class FollowedImageDownloader implements ImageFollowUpdater.Cluster {
       throws IOException, InterruptedException, CommandFailure {
     List<Path> files = new ArrayList<>();
     for (DiskDownload download : downloads(image)) {
-      Path file = cache.disk(download.number());
-      try (ProgressDisplay display = displays.get()) {
-        var shown =
-            new TransferProgressPrinter(display, ImageNames.version(image), download::state, notes);
-        ExportFileLayout layout = download.layout(ImageFormat.QCOW2, shown);
-        try (PartialExportFile part =
+      Path file = cache.disk(download.diskIndex());
+      try (ProgressDisplay display = displayFactory.get()) {
+        var progress =
+            new TransferProgressPrinter(
+                display, ImageNames.version(image), download::state, messages);
+        ExportFileLayout layout = download.layout(ImageFormat.QCOW2, progress);
+        try (PartialExportFile partialFile =
             PartialExportFile.open(
-                SidecarPath.of(file, TemplateDiskCache.PART), download.hashes(shown), layout)) {
-          download.toFile(part, part.cloneFrom(file), shown);
-          part.publish(file, true);
+                SidecarPath.of(file, TemplateDiskCache.PART_SUFFIX),
+                download.hashes(progress),
+                layout)) {
+          download.toFile(partialFile, partialFile.cloneFrom(file), progress);
+          partialFile.publish(file, true);
         }
       }
       receivedBytes += download.receivedBytes();
       files.add(file);
     }
-    notes.accept("received " + QuantityFormat.bytes(receivedBytes));
+    messages.accept("received " + QuantityFormat.bytes(receivedBytes));
     return files;
   }
 }

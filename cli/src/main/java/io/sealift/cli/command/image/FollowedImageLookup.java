@@ -38,12 +38,12 @@ record FollowedImageLookup(ApiClient client, String image) {
   String regionOf(String host) throws IOException, InterruptedException, CommandFailure {
     List<String> regions =
         find().flatMap(NameJson::hosts).orElse(List.of()).stream()
-            .filter(each -> each.host().equals(host))
-            .map(each -> each.region().value())
+            .filter(report -> report.host().equals(host))
+            .map(report -> report.region().value())
             .toList();
     return regions.isEmpty()
         ? RegionResolver.choose(client, Optional.empty())
-        : RegionResolver.only(regions);
+        : RegionResolver.requireSingle(regions);
   }
 
   private Optional<NameJson> find() throws IOException, InterruptedException {
@@ -55,10 +55,10 @@ record FollowedImageLookup(ApiClient client, String image) {
    * running. Ignores lookup errors, because the template update that follows will report them.
    */
   void awaitFirstCopy(
-      SiteRequestRouter sites, RegionId region, VmTemplatePlatform platform, UserMessages notes)
+      SiteRequestRouter sites, RegionId region, VmTemplatePlatform platform, UserMessages messages)
       throws IOException, InterruptedException, CommandFailure {
     try {
-      if (isServed(sites, region) || sites.atOffice(this::find).isEmpty()) {
+      if (isServed(sites, region) || sites.callHeadOffice(this::find).isEmpty()) {
         return;
       }
     } catch (IOException e) {
@@ -66,7 +66,7 @@ record FollowedImageLookup(ApiClient client, String image) {
     }
     // Check the hypervisor's options first, because waiting for the image may take hours.
     platform.check();
-    await(region, notes);
+    await(region, messages);
     // Called only to wait: the coordinator responds once the site has learned of the new image.
     var unused = client.call(RegionApi.LIST_SITES);
   }
@@ -86,9 +86,9 @@ record FollowedImageLookup(ApiClient client, String image) {
    * Waits until the region has a released version. Stops waiting if no version is on its way to the
    * region.
    */
-  void await(RegionId region, UserMessages notes)
+  void await(RegionId region, UserMessages messages)
       throws IOException, InterruptedException, CommandFailure {
-    String said = "";
+    String previousLine = "";
     for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
         ;
         retries.pause()) {
@@ -107,17 +107,17 @@ record FollowedImageLookup(ApiClient client, String image) {
       VersionCopy copy = copies.get(0);
       String reason =
           copy.reason()
-              .map(why -> ": " + why)
+              .map(text -> ": " + text)
               .orElse(": %d %%".formatted(copy.progress() / 10 * 10));
       if (copy.remedy().isPresent()) {
         throw CommandFailure.failed("%s does not reach %s%s".formatted(image, region, reason))
             .with(copy.remedy().get());
       }
       String line = "waiting for %s to arrive in %s%s".formatted(image, region, reason);
-      if (!line.equals(said)) {
-        notes.accept(line);
+      if (!line.equals(previousLine)) {
+        messages.accept(line);
       }
-      said = line;
+      previousLine = line;
     }
   }
 }

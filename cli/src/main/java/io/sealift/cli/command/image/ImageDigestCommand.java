@@ -29,8 +29,8 @@ public final class ImageDigestCommand extends InterruptibleCommand {
       description = "The system disk or an OVA, as for 'image import'.")
   private String argument = "";
 
-  @Mixin private ImportFileOptions files;
-  @Mixin private DownloadOptions sourceOptions = new DownloadOptions();
+  @Mixin private ImportFileOptions fileOptions;
+  @Mixin private DownloadOptions downloadOptions = new DownloadOptions();
 
   private record Result(ImageDigest digest, List<ImportRequest.Disk> disks) {}
 
@@ -40,22 +40,25 @@ public final class ImageDigestCommand extends InterruptibleCommand {
    * @param geometry returns the block and segment sizes for a disk size in bytes
    */
   public ImageDigestCommand(LongFunction<SnapshotGeometry> geometry) {
-    this.files = new ImportFileOptions(geometry);
+    this.fileOptions = new ImportFileOptions(geometry);
   }
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
-    DiskInput given = DiskInput.parse(argument, "FILE");
-    files.check(given);
+    DiskInput input = DiskInput.parse(argument, "FILE");
+    fileOptions.check(input);
     List<HashedDisk> disks;
-    try (ImportInput origin =
-            sourceOptions.resolve(
-                given, environment(), () -> files.downloads(environment()), notes());
+    try (ImportInput importInput =
+            downloadOptions.resolve(
+                input,
+                environment(),
+                () -> fileOptions.downloadDirectory(environment()),
+                messages());
         ProgressDisplay display = progress()) {
-      disks = files.hash(origin, input(), display, notes());
+      disks = fileOptions.hash(importInput, input(), display, messages());
     }
     ImageDigest digest = HashedDisk.digest(disks);
-    printout.result(new Result(digest, disks.stream().map(HashedDisk::description).toList()));
-    printout.line(digest + "  " + given.fileName().orElse("-"));
+    commandOutput.result(new Result(digest, disks.stream().map(HashedDisk::description).toList()));
+    commandOutput.line(digest + "  " + input.fileName().orElse("-"));
   }
 }

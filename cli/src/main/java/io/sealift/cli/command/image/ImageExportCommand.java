@@ -89,98 +89,99 @@ public final class ImageExportCommand extends ClientCommand {
   private void export(ApiClient client, ExportOutputOptions.Kind kind)
       throws IOException, InterruptedException, CommandFailure {
     boolean isStream = kind == ExportOutputOptions.Kind.STREAM;
-    if (isStream && printout.asJson()) {
+    if (isStream && commandOutput.asJson()) {
       throw CommandFailure.usage(
           "--json: not with --output -, which writes the disk to standard output");
     }
-    TrustedPublishersOption.ImageVerifier check = trust.open(notes());
-    SiteRequestRouter sites = hostSites(client);
-    ImageFound named =
+    TrustedPublishersOption.ImageVerifier verifier = trust.open(messages());
+    SiteRequestRouter sites = siteRouter(client);
+    ImageFound lookup =
         sites.ask(
             image.region(),
-            site -> site.readable(image.name()),
+            site -> site.findReadable(image.name()),
             () ->
                 new ResourceResolver(client)
                     .image(
                         image.name(),
                         RegionResolver.forReading(client, image.region(), image.name())));
-    noteVersion(named);
-    ImageJson found = named.image();
-    check.require(image.name(), sites.account(), found);
-    DiskDownload.DownloadSettings route =
-        route(sites, found, isStream ? 1 : connections.count, transfer, notes());
-    List<DiskDownload> downloads = chooseDisks(route, found.imageId().value(), kind);
+    printVersionNotice(lookup);
+    ImageJson resolvedImage = lookup.image();
+    verifier.require(image.name(), sites.account(), resolvedImage);
+    DiskDownload.DownloadSettings settings =
+        downloadSettings(
+            sites, resolvedImage, isStream ? 1 : connections.count, transfer, messages());
+    List<DiskDownload> downloads = chooseDisks(settings, resolvedImage.imageId().value(), kind);
     ClusterAndAccount cluster =
         new ClusterAndAccount(client.endpoint(), sites.session().accountId());
-    note(cluster.line(clusterSource()));
-    long started = System.nanoTime();
+    printNote(cluster.line(clusterSource()));
+    long startNanos = System.nanoTime();
     switch (kind) {
-      case FILES -> toFiles(downloads, new ArrayList<>());
-      case DEVICE -> toDevice(downloads.get(0));
-      case STREAM -> toStream(downloads.get(0));
+      case FILES -> exportToFiles(downloads, new ArrayList<>());
+      case DEVICE -> exportToDevice(downloads.get(0));
+      case STREAM -> exportToStream(downloads.get(0));
     }
-    Duration elapsed = Duration.ofNanos(System.nanoTime() - started);
-    Path next = output.file(downloads.size());
-    if (kind == ExportOutputOptions.Kind.FILES && disk == null && Files.exists(next)) {
-      warn("%s is left from another export; this version has no such disk".formatted(next));
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+    Path nextFile = output.file(downloads.size());
+    if (kind == ExportOutputOptions.Kind.FILES && disk == null && Files.exists(nextFile)) {
+      warn("%s is left from another export; this version has no such disk".formatted(nextFile));
     }
-    printout.result(result(named, downloads), cluster);
-    Consumer<String> lines = isStream ? this::note : printout::line;
+    commandOutput.result(result(lookup, downloads), cluster);
+    Consumer<String> printer = isStream ? this::printNote : commandOutput::line;
     for (int n = 0; n < downloads.size(); n++) {
       long received = downloads.get(n).receivedBytes();
-      lines.accept(
+      printer.accept(
           "%s: size %s, received %s (%s)"
               .formatted(
                   isStream ? "standard output" : output.file(n),
                   QuantityFormat.bytes(downloads.get(n).sizeBytes()),
                   downloads.size() == 1
-                      ? QuantityFormat.moved(received, elapsed)
+                      ? QuantityFormat.bytesAtRate(received, elapsed)
                       : QuantityFormat.bytes(received),
-                  ImageNames.version(found)));
+                  ImageNames.version(resolvedImage)));
     }
   }
 
-  static DiskDownload.DownloadSettings route(
+  static DiskDownload.DownloadSettings downloadSettings(
       SiteRequestRouter sites,
-      ImageJson found,
+      ImageJson resolvedImage,
       int connectionCount,
       TransferModeOption transfer,
-      UserMessages notes)
+      UserMessages messages)
       throws IOException, InterruptedException, CommandFailure {
 
-    DownloadSourceSelector offers =
+    DownloadSourceSelector sourceSelector =
         new DownloadSourceSelector(
             sites,
-            found,
-            () -> sites.client().call(TransferApi.DOWNLOAD_IMAGE.of(found.imageId())),
-            notes::warn);
-    if (!found.status().is(ImageStatus.AVAILABLE)) {
-      offers.preferOffice();
+            resolvedImage,
+            () -> sites.client().call(TransferApi.DOWNLOAD_IMAGE.of(resolvedImage.imageId())),
+            messages::warn);
+    if (!resolvedImage.status().is(ImageStatus.AVAILABLE)) {
+      sourceSelector.preferHeadOffice();
     }
-    DownloadJson answer = offers.ask();
-    if (!answer.region().equals(found.region())) {
-      notes.accept(
+    DownloadJson response = sourceSelector.fetchOffer();
+    if (!response.region().equals(resolvedImage.region())) {
+      messages.accept(
           "reading from region %s, because region %s had wrong data"
-              .formatted(answer.region(), found.region()));
+              .formatted(response.region(), resolvedImage.region()));
     }
     return new DiskDownload.DownloadSettings(
-        offers.offer(answer),
-        offers,
+        sourceSelector.toPermit(response),
+        sourceSelector,
         connectionCount,
         JobWatcher.TIMEOUT,
-        transfer.requireAllowedBy(answer.transfer()));
+        transfer.requireAllowedBy(response.transfer()));
   }
 
   private List<DiskDownload> chooseDisks(
-      DiskDownload.DownloadSettings route, String imageId, ExportOutputOptions.Kind kind)
+      DiskDownload.DownloadSettings settings, String imageId, ExportOutputOptions.Kind kind)
       throws IOException, CommandFailure {
-    int count = route.first().disks().size();
+    int count = settings.initialPermit().disks().size();
     if (disk != null) {
       if (disk >= count) {
         throw CommandFailure.notFound(
             "--disk: image %s has no disk %d, only 0 to %d".formatted(imageId, disk, count - 1));
       }
-      return List.of(new DiskDownload(route, disk));
+      return List.of(new DiskDownload(settings, disk));
     }
     if (count > 1 && kind != ExportOutputOptions.Kind.FILES) {
       throw CommandFailure.usage(
@@ -190,43 +191,43 @@ public final class ImageExportCommand extends ClientCommand {
     for (int n = 1; n < count; n++) {
       output.checkFile(output.file(n));
     }
-    return IntStream.range(0, count).mapToObj(n -> new DiskDownload(route, n)).toList();
+    return IntStream.range(0, count).mapToObj(n -> new DiskDownload(settings, n)).toList();
   }
 
   /**
    * Downloads the next disk into a locked {@code .part} file, and recurses for the others, so that
-   * all locks are held until the end. {@code complete} has the files downloaded so far. The files
-   * get their final names only when all are complete, so that a failed transfer leaves no mix of
-   * two versions.
+   * all locks are held until the end. {@code completedFiles} has the files downloaded so far. The
+   * files get their final names only when all are complete, so that a failed transfer leaves no mix
+   * of two versions.
    */
-  private void toFiles(List<DiskDownload> downloads, List<PartialExportFile> complete)
+  private void exportToFiles(List<DiskDownload> downloads, List<PartialExportFile> completedFiles)
       throws IOException, InterruptedException, CommandFailure {
-    if (complete.size() == downloads.size()) {
-      publish(complete);
+    if (completedFiles.size() == downloads.size()) {
+      publish(completedFiles);
       return;
     }
-    DiskDownload download = downloads.get(complete.size());
-    Path target = output.file(complete.size());
+    DiskDownload download = downloads.get(completedFiles.size());
+    Path target = output.file(completedFiles.size());
     Path file = SidecarPath.of(target, ".part");
-    TransferProgressPrinter silent = shown(ProgressDisplay.SILENT, download);
+    TransferProgressPrinter silent = progressPrinter(ProgressDisplay.SILENT, download);
     DiskHashes hashes = download.hashes(silent);
     try (PartialExportFile part =
         PartialExportFile.open(file, hashes, download.layout(output.format(), silent))) {
       // Check again under the lock: a concurrent export may have just created the target file.
       output.checkFile(target);
-      resumable();
+      markResumable();
       try (ProgressDisplay display = progress()) {
-        download.toFile(part, target, shown(display, download));
+        download.toFile(part, target, progressPrinter(display, download));
       }
       if (download.foundDamage()) {
-        note("%s differed from the image: these parts were received again".formatted(file));
+        printNote("%s differed from the image: these parts were received again".formatted(file));
       }
-      complete.add(part);
-      toFiles(downloads, complete);
+      completedFiles.add(part);
+      exportToFiles(downloads, completedFiles);
     } catch (TransferRefusedException e) {
-      notResumable();
+      clearEarlyExitHint();
       if (Files.exists(file)) {
-        note(
+        printNote(
             "%s has the received part of the disk: delete it if you do not need it"
                 .formatted(file));
       }
@@ -246,64 +247,64 @@ public final class ImageExportCommand extends ClientCommand {
         output.checkFile(output.file(n));
         throw e;
       }
-      onEarlyEnd(
+      setEarlyExitHint(
           "only %d of %d files have the new version; export again with --force"
               .formatted(n + 1, parts.size()));
     }
   }
 
-  private void toDevice(DiskDownload download)
+  private void exportToDevice(DiskDownload download)
       throws IOException, InterruptedException, CommandFailure {
-    long needed = download.sizeBytes();
+    long requiredBytes = download.sizeBytes();
     try (BlockDeviceWriter device = BlockDeviceWriter.open(output.path())) {
       long size = device.sizeBytes();
-      if (size < needed) {
+      if (size < requiredBytes) {
         throw ExportOutputOptions.refusal(
             "%s has %d bytes, but the disk has %d; enlarge the device"
-                .formatted(output.path(), size, needed));
+                .formatted(output.path(), size, requiredBytes));
       }
-      onEarlyEnd(
+      setEarlyExitHint(
           "%s is incomplete: start no VM from it; the same command continues"
               .formatted(output.path()));
       try (ProgressDisplay display = progress()) {
-        download.toDevice(device, shown(display, download));
+        download.toDevice(device, progressPrinter(display, download));
       }
-      if (size > needed) {
-        note(
+      if (size > requiredBytes) {
+        printNote(
             "%s is larger than the disk: its last %s are unchanged"
-                .formatted(output.path(), QuantityFormat.bytes(size - needed)));
+                .formatted(output.path(), QuantityFormat.bytes(size - requiredBytes)));
       }
     }
   }
 
-  private void toStream(DiskDownload download)
+  private void exportToStream(DiskDownload download)
       throws IOException, InterruptedException, CommandFailure {
-    onEarlyEnd("the disk on standard output is incomplete");
+    setEarlyExitHint("the disk on standard output is incomplete");
     // Unlike System.out, a channel reports write errors. It stays open, to keep stdout usable.
     FileChannel stream = new FileOutputStream(FileDescriptor.out).getChannel();
     try (ProgressDisplay display = progress()) {
-      download.toStream(stream, output.format(), shown(display, download));
+      download.toStream(stream, output.format(), progressPrinter(display, download));
     }
   }
 
-  private TransferProgressPrinter shown(ProgressDisplay display, DiskDownload download) {
-    String work = download.number() == 0 ? "export" : "export of disk " + download.number();
-    return new TransferProgressPrinter(display, work, download::state, this::note);
+  private TransferProgressPrinter progressPrinter(ProgressDisplay display, DiskDownload download) {
+    String label = download.diskIndex() == 0 ? "export" : "export of disk " + download.diskIndex();
+    return new TransferProgressPrinter(display, label, download::state, this::printNote);
   }
 
-  private Result result(ImageFound named, List<DiskDownload> downloads) throws CommandFailure {
+  private Result result(ImageFound lookup, List<DiskDownload> downloads) throws CommandFailure {
     List<ExportedDisk> disks = new ArrayList<>();
     for (DiskDownload download : downloads) {
-      disks.add(new ExportedDisk(download.number(), output.file(disks.size())));
+      disks.add(new ExportedDisk(download.diskIndex(), output.file(disks.size())));
     }
-    ImageJson found = named.image();
+    ImageJson resolvedImage = lookup.image();
     return new Result(
-        found.imageId(),
-        found.region(),
-        found.name(),
-        found.version(),
-        found.digest(),
-        named.notice(),
+        resolvedImage.imageId(),
+        resolvedImage.region(),
+        resolvedImage.name(),
+        resolvedImage.version(),
+        resolvedImage.digest(),
+        lookup.notice(),
         output.format().label(),
         downloads.stream().mapToLong(DiskDownload::receivedBytes).sum(),
         disks);

@@ -88,7 +88,7 @@ public final class ImageFollowCommand extends ClientCommand {
     if (acceptsOlder && (stop || image.isEmpty())) {
       throw CommandFailure.usage("--accept-older: needs a NAME, and no --stop");
     }
-    if (program().account().isPresent() && host == null) {
+    if (hints().account().isPresent() && host == null) {
       throw CommandFailure.usage(
           "--account: only with --stop and --host; hosts need their own key");
     }
@@ -98,7 +98,7 @@ public final class ImageFollowCommand extends ClientCommand {
     if (!image.isEmpty()) {
       super.run();
     } else if (options.isEmpty() && !once && !stop) {
-      printout.result(Map.of("entries", FollowTimerTable.print(printout)));
+      commandOutput.result(Map.of("entries", FollowTimerTable.print(commandOutput)));
     } else {
       throw CommandFailure.usage("NAME: name the image, such as web");
     }
@@ -107,17 +107,17 @@ public final class ImageFollowCommand extends ClientCommand {
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (host != null) {
-      if (!options.namesRegion()) {
-        options.assumeRegion(new FollowedImageLookup(client, image).regionOf(host));
+      if (!options.hasRegion()) {
+        options.setRegion(new FollowedImageLookup(client, image).regionOf(host));
       }
-      var gone = new HostReportApi.HostRemoval(image, options.region(), host, Optional.empty());
-      printout.result(client.call(HostReportApi.REMOVE_HOST, gone));
-      printout.line("forgot %s in %s for %s".formatted(host, gone.region(), image));
+      var removal = new HostReportApi.HostRemoval(image, options.region(), host, Optional.empty());
+      commandOutput.result(client.call(HostReportApi.REMOVE_HOST, removal));
+      commandOutput.line("forgot %s in %s for %s".formatted(host, removal.region(), image));
     } else if (stop) {
-      stop(client, toStop(client));
+      stop(client, findEntryToStop(client));
     } else {
       try {
-        follow(client, toFollow(client));
+        follow(client, resolveConfig(client));
       } catch (IOException | CommandFailure e) {
         // A timer's output goes only to the journal. A pass reports its own failure once it begins.
         if (isByTimer() && !hasPassBegun) {
@@ -131,9 +131,9 @@ public final class ImageFollowCommand extends ClientCommand {
   /** Only warns if the report fails, so that the command still ends with its first error. */
   private void reportRefusal(ApiClient client, Exception failure) throws InterruptedException {
     try {
-      Optional<Saved> timer = withTimer();
+      Optional<Saved> timer = findTimer();
       if (timer.isPresent()) {
-        ImageFollowUpdater.reportRefusal(timer.get(), failure, client, notes());
+        ImageFollowUpdater.reportRefusal(timer.get(), failure, client, messages());
       }
     } catch (IOException | CommandFailure e) {
       warn("cannot report the failure to the head office: " + e.getMessage());
@@ -145,82 +145,87 @@ public final class ImageFollowCommand extends ClientCommand {
   }
 
   /** Returns the options, merged into the saved settings of the matching systemd timer, if any. */
-  private ImageFollowConfig toFollow(ApiClient client)
+  private ImageFollowConfig resolveConfig(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     Optional<ImageFollowConfig> saved =
-        options.namesPlace() ? Optional.empty() : withTimer().map(Saved::entry);
+        options.hasDestination() ? Optional.empty() : findTimer().map(Saved::entry);
     if (saved.isEmpty()) {
-      ImageFollowConfig typed = typed(client);
+      ImageFollowConfig requested = configFromOptions(client);
       saved =
           timers()
               .map(Saved::entry)
-              .filter(old -> FollowOptions.name(old).equals(FollowOptions.name(typed)))
+              .filter(
+                  existing ->
+                      FollowOptions.identifyingArguments(existing)
+                          .equals(FollowOptions.identifyingArguments(requested)))
               .findAny();
       if (saved.isEmpty()) {
-        return typed;
+        return requested;
       }
     }
-    ImageFollowConfig entry = options.over(saved.get());
+    ImageFollowConfig config = options.applyTo(saved.get());
     if (once
-        && !(entry.settings().equals(saved.get().settings())
-            && entry.bus().equals(saved.get().bus()))) {
+        && !(config.settings().equals(saved.get().settings())
+            && config.bus().equals(saved.get().bus()))) {
       throw CommandFailure.usage(
           "--once: the timer would undo another --set or --bus; leave out --once to change the"
               + " timer");
     }
-    return entry;
+    return config;
   }
 
   /**
    * Parses the options. Without {@code --region}, uses the region of the installed systemd timer,
    * or else this host's region.
    */
-  private ImageFollowConfig typed(ApiClient client)
+  private ImageFollowConfig configFromOptions(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     String name = options.check(image);
-    if (!options.namesRegion()) {
-      Optional<ImageFollowConfig> old =
+    if (!options.hasRegion()) {
+      Optional<ImageFollowConfig> existing =
           timers()
               .map(Saved::entry)
-              .filter(it -> it.name().equals(name) && options.match(it))
+              .filter(config -> config.name().equals(name) && options.matches(config))
               .findAny();
-      options.assumeRegion(
-          old.isPresent() ? old.get().region().value() : RegionResolver.ofHost(hostSites(client)));
+      options.setRegion(
+          existing.isPresent()
+              ? existing.get().region().value()
+              : RegionResolver.ofHost(siteRouter(client)));
     }
-    return options.entry(image, environment());
+    return options.toConfig(image, environment());
   }
 
   private static Stream<Saved> timers() throws IOException {
-    return SystemdFollowTimers.isPossible() ? SystemdFollowTimers.all().stream() : Stream.empty();
+    return SystemdFollowTimers.isAvailable() ? SystemdFollowTimers.list().stream() : Stream.empty();
   }
 
-  private void follow(ApiClient client, ImageFollowConfig entry)
+  private void follow(ApiClient client, ImageFollowConfig config)
       throws IOException, InterruptedException, CommandFailure {
-    HostCommandRunner programs = new HostCommandRunner(paths().work(entry), environment());
-    VmTemplatePlatform platform = entry.platform(programs, notes());
-    if (!once && !SystemdFollowTimers.isPossible()) {
+    HostCommandRunner runner = new HostCommandRunner(paths().workDirectory(config), environment());
+    VmTemplatePlatform platform = config.platform(runner, messages());
+    if (!once && !SystemdFollowTimers.isAvailable()) {
       throw CommandFailure.refused(
           "a timer needs systemd and root; or add --once, and repeat the command yourself");
     }
     if (!once) {
       SystemdFollowTimers.requireTrusted(environment());
-      var unused = programs.find(program().calledAs());
+      var unused = runner.findProgram(hints().programName());
     }
-    if (SystemdFollowTimers.has(entry)) {
-      requireFreeId(entry);
+    if (SystemdFollowTimers.isInstalled(config)) {
+      requireFreeId(config);
     } else if (!once) {
-      onEarlyEnd("no timer was installed; repeat the command when the cause is fixed");
+      setEarlyExitHint("no timer was installed; repeat the command when the cause is fixed");
     }
-    TemplateDiskCache cache = TemplateDiskCache.create(programs.directory(), entry);
-    SiteRequestRouter sites = hostSites(client);
-    if (!once && !SystemdFollowTimers.has(entry)) {
-      new FollowedImageLookup(client, entry.image())
-          .awaitFirstCopy(sites, entry.region(), platform, notes());
+    TemplateDiskCache cache = TemplateDiskCache.create(runner.directory(), config);
+    SiteRequestRouter sites = siteRouter(client);
+    if (!once && !SystemdFollowTimers.isInstalled(config)) {
+      new FollowedImageLookup(client, config.image())
+          .awaitFirstCopy(sites, config.region(), platform, messages());
     }
-    var region = new FollowedImageDownloader(cache, sites, this::progress, notes());
-    if (!once && !SystemdFollowTimers.has(entry) && region.hasLostLatest()) {
+    var downloader = new FollowedImageDownloader(cache, sites, this::progress, messages());
+    if (!once && !SystemdFollowTimers.isInstalled(config) && downloader.hasLostLatest()) {
       platform.check();
-      installWithoutPass(client, entry, programs);
+      installWithoutPass(client, config, runner);
       return;
     }
     hasPassBegun = true;
@@ -230,25 +235,32 @@ public final class ImageFollowCommand extends ClientCommand {
           new ImageFollowUpdater(
                   cache,
                   platform,
-                  region,
-                  new RollbackGuard(paths().decisions(entry), entry, acceptsOlder, notes()),
-                  Host.local(entry, isByTimer()),
-                  notes())
+                  downloader,
+                  new RollbackGuard(
+                      paths().rollbackStateFile(config), config, acceptsOlder, messages()),
+                  Host.local(config, isByTimer()),
+                  messages())
               .run();
     }
     if (!once) {
-      install(client, entry, programs);
-      SystemdFollowTimers.runNow(entry, programs);
-      noteTimer(entry);
+      installTimer(client, config, runner);
+      SystemdFollowTimers.runNow(config, runner);
+      printTimerNote(config);
     }
-    printout.result(
+    commandOutput.result(
         report,
         Map.of(
-            "receivedBytes", region.receivedBytes(), "hasTimer", SystemdFollowTimers.has(entry)));
-    printout.line(
+            "receivedBytes",
+            downloader.receivedBytes(),
+            "hasTimer",
+            SystemdFollowTimers.isInstalled(config)));
+    commandOutput.line(
         "%s in %s is %s:%d"
             .formatted(
-                entry.name(), entry.destination(), entry.image(), report.version().orElseThrow()));
+                config.name(),
+                config.destination(),
+                config.image(),
+                report.version().orElseThrow()));
   }
 
   /**
@@ -256,92 +268,101 @@ public final class ImageFollowCommand extends ClientCommand {
    * The timer then picks up the next version.
    */
   private void installWithoutPass(
-      ApiClient client, ImageFollowConfig entry, HostCommandRunner programs)
+      ApiClient client, ImageFollowConfig config, HostCommandRunner runner)
       throws IOException, InterruptedException {
-    install(client, entry, programs);
-    noteTimer(entry);
+    installTimer(client, config, runner);
+    printTimerNote(config);
     String reason =
-        "%s has lost %s, so no template was made yet".formatted(entry.region(), entry.image());
+        "%s has lost %s, so no template was made yet".formatted(config.region(), config.image());
     warn(reason + "; the timer takes the first version that arrives");
-    printout.result(
-        Host.local(entry, false).report(entry, Optional.empty(), Optional.of(reason)),
+    commandOutput.result(
+        Host.local(config, false).report(config, Optional.empty(), Optional.of(reason)),
         Map.of("receivedBytes", 0, "hasTimer", true));
   }
 
-  private void noteTimer(ImageFollowConfig entry) {
-    note(
+  private void printTimerNote(ImageFollowConfig config) {
+    printNote(
         "a timer repeats this every five minutes; its log: journalctl -u "
-            + SystemdFollowTimers.unit(entry));
+            + SystemdFollowTimers.unitName(config));
   }
 
   /** Refuses to replace a timer that follows another image, region or destination. */
-  private static void requireFreeId(ImageFollowConfig entry) throws IOException, CommandFailure {
-    for (Saved saved : SystemdFollowTimers.all()) {
-      ImageFollowConfig old = saved.entry();
-      if (old.id().equals(entry.id())
-          && !List.of(old.image(), old.region(), old.place())
-              .equals(List.of(entry.image(), entry.region(), entry.place()))) {
+  private static void requireFreeId(ImageFollowConfig config) throws IOException, CommandFailure {
+    for (Saved saved : SystemdFollowTimers.list()) {
+      ImageFollowConfig existing = saved.entry();
+      if (existing.id().equals(config.id())
+          && !List.of(existing.image(), existing.region(), existing.place())
+              .equals(List.of(config.image(), config.region(), config.place()))) {
         throw CommandFailure.refused(
                 "%s in %s already follows %s of %s; choose a name with --as"
-                    .formatted(old.name(), old.destination(), old.image(), old.region()))
-            .with(stopping("or first end that", old));
+                    .formatted(
+                        existing.name(),
+                        existing.destination(),
+                        existing.image(),
+                        existing.region()))
+            .with(stopRemedy("or first end that", existing));
       }
     }
   }
 
-  private static Remedy stopping(String purpose, ImageFollowConfig entry) {
-    return Remedy.of(purpose, "image follow", FollowOptions.naming(entry, "--stop"));
+  private static Remedy stopRemedy(String purpose, ImageFollowConfig config) {
+    return Remedy.of(
+        purpose, "image follow", FollowOptions.identifyingArgumentsWith(config, "--stop"));
   }
 
-  private void install(ApiClient client, ImageFollowConfig entry, HostCommandRunner programs)
+  private void installTimer(ApiClient client, ImageFollowConfig config, HostCommandRunner runner)
       throws IOException, InterruptedException {
     List<String> command =
-        new ArrayList<>(List.of(programs.find(program().calledAs()).toString(), "image", "follow"));
-    command.addAll(FollowOptions.arguments(entry));
+        new ArrayList<>(
+            List.of(runner.findProgram(hints().programName()).toString(), "image", "follow"));
+    command.addAll(FollowOptions.arguments(config));
     command.add("--once");
     // Refer to the saved login by name, so that the timer picks up a later 'sealift login'.
-    boolean isLogin =
+    boolean usesSavedLogin =
         contextName().isPresent() && !environment().containsKey(ClientSettings.ACCESS_KEY_ID);
-    if (isLogin) {
+    if (usesSavedLogin) {
       command.add("--context=" + contextName().orElseThrow());
     }
-    ClientSettings cluster = client.settings();
-    String log = "journalctl -u " + SystemdFollowTimers.unit(entry);
-    onEarlyEnd("the timer was installed, but does not work; see why with: " + log);
-    SystemdFollowTimers.install(entry, programs, command, isLogin ? Map.of() : cluster.variables());
+    ClientSettings settings = client.settings();
+    String logCommand = "journalctl -u " + SystemdFollowTimers.unitName(config);
+    setEarlyExitHint("the timer was installed, but does not work; see why with: " + logCommand);
+    SystemdFollowTimers.install(
+        config, runner, command, usesSavedLogin ? Map.of() : settings.variables());
   }
 
   /** Returns the saved settings of the systemd timer that matches the image and the options. */
-  private Optional<Saved> withTimer() throws IOException, CommandFailure {
-    List<Saved> found =
+  private Optional<Saved> findTimer() throws IOException, CommandFailure {
+    List<Saved> matches =
         timers()
-            .filter(it -> List.of(it.entry().image(), it.entry().name()).contains(image))
-            .filter(it -> options.match(it.entry()))
+            .filter(timer -> List.of(timer.entry().image(), timer.entry().name()).contains(image))
+            .filter(timer -> options.matches(timer.entry()))
             .toList();
-    if (found.size() > 1) {
-      ImageFollowConfig first = found.get(0).entry();
-      throw CommandFailure.usage("this host has %d entries for %s".formatted(found.size(), image))
+    if (matches.size() > 1) {
+      ImageFollowConfig first = matches.get(0).entry();
+      throw CommandFailure.usage("this host has %d entries for %s".formatted(matches.size(), image))
           .with(
               Remedy.of(
                   "name one, for example",
                   "image follow",
-                  FollowOptions.naming(first, stop ? "--stop" : "--once")));
+                  FollowOptions.identifyingArgumentsWith(first, stop ? "--stop" : "--once")));
     }
-    return found.stream().findFirst();
+    return matches.stream().findFirst();
   }
 
   /**
    * Finds the saved settings for {@code --stop} to remove. They belong to a systemd timer, or to an
    * earlier run with {@code --once}.
    */
-  private Saved toStop(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    Optional<Saved> saved = withTimer();
+  private Saved findEntryToStop(ApiClient client)
+      throws IOException, InterruptedException, CommandFailure {
+    Optional<Saved> saved = findTimer();
     if (saved.isPresent()) {
       return saved.get();
-    } else if (options.namesPlace()) {
-      ImageFollowConfig entry = typed(client);
-      if (!SystemdFollowTimers.has(entry) && Files.isDirectory(paths().work(entry))) {
-        return new Saved(entry, paths().work(entry).toString(), Optional.empty());
+    } else if (options.hasDestination()) {
+      ImageFollowConfig config = configFromOptions(client);
+      if (!SystemdFollowTimers.isInstalled(config)
+          && Files.isDirectory(paths().workDirectory(config))) {
+        return new Saved(config, paths().workDirectory(config).toString(), Optional.empty());
       }
     }
     throw CommandFailure.notFound(
@@ -351,35 +372,39 @@ public final class ImageFollowCommand extends ClientCommand {
 
   private void stop(ApiClient client, Saved saved)
       throws IOException, InterruptedException, CommandFailure {
-    ImageFollowConfig entry = saved.entry();
-    HostCommandRunner programs = new HostCommandRunner(Path.of(saved.directory()), environment());
-    TemplateDiskCache cache = TemplateDiskCache.create(programs.directory(), entry);
-    if (SystemdFollowTimers.has(entry)) {
-      SystemdFollowTimers.remove(entry, programs);
+    ImageFollowConfig config = saved.entry();
+    HostCommandRunner runner = new HostCommandRunner(Path.of(saved.directory()), environment());
+    TemplateDiskCache cache = TemplateDiskCache.create(runner.directory(), config);
+    if (SystemdFollowTimers.isInstalled(config)) {
+      SystemdFollowTimers.remove(config, runner);
     }
     try (FileChannel unusedLock = cache.lock()) {
       // Stopping the timer may have interrupted a template's creation, so clean up after it now.
       try {
-        new TemplateReconciler(cache, entry.platform(programs, notes()), Optional.empty(), notes())
+        new TemplateReconciler(
+                cache, config.platform(runner, messages()), Optional.empty(), messages())
             .completeTemplates();
       } catch (IOException | CommandFailure e) {
         warn("cannot look for an unfinished template: " + e.getMessage());
       }
-      Directories.delete(programs.directory());
-      Files.deleteIfExists(paths().decisions(entry));
+      Directories.delete(runner.directory());
+      Files.deleteIfExists(paths().rollbackStateFile(config));
     }
-    printout.result(entry);
-    printout.line(
-        "stopped %s in %s; its templates stay".formatted(entry.name(), entry.destination()));
-    var gone =
+    commandOutput.result(config);
+    commandOutput.line(
+        "stopped %s in %s; its templates stay".formatted(config.name(), config.destination()));
+    var removal =
         new HostReportApi.HostRemoval(
-            entry.image(), entry.region(), ImageFollowUpdater.thisHost(), Optional.of(entry.id()));
+            config.image(),
+            config.region(),
+            ImageFollowUpdater.thisHost(),
+            Optional.of(config.id()));
     try {
-      client.call(HostReportApi.REMOVE_HOST, gone);
+      client.call(HostReportApi.REMOVE_HOST, removal);
     } catch (IOException e) {
       if (!(e instanceof RestFailure refusal && refusal.isNotFound())) {
         String problem = "the head office still lists this host: " + e.getMessage();
-        warn(program().appendRemedy(problem, Optional.of(gone.remedy("to forget it later"))));
+        warn(hints().appendRemedy(problem, Optional.of(removal.remedy("to forget it later"))));
       }
     }
   }

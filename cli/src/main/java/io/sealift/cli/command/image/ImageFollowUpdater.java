@@ -40,9 +40,9 @@ public record ImageFollowUpdater(
     TemplateDiskCache cache,
     VmTemplatePlatform platform,
     Cluster cluster,
-    RollbackGuard seen,
+    RollbackGuard rollbackGuard,
     Host host,
-    UserMessages notes) {
+    UserMessages messages) {
   /** The site that stores the image, and the head office that gets the result. */
   public interface Cluster extends TemplateReconciler.ImageSource, LastFollowResult.Reporter {}
 
@@ -54,21 +54,21 @@ public record ImageFollowUpdater(
    */
   public record Host(
       String name, InstantSource clock, boolean hasTimer, boolean matchesTimer, boolean byTimer) {
-    HostReport report(ImageFollowConfig entry, Optional<Integer> version, Optional<String> error) {
+    HostReport report(ImageFollowConfig config, Optional<Integer> version, Optional<String> error) {
       return new HostReport(
-          entry.image(),
-          entry.region(),
+          config.image(),
+          config.region(),
           name,
-          entry.id(),
+          config.id(),
           hasTimer,
           version,
           error,
           Optional.of(ProgramRelease.CURRENT));
     }
 
-    static Host local(ImageFollowConfig entry, boolean byTimer) throws IOException {
-      boolean hasTimer = SystemdFollowTimers.has(entry);
-      boolean matches = hasTimer && SystemdFollowTimers.repeats(entry);
+    static Host local(ImageFollowConfig config, boolean byTimer) throws IOException {
+      boolean hasTimer = SystemdFollowTimers.isInstalled(config);
+      boolean matches = hasTimer && SystemdFollowTimers.isInstalledWithSameSettings(config);
       return new Host(thisHost(), InstantSource.system(), hasTimer, matches, byTimer);
     }
   }
@@ -82,21 +82,25 @@ public record ImageFollowUpdater(
    * its hook or its trust file was refused. The host keeps the version that it has.
    */
   static void reportRefusal(
-      SystemdFollowTimers.Saved timer, Exception failure, ApiClient client, UserMessages notes)
+      SystemdFollowTimers.Saved timer, Exception failure, ApiClient client, UserMessages messages)
       throws IOException, InterruptedException {
     Path directory = Path.of(timer.directory());
-    Optional<LastFollowResult> last = LastFollowResult.read(directory);
+    Optional<LastFollowResult> lastResult = LastFollowResult.read(directory);
     Host host = Host.local(timer.entry(), true);
     HostReport report =
         host.report(
             timer.entry(),
-            last.flatMap(pass -> pass.report().version()),
+            lastResult.flatMap(result -> result.report().version()),
             Optional.of(TextSanitizer.of(CommandErrorHandler.message(failure))));
     Instant now = host.clock().instant();
     // This counts neither as a failure nor as a timer's pass. So the first run after the repair
     // does not wait for a backoff, and checks the platform.
-    LastFollowResult.after(last, report, now, Optional.empty(), false, false)
-        .saveAndReport(directory, sent -> FollowedImageDownloader.send(client, sent), now, notes);
+    LastFollowResult.after(lastResult, report, now, Optional.empty(), false, false)
+        .saveAndReport(
+            directory,
+            hostReport -> FollowedImageDownloader.send(client, hostReport),
+            now,
+            messages);
   }
 
   /**
@@ -104,56 +108,64 @@ public record ImageFollowUpdater(
    * update during the backoff after a failure.
    */
   public HostReport run() throws IOException, InterruptedException, CommandFailure {
-    Optional<LastFollowResult> last = LastFollowResult.read(cache.directory());
-    Optional<String> wanted = wanted();
-    Optional<Duration> wait =
+    Optional<LastFollowResult> lastResult = LastFollowResult.read(cache.directory());
+    Optional<String> changeToken = latestChangeToken();
+    Optional<Duration> backoff =
         host.byTimer()
-            ? last.flatMap(pass -> pass.remainingBackoff(wanted, now()))
+            ? lastResult.flatMap(result -> result.remainingBackoff(changeToken, now()))
             : Optional.empty();
-    if (wait.isPresent()) {
-      return waiting(last.orElseThrow(), wait.get());
+    if (backoff.isPresent()) {
+      return handleBackoff(lastResult.orElseThrow(), backoff.get());
     }
-    TemplateReconciler pass =
-        new TemplateReconciler(cache, platform, last.flatMap(it -> it.report().version()), notes);
+    TemplateReconciler reconciler =
+        new TemplateReconciler(
+            cache, platform, lastResult.flatMap(result -> result.report().version()), messages);
     try {
       // Check the hypervisor platform in each manual run, and in the systemd timer's first run,
       // because systemd uses another environment and other limits.
-      if (!host.byTimer() || last.filter(LastFollowResult::byTimer).isEmpty()) {
+      if (!host.byTimer() || lastResult.filter(LastFollowResult::byTimer).isEmpty()) {
         platform.check();
       }
-      pass.run(cluster, seen);
+      reconciler.run(cluster, rollbackGuard);
     } catch (OutdatedVersionException e) {
       // The site has served an outdated version. Always report that to the head office, because it
       // may be a rollback attack.
       var unused =
-          report(last, wanted, pass, Optional.of(TextSanitizer.of(CommandErrorHandler.message(e))));
-      throw withWayOut(e);
+          report(
+              lastResult,
+              changeToken,
+              reconciler,
+              Optional.of(TextSanitizer.of(CommandErrorHandler.message(e))));
+      throw withAcceptOlderHint(e);
     } catch (IOException | CommandFailure e) {
       // Report the failure to the head office, unless the options differ from the installed
       // timer's, or this first run may just have a typo: a report would register the host there.
       // A failure of a pilot version always counts, because it must hold the release.
       if (host.hasTimer()
           ? host.matchesTimer()
-          : last.isPresent()
-              || pass.hasTriedPilotVersion()
+          : lastResult.isPresent()
+              || reconciler.hasTriedPilotVersion()
               || e instanceof InsufficientSpaceException
               || e instanceof UntrustedImageException) {
         var unused =
             report(
-                last, wanted, pass, Optional.of(TextSanitizer.of(CommandErrorHandler.message(e))));
+                lastResult,
+                changeToken,
+                reconciler,
+                Optional.of(TextSanitizer.of(CommandErrorHandler.message(e))));
       }
       if (e instanceof InsufficientSpaceException) {
         throw CommandFailure.refused(String.valueOf(e.getMessage()), e);
       }
       throw e;
     }
-    return report(last, wanted, pass, Optional.empty());
+    return report(lastResult, changeToken, reconciler, Optional.empty());
   }
 
-  private CommandFailure withWayOut(OutdatedVersionException e) {
+  private CommandFailure withAcceptOlderHint(OutdatedVersionException e) {
     Object[] arguments =
         Stream.concat(
-                FollowOptions.arguments(cache.entry()).stream(),
+                FollowOptions.arguments(cache.config()).stream(),
                 Stream.of("--once", "--accept-older"))
             .toArray();
     return CommandFailure.refused(String.valueOf(e.getMessage()), e)
@@ -168,29 +180,40 @@ public record ImageFollowUpdater(
    * Handles a run that is skipped because of backoff: reports the previous run's result again, and
    * throws if that run failed.
    */
-  private HostReport waiting(LastFollowResult last, Duration wait)
+  private HostReport handleBackoff(LastFollowResult lastResult, Duration backoff)
       throws InterruptedException, CommandFailure {
-    last.saveAndReport(cache.directory(), cluster, now(), notes);
-    if (last.report().error().isEmpty()) {
-      return last.report();
+    lastResult.saveAndReport(cache.directory(), cluster, now(), messages);
+    if (lastResult.report().error().isEmpty()) {
+      return lastResult.report();
     }
-    ImageFollowConfig entry = cache.entry();
+    ImageFollowConfig config = cache.config();
     throw CommandFailure.failed(
             "the timer waits for %s, because its last pass has failed: %s"
-                .formatted(QuantityFormat.duration(wait.toSeconds()), last.report().error().get()))
-        .with(Remedy.of("to try now", "image follow", FollowOptions.naming(entry, "--once")));
+                .formatted(
+                    QuantityFormat.duration(backoff.toSeconds()),
+                    lastResult.report().error().get()))
+        .with(
+            Remedy.of(
+                "to try now",
+                "image follow",
+                FollowOptions.identifyingArgumentsWith(config, "--once")));
   }
 
   private HostReport report(
-      Optional<LastFollowResult> last,
-      Optional<String> wanted,
-      TemplateReconciler pass,
+      Optional<LastFollowResult> lastResult,
+      Optional<String> changeToken,
+      TemplateReconciler reconciler,
       Optional<String> error)
       throws InterruptedException {
-    HostReport report = host.report(cache.entry(), pass.version(), error);
+    HostReport report = host.report(cache.config(), reconciler.version(), error);
     LastFollowResult.after(
-            last, report, now(), wanted, error.isPresent() || pass.wasRefused(), host.byTimer())
-        .saveAndReport(cache.directory(), cluster, now(), notes);
+            lastResult,
+            report,
+            now(),
+            changeToken,
+            error.isPresent() || reconciler.removalFailed(),
+            host.byTimer())
+        .saveAndReport(cache.directory(), cluster, now(), messages);
     return report;
   }
 
@@ -202,9 +225,9 @@ public record ImageFollowUpdater(
    * Returns a change token for the latest version, like an ETag. The token changes with each
    * release, rollback and new signature. Empty if the site offers no version.
    */
-  private Optional<String> wanted() throws InterruptedException {
+  private Optional<String> latestChangeToken() throws InterruptedException {
     try {
-      SiteImage latest = cluster.catalog().find(cache.entry().image());
+      SiteImage latest = cluster.catalog().find(cache.config().image());
       return latest
           .history()
           .map(

@@ -63,7 +63,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
    * How long to wait for another client's import job before retrying the import request. The wait
    * is a full second, because each retry writes a journal record.
    */
-  private static final JobWait UNTIL_NEXT_QUESTION = new JobWait(Optional.of(1000));
+  private static final JobWait RETRY_WAIT = new JobWait(Optional.of(1000));
 
   @Parameters(
       paramLabel = "FILE",
@@ -98,13 +98,13 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
               + " before.")
   private boolean force;
 
-  @Mixin private ImportFileOptions files;
+  @Mixin private ImportFileOptions fileOptions;
 
-  @Mixin private DownloadOptions sourceOptions = new DownloadOptions();
+  @Mixin private DownloadOptions downloadOptions = new DownloadOptions();
 
   @Mixin private ConnectionsOption connections = new ConnectionsOption();
 
-  private Optional<ImportSigner> signing = Optional.empty();
+  private Optional<ImportSigner> signer = Optional.empty();
 
   /**
    * Creates the command.
@@ -112,16 +112,16 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
    * @param geometry returns the block and segment sizes for a disk size in bytes
    */
   public ImageImportCommand(LongFunction<SnapshotGeometry> geometry) {
-    this.files = new ImportFileOptions(geometry);
+    this.fileOptions = new ImportFileOptions(geometry);
   }
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    DiskInput given = DiskInput.parse(argument, "FILE");
-    files.check(given);
-    files.allowsTruncated |= force;
+    DiskInput input = DiskInput.parse(argument, "FILE");
+    fileOptions.check(input);
+    fileOptions.allowsTruncated |= force;
     if (keyFile != null) {
-      signing = Optional.of(signer(client, keyFile));
+      signer = Optional.of(openSigner(client, keyFile));
     }
     if (wait
         && client
@@ -132,14 +132,15 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
       throw CommandFailure.usage("--wait: a seed key cannot see releases; leave the option out");
     }
     ImportResult result;
-    try (ImportInput origin =
-        sourceOptions.resolve(
-            given, environment(), () -> files.downloads(environment()), notes())) {
+    try (ImportInput importInput =
+        downloadOptions.resolve(
+            input, environment(), () -> fileOptions.downloadDirectory(environment()), messages())) {
       ImportRequest request =
           options
-              .request(client, given)
-              .withImportedFrom(origin.describe(files.format(), files.dataDisks()));
-      result = importFile(client, origin, request);
+              .request(client, input)
+              .withImportedFrom(
+                  importInput.describe(fileOptions.format(), fileOptions.dataDisks()));
+      result = importFile(client, importInput, request);
     }
     Map<String, Object> release = Map.of();
     Map<String, Object> laggingSites = Map.of();
@@ -147,12 +148,12 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
       if (wait) {
         VersionJson version = awaitRelease(client, result);
         release = Map.of("state", version.state(), "regions", version.regions());
-        laggingSites = sites().awaitRelease(result.name(), version);
+        laggingSites = siteSync().awaitRelease(result.name(), version);
       } else {
-        sites().await();
+        siteSync().await();
       }
     } finally {
-      printout.result(result, release, laggingSites);
+      commandOutput.result(result, release, laggingSites);
     }
   }
 
@@ -160,100 +161,105 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
    * Validates the request, fetches and hashes the file, creates the import, and uploads. A repeated
    * run skips the work that is done.
    */
-  private ImportResult importFile(ApiClient client, ImportInput origin, ImportRequest typed)
+  private ImportResult importFile(ApiClient client, ImportInput input, ImportRequest initialRequest)
       throws IOException, InterruptedException, CommandFailure {
     // Reading the disks may take long, so bad options are refused first.
-    ImportAnswer check =
+    ImportAnswer checkResponse =
         client.call(
             TransferApi.CHECK_IMPORT,
-            typed.withImportedFrom(typed.importedFrom().map(ImportedFrom::withoutChecksum)));
+            initialRequest.withImportedFrom(
+                initialRequest.importedFrom().map(ImportedFrom::withoutChecksum)));
     ImportRequest request =
-        typed.withBaseId(
-            options.baseId(client, typed.region(), !check.unfinished().isEmpty(), this::note));
-    if (origin.isCheckedDownload() && files.dataDisks().isEmpty()) {
-      ImportRequest unread = request.withDigest(origin.rememberedDigest(request));
+        initialRequest.withBaseId(
+            options.baseId(
+                client,
+                initialRequest.region(),
+                !checkResponse.unfinished().isEmpty(),
+                this::printNote));
+    if (input.isCheckedDownload() && fileOptions.dataDisks().isEmpty()) {
+      ImportRequest requestWithoutDisks = request.withDigest(input.cachedDigest(request));
       // Skip the download if the cluster has this image, unless we must hash the file to sign it.
-      if (signing.isEmpty() || signing.get().hasSigned(unread)) {
-        ImportAnswer answer = ask(client, unread);
-        if (answer.imageId().isPresent()) {
-          return unchanged(client, request, answer);
+      if (signer.isEmpty() || signer.get().hasSigned(requestWithoutDisks)) {
+        ImportAnswer response = submitImport(client, requestWithoutDisks);
+        if (response.imageId().isPresent()) {
+          return finishWithoutUpload(client, request, response);
         }
       }
     }
-    try (ImportSourceDisks source = fetch(origin)) {
-      origin.requireUnchanged();
+    try (ImportSourceDisks source = fetch(input)) {
+      input.requireUnchanged();
       List<HashedDisk> disks;
       try (ProgressDisplay display = progress()) {
-        disks = files.hash(source, display, this::note);
+        disks = fileOptions.hash(source, display, this::printNote);
       }
       request = request.withDisks(disks.stream().map(HashedDisk::description).toList());
       ImportDiskChecks checks = new ImportDiskChecks(source.disks());
       if (!force) {
-        checks.requireSound(client, request, files.allowsTruncated);
+        checks.requireNoDefects(client, request, fileOptions.allowsTruncated);
       }
-      request = BootOptions.withFindings(request, source.findings(), notes());
-      if (check.comparesDisks().orElse(false)) {
+      request = BootOptions.withFindings(request, source.findings(), messages());
+      if (checkResponse.comparesDisks().orElse(false)) {
         request =
             checks.withFindings(request).withForce(force ? Optional.of(true) : Optional.empty());
       } else {
-        note("the head office needs an upgrade to compare the disk with the version before");
+        printNote("the head office needs an upgrade to compare the disk with the version before");
       }
 
-      ImportAnswer answer =
-          signing.isEmpty()
-              ? ask(client, request)
-              : signing.get().send(request, signed -> ask(client, signed));
-      if (answer.outcome().is(Outcome.NEW_VERSION)) {
-        checks.explainCost(request, answer, notes());
+      ImportAnswer response =
+          signer.isEmpty()
+              ? submitImport(client, request)
+              : signer.get().send(request, signed -> submitImport(client, signed));
+      if (response.outcome().is(Outcome.NEW_VERSION)) {
+        checks.warnIfCostly(request, response, messages());
       }
       ImportResult result;
-      if (answer.transfer().isEmpty()) {
-        result = unchanged(client, request, answer);
-        origin.rememberDigest(request, result.digest());
+      if (response.transfer().isEmpty()) {
+        result = finishWithoutUpload(client, request, response);
+        input.cacheDigest(request, result.digest());
       } else {
-        result = upload(client, disks, answer);
+        result = upload(client, disks, response);
       }
-      origin.imported();
+      input.deleteDownload();
       return result;
     } catch (ImageRefusedException e) {
-      throw origin.refused(CommandFailure.refused(String.valueOf(e.getMessage()), e));
+      throw input.handleRefusal(CommandFailure.refused(String.valueOf(e.getMessage()), e));
     }
   }
 
-  private ImportSourceDisks fetch(ImportInput origin)
+  private ImportSourceDisks fetch(ImportInput input)
       throws IOException, InterruptedException, CommandFailure {
     try (ProgressDisplay display = progress()) {
-      origin.fetch(display);
+      input.fetch(display);
     } catch (IOException | InterruptedException | CommandFailure e) {
-      if (origin.hasDownloaded()) {
-        resumable();
+      if (input.hasDownloaded()) {
+        markResumable();
       }
       throw e;
     }
     try (ProgressDisplay display = progress()) {
-      return files.open(origin, input(), display, notes());
+      return fileOptions.open(input, input(), display, messages());
     }
   }
 
   /**
    * Sends the import request. Waits and retries while another client is importing the same disks.
    */
-  private ImportAnswer ask(ApiClient client, ImportRequest request)
+  private ImportAnswer submitImport(ApiClient client, ImportRequest request)
       throws IOException, InterruptedException {
-    ApiClient patient = client.withTimeout(JobWatcher.START_TIMEOUT);
+    ApiClient retryingClient = client.withTimeout(JobWatcher.START_TIMEOUT);
     while (true) {
       try {
-        ImportAnswer answer = patient.call(TransferApi.CREATE_IMPORT, request);
-        waits().set("");
+        ImportAnswer response = retryingClient.call(TransferApi.CREATE_IMPORT, request);
+        waitReasons().set("");
 
-        new ImportMessages(answer, request, program()).ofDecision().forEach(this::note);
-        return answer;
+        new ImportMessages(response, request, hints()).decisionLines().forEach(this::printNote);
+        return response;
       } catch (RestFailure e) {
         if (!e.is(RefusalReason.IMPORT_RUNNING)) {
           throw e;
         }
-        waits().print("waiting while job %s imports the same disks".formatted(e.jobId()));
-        patient.call(JobApi.GET_JOB.of(e.jobId()), UNTIL_NEXT_QUESTION);
+        waitReasons().print("waiting while job %s imports the same disks".formatted(e.jobId()));
+        retryingClient.call(JobApi.GET_JOB.of(e.jobId()), RETRY_WAIT);
       }
     }
   }
@@ -262,65 +268,68 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
    * Finishes an import that needs no upload, because its content equals an existing version. If the
    * region lacks that version, waits for the copy job that the coordinator has started.
    */
-  private ImportResult unchanged(ApiClient client, ImportRequest request, ImportAnswer answer)
+  private ImportResult finishWithoutUpload(
+      ApiClient client, ImportRequest request, ImportAnswer response)
       throws IOException, InterruptedException, CommandFailure {
-    ClusterAndAccount cluster = ClusterAndAccount.announce(client, clusterSource(), this::note);
-    ImportMessages notes = new ImportMessages(answer, request, program());
-    if (answer.jobId().isPresent()) {
-      String jobId = answer.jobId().get().value();
+    ClusterAndAccount cluster =
+        ClusterAndAccount.announce(client, clusterSource(), this::printNote);
+    ImportMessages messages = new ImportMessages(response, request, hints());
+    if (response.jobId().isPresent()) {
+      String jobId = response.jobId().get().value();
       JobJson job = follow(client, jobId, request.region()::equals);
-      notResumable();
-      ExitCode end = printEnd(job, jobId);
+      clearEarlyExitHint();
+      ExitCode exitCode = printResult(job, jobId);
       String source = job.sourceRegion().map(RegionId::value).orElseThrow();
-      if (end != ExitCode.DONE) {
+      if (exitCode != ExitCode.DONE) {
         throw new CommandFailure(
-            end,
+            exitCode,
             "%s has this content, but could not be copied from region %s"
-                .formatted(notes.version(), source));
+                .formatted(messages.version(), source));
       }
-      note("copied %s from region %s".formatted(notes.version(), source));
+      printNote("copied %s from region %s".formatted(messages.version(), source));
     }
-    ImageJson image = client.call(ImageApi.GET_IMAGE.of(answer.imageId().orElseThrow()));
+    ImageJson image = client.call(ImageApi.GET_IMAGE.of(response.imageId().orElseThrow()));
     printId(image.imageId());
-    note(notes.ofUnchanged(image));
+    printNote(messages.upToDateMessage(image));
     return ImportResult.of(image, cluster, 0, true);
   }
 
   /** Uploads the missing segments, and waits for the import job to end. */
-  private ImportResult upload(ApiClient client, List<HashedDisk> disks, ImportAnswer answer)
+  private ImportResult upload(ApiClient client, List<HashedDisk> disks, ImportAnswer response)
       throws IOException, InterruptedException, CommandFailure {
-    resumable();
-    ClusterAndAccount cluster = ClusterAndAccount.announce(client, clusterSource(), this::note);
-    long started = System.nanoTime();
+    markResumable();
+    ClusterAndAccount cluster =
+        ClusterAndAccount.announce(client, clusterSource(), this::printNote);
+    long startNanos = System.nanoTime();
     ImageUpload upload =
-        new ImageUpload(disks, connections.count, JobWatcher.TIMEOUT, options.transfer(answer));
+        new ImageUpload(disks, connections.count, JobWatcher.TIMEOUT, options.transfer(response));
     JobJson job =
         runToEnd(
-            new ImportJobRunner(client, answer.jobId().orElseThrow().value(), program()),
+            new ImportJobRunner(client, response.jobId().orElseThrow().value(), hints()),
             upload,
-            answer.outcome().is(Outcome.CONTINUES));
-    notResumable();
-    ExitCode end = JobWatcher.exitCode(job);
-    if (end != ExitCode.DONE) {
+            response.outcome().is(Outcome.CONTINUES));
+    clearEarlyExitHint();
+    ExitCode exitCode = JobWatcher.exitCode(job);
+    if (exitCode != ExitCode.DONE) {
       throw new CommandFailure(
-          end,
+          exitCode,
           "import %s: %s"
               .formatted(
                   DisplayText.constant(job.state()),
                   JobWatcher.failure(job).orElse("no reason given")));
     }
-    Duration elapsed = Duration.ofNanos(System.nanoTime() - started);
-    ImageJson image = client.call(ImageApi.GET_IMAGE.of(answer.imageId().orElseThrow()));
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+    ImageJson image = client.call(ImageApi.GET_IMAGE.of(response.imageId().orElseThrow()));
     String version = ImageNames.version(image);
     // A user may have withdrawn the version while its import ran.
     if (image.withdrawn().orElse(false)) {
       throw CommandFailure.refused(
           "%s is imported, but was withdrawn meanwhile; to allow it again: %s"
-              .formatted(version, program().command("image release", version)));
+              .formatted(version, hints().command("image release", version)));
     }
     printId(image.imageId());
     long sizeBytes = disks.stream().mapToLong(disk -> disk.description().sizeBytes()).sum();
-    note(
+    printNote(
         "Imported as %s: %ssent %s"
             .formatted(
                 version,
@@ -329,8 +338,8 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
                 wait && isInteractive()
                     ? ""
                     : "size %s, ".formatted(QuantityFormat.bytes(sizeBytes)),
-                QuantityFormat.moved(upload.sentBytes(), elapsed)));
-    if (image.version() == 1 && !answer.outcome().is(Outcome.FILLS)) {
+                QuantityFormat.bytesAtRate(upload.sentBytes(), elapsed)));
+    if (image.version() == 1 && !response.outcome().is(Outcome.FILLS)) {
       suggest("copy it", "image copy", image.name(), "--to", "REGION");
     }
     return ImportResult.of(image, cluster, upload.sentBytes(), false);
@@ -342,55 +351,56 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
    *
    * @param isJoined whether another run has started the job, and may still be uploading
    */
-  private JobJson runToEnd(ImportJobRunner job, ImageUpload upload, boolean isJoined)
+  private JobJson runToEnd(ImportJobRunner runner, ImageUpload upload, boolean isJoined)
       throws IOException, InterruptedException, CommandFailure {
     try (ProgressDisplay display = progress()) {
-      JobJson ended =
-          job.run(
+      JobJson endedJob =
+          runner.run(
               upload,
-              new TransferProgressPrinter(display, "import", () -> "sending", this::note),
-              waits());
+              new TransferProgressPrinter(display, "import", () -> "sending", this::printNote),
+              waitReasons());
       display.remove("import");
-      return ended;
+      return endedJob;
     } catch (IOException e) {
-      boolean passing =
+      boolean isTransient =
           !(e instanceof LocalFileException
               || e instanceof TransferRefusedException
               || (e instanceof RestFailure refusal && refusal.isClientError()));
-      if (passing) {
+      if (isTransient) {
         throw e;
       }
-      notResumable();
+      clearEarlyExitHint();
       // After a local file error, do not cancel a job that another client has started and may still
       // be uploading to.
-      String end = isJoined && e instanceof LocalFileException ? job.leave() : job.cancel();
-      throw CommandFailure.failed("%s; %s".formatted(e.getMessage(), end), e);
+      String outcome =
+          isJoined && e instanceof LocalFileException ? runner.cancelHint() : runner.cancel();
+      throw CommandFailure.failed("%s; %s".formatted(e.getMessage(), outcome), e);
     }
   }
 
   /** Prints the image id: with a caption on a terminal, and bare for scripts. */
   private void printId(ImageId image) {
-    printout.line((printsResultOnTerminal() ? "Image id: " : "") + image);
+    commandOutput.line((printsResultOnTerminal() ? "Image id: " : "") + image);
   }
 
   private VersionJson awaitRelease(ApiClient client, ImportResult result)
       throws IOException, InterruptedException, CommandFailure {
     String name = result.name();
-    onEarlyEnd("the copies go on; see: " + program().command("image list", name));
+    setEarlyExitHint("the copies go on; see: " + hints().command("image list", name));
 
     try (ProgressDisplay display = progress()) {
       return new VersionReleaseWatcher(
-              client, name, result.version(), display, this::note, waits(), program())
+              client, name, result.version(), display, this::printNote, waitReasons(), hints())
           .await();
     } catch (CommandFailure e) {
-      notResumable(); // The failure names its own remedy, and maybe no copy goes on.
+      clearEarlyExitHint(); // The failure names its own remedy, and maybe no copy goes on.
       throw e;
     }
   }
 
-  private ImportSigner signer(ApiClient client, Path file)
+  private ImportSigner openSigner(ApiClient client, Path file)
       throws IOException, InterruptedException, CommandFailure {
     PublisherSigningKey key = PublisherSigningKey.open(file, environment());
-    return new ImportSigner(client, hostSites(client).account(), key, notes());
+    return new ImportSigner(client, siteRouter(client).account(), key, messages());
   }
 }

@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
       "No file is written. While a copy runs, its source is read."
     })
 public final class ImageServeCommand extends ClientCommand implements UsageHintProvider {
-  private static final Duration UPGRADE_CHECK = Duration.ofSeconds(5);
+  private static final Duration UPGRADE_CHECK_INTERVAL = Duration.ofSeconds(5);
 
   @Parameters(
       arity = "0..1",
@@ -86,15 +86,17 @@ public final class ImageServeCommand extends ClientCommand implements UsageHintP
   @Override
   @SuppressWarnings("try") // The NBD server only has to run.
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    SiteRequestRouter sites = hostSites(client.withTimeout(Backoff.REQUEST.longest()));
-    ServedScope choice = awaitChoice(sites);
-    String where = choice.region();
-    choice.image().ifPresent(this::noteVersion);
-    Optional<ImageJson> image = choice.image().map(ImageFound::image);
+    SiteRequestRouter sites = siteRouter(client.withTimeout(Backoff.REQUEST.maxDelay()));
+    ServedScope scope = awaitScope(sites);
+    String servedRegion = scope.region();
+    scope.image().ifPresent(this::printVersionNotice);
+    Optional<ImageJson> image = scope.image().map(ImageFound::image);
     if (name != null) {
       DigestCheck.require(name, image.orElseThrow());
     }
-    String served = "%s in region %s".formatted(image.map(this::words).orElse("all images"), where);
+    String description =
+        "%s in region %s"
+            .formatted(image.map(this::displayName).orElse("all images"), servedRegion);
     sites
         .session()
         .keyExpiresAt()
@@ -103,9 +105,9 @@ public final class ImageServeCommand extends ClientCommand implements UsageHintP
     try (RemoteImagePool images =
             new RemoteImagePool(
                 sites,
-                where,
-                other -> image.map(named -> covers(named, other)).orElse(true),
-                notes());
+                servedRegion,
+                requested -> image.map(servedImage -> covers(servedImage, requested)).orElse(true),
+                messages());
         NbdServer nbd =
             NbdServer.start(
                 socket, Optional.ofNullable(socketGroup), new ImageNbdExports(images))) {
@@ -114,17 +116,17 @@ public final class ImageServeCommand extends ClientCommand implements UsageHintP
           "disk create",
           Objects.requireNonNullElse(name, "NAME"),
           "--region",
-          where,
+          servedRegion,
           "--output",
           "vm1.qcow2",
           "--linked",
           socket);
-      note("serving %s; Ctrl-C stops".formatted(served));
+      printNote("serving %s; Ctrl-C stops".formatted(description));
       List<String> addresses = addresses(image);
-      printout.result(Map.of("addresses", addresses));
-      addresses.forEach(printout::line);
-      SystemdNotifier.ready("serving " + served);
-      awaitStop("serving " + served);
+      commandOutput.result(Map.of("addresses", addresses));
+      addresses.forEach(commandOutput::line);
+      SystemdNotifier.ready("serving " + description);
+      awaitStop("serving " + description);
     }
   }
 
@@ -134,77 +136,78 @@ public final class ImageServeCommand extends ClientCommand implements UsageHintP
    * Resolves the region and image to serve. Retries until an agent or a coordinator answers,
    * because the machines of a site start in any order.
    */
-  private ServedScope awaitChoice(SiteRequestRouter sites)
+  private ServedScope awaitScope(SiteRequestRouter sites)
       throws IOException, InterruptedException, CommandFailure {
     NativeLibraries.load();
-    String said = "";
+    String previousLine = "";
     for (RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION);
         ;
         retries.pause()) {
       try {
-        return sites.ask(Optional.ofNullable(region), this::choose, () -> choose(sites.client()));
+        return sites.ask(
+            Optional.ofNullable(region), this::resolveScope, () -> resolveScope(sites.client()));
       } catch (IOException e) {
         if (RestFailure.isFinalRefusal(e)) {
           throw e;
         }
         String line = "waiting to start: " + CommandErrorHandler.message(e);
-        if (!line.equals(said)) {
+        if (!line.equals(previousLine)) {
           warn(line);
           SystemdNotifier.status(line);
         }
-        said = line;
+        previousLine = line;
       }
     }
   }
 
-  private ServedScope choose(SiteClient site) throws IOException, InterruptedException {
+  private ServedScope resolveScope(SiteClient site) throws IOException, InterruptedException {
     return name == null
         ? new ServedScope(site.check(), Optional.empty())
-        : new ServedScope(site.region(), Optional.of(site.readable(name)));
+        : new ServedScope(site.region(), Optional.of(site.findReadable(name)));
   }
 
   /**
    * Resolves the region and image through the coordinator, and fails early if nothing could be
    * served.
    */
-  private ServedScope choose(ApiClient client)
+  private ServedScope resolveScope(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     if (name == null) {
-      String where = RegionResolver.choose(client, Optional.ofNullable(region));
-      RegionResolver.requireInScope(client, where);
-      return new ServedScope(where, Optional.empty());
+      String servedRegion = RegionResolver.choose(client, Optional.ofNullable(region));
+      RegionResolver.requireInScope(client, servedRegion);
+      return new ServedScope(servedRegion, Optional.empty());
     }
     if (region != null) {
       RegionResolver.requireKnown(client, region);
     }
-    ImageFound found =
-        ReadableImageLookup.image(
+    ImageFound lookup =
+        ReadableImageLookup.find(
             client, name, RegionResolver.forReading(client, Optional.ofNullable(region), name));
-    return new ServedScope(found.image().region().value(), Optional.of(found));
+    return new ServedScope(lookup.image().region().value(), Optional.of(lookup));
   }
 
   /**
-   * Whether the image that an NBD client requests ({@code other}) is covered by the NAME argument,
-   * which resolved to {@code named} at startup. If NAME includes a digest, the digests must match,
-   * too.
+   * Whether the image that an NBD client requests ({@code requested}) is covered by the NAME
+   * argument, which resolved to {@code servedImage} at startup. If NAME includes a digest, the
+   * digests must match, too.
    */
-  private boolean covers(ImageJson named, ImageJson other) {
+  private boolean covers(ImageJson servedImage, ImageJson requested) {
     boolean isPinned = ImageName.parse(String.valueOf(name)).flatMap(ImageName::digest).isPresent();
-    return words(named).equals(words(other))
-        && (!isPinned || named.digest().equals(other.digest()));
+    return displayName(servedImage).equals(displayName(requested))
+        && (!isPinned || servedImage.digest().equals(requested.digest()));
   }
 
   /**
    * Returns the image's display name: {@code web:7}, or just {@code web} if all versions are
    * served.
    */
-  private String words(ImageJson image) {
+  private String displayName(ImageJson image) {
     return followsReleases(image) ? ImageNames.name(image) : ImageNames.version(image);
   }
 
   private boolean followsReleases(ImageJson image) {
-    String given = String.valueOf(name).replaceFirst(":latest$", "");
-    return given.substring(given.indexOf('/') + 1).equals(image.name());
+    String reference = String.valueOf(name).replaceFirst(":latest$", "");
+    return reference.substring(reference.indexOf('/') + 1).equals(image.name());
   }
 
   private List<String> addresses(Optional<ImageJson> image) {
@@ -217,31 +220,31 @@ public final class ImageServeCommand extends ClientCommand implements UsageHintP
    * Blocks until a signal interrupts this thread. If the Sealift package is upgraded meanwhile,
    * reports that the server needs a restart.
    */
-  private void awaitStop(String serving) {
+  private void awaitStop(String status) {
     try {
-      String said = serving;
+      String previousLine = status;
       while (true) {
-        Thread.sleep(UPGRADE_CHECK.toMillis());
+        Thread.sleep(UPGRADE_CHECK_INTERVAL.toMillis());
         String line =
             PackageUpgradeDetector.hasReplacedThisProgram()
                 ? "%s to run the installed program; still %s with release %s"
                     .formatted(
                         PackageUpgradeDetector.NEEDS_RESTART,
-                        serving,
+                        status,
                         ProgramRelease.CURRENT.version())
-                : serving;
-        if (!line.equals(said)) {
-          announce(line);
+                : status;
+        if (!line.equals(previousLine)) {
+          reportStatus(line);
         }
-        said = line;
+        previousLine = line;
       }
     } catch (InterruptedException e) {
-      note("stopped");
+      printNote("stopped");
     }
   }
 
-  private void announce(String line) {
-    note(line);
+  private void reportStatus(String line) {
+    printNote(line);
     try {
       SystemdNotifier.status(line);
     } catch (IllegalStateException e) {

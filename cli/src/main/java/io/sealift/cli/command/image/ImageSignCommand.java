@@ -52,7 +52,7 @@ public final class ImageSignCommand extends ClientCommand {
    * If the FILE argument is smaller than this, the command checks whether the user has passed the
    * SSH key instead of the disk by mistake.
    */
-  private static final int KEY_BYTES = 16 << 10;
+  private static final int MAX_KEY_FILE_BYTES = 16 << 10;
 
   @Parameters(index = "0", paramLabel = "VERSION", description = "The version, as web:7.")
   private String version = "";
@@ -70,11 +70,11 @@ public final class ImageSignCommand extends ClientCommand {
       converter = PathConverter.Unrestricted.class)
   private @Nullable Path keyFile;
 
-  @Mixin private BootOptions machine = new BootOptions();
+  @Mixin private BootOptions bootOptions = new BootOptions();
 
-  @Mixin private ImportFileOptions files;
+  @Mixin private ImportFileOptions fileOptions;
 
-  @Mixin private DownloadOptions sourceOptions = new DownloadOptions();
+  @Mixin private DownloadOptions downloadOptions = new DownloadOptions();
 
   /**
    * Creates the command.
@@ -82,56 +82,56 @@ public final class ImageSignCommand extends ClientCommand {
    * @param geometry returns the block and segment sizes for a disk size in bytes
    */
   public ImageSignCommand(LongFunction<SnapshotGeometry> geometry) {
-    this.files = new ImportFileOptions(geometry);
+    this.fileOptions = new ImportFileOptions(geometry);
   }
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     ImageName name =
         ImageName.parse(version)
-            .filter(parts -> parts.version().orElse("").matches("[0-9]{1,9}"))
+            .filter(parsed -> parsed.version().orElse("").matches("[0-9]{1,9}"))
             .orElseThrow(
                 () ->
                     CommandFailure.usage("VERSION: must be a name with its number, such as web:7"));
-    DiskInput given = DiskInput.parse(argument, "FILE");
-    requireNoKey(given);
-    files.check(given);
+    DiskInput input = DiskInput.parse(argument, "FILE");
+    requireNotKeyFile(input);
+    fileOptions.check(input);
     String home = environment().getOrDefault("HOME", System.getProperty("user.home"));
     PublisherSigningKey key =
         PublisherSigningKey.open(
             Objects.requireNonNullElse(keyFile, Path.of(home, ".ssh", "id_ed25519")),
             environment());
     ImageJson image = new ResourceResolver(client).image(version, Optional.empty()).image();
-    ImageDigest digest = digest(given);
+    ImageDigest digest = computeDigest(input);
     Build build =
         image
             .build()
-            .filter(known -> known.digest().equals(digest))
+            .filter(imageBuild -> imageBuild.digest().equals(digest))
             .orElseThrow(
                 () ->
                     CommandFailure.refused(
                             "%s is not %s, which has %s and another digest than %s; nothing was signed"
                                 .formatted(
-                                    given.fileName().orElse("the disk"),
+                                    input.fileName().orElse("the disk"),
                                     version,
                                     Plurals.of(image.disks().size(), "disk"),
                                     digest))
                         .with(Remedy.of("to compare", "image show", version)));
-    requireKnownFacts(client, name, build);
-    Optional<String> owner = name.account().or(program()::account);
+    requireExpectedBootFacts(client, name, build);
+    Optional<String> owner = name.account().or(hints()::account);
     var statement =
         new PublisherStatement(
-            owner.isPresent() ? new AccountId(owner.get()) : hostSites(client).account(),
+            owner.isPresent() ? new AccountId(owner.get()) : siteRouter(client).account(),
             name.name(),
             Integer.parseInt(name.version().orElseThrow()),
             build);
     PublisherSignature signature = key.sign(statement);
     client.call(VersionApi.SIGN_VERSION, new VersionSignature(version, signature.armored()));
-    sites().await();
-    printout.result(
+    siteSync().await();
+    commandOutput.result(
         new SignatureJson(
             signature.signer(), Optional.empty(), signature.text(), signature.armored()));
-    printout.line(ImportSigner.line(statement, key));
+    commandOutput.line(ImportSigner.signedMessage(statement, key));
     ImageNameLookup.find(client, name.name(), 1)
         .flatMap(NameJson::rule)
         .flatMap(NameJson.Rule::trust)
@@ -150,33 +150,40 @@ public final class ImageSignCommand extends ClientCommand {
    * options, which default to the latest version's values. An attacker could have imported the
    * genuine bytes with other boot facts.
    */
-  private void requireKnownFacts(ApiClient client, ImageName name, Build build)
+  private void requireExpectedBootFacts(ApiClient client, ImageName name, Build build)
       throws IOException, InterruptedException, CommandFailure {
     Build latest = new Build(build.digest(), Optional.empty(), Optional.empty(), Optional.empty());
     try {
-      String bare = name.account().map(account -> account + "/").orElse("") + name.name();
+      String bareName = name.account().map(account -> account + "/").orElse("") + name.name();
       latest =
-          new ResourceResolver(client).image(bare, Optional.empty()).image().build().orElse(latest);
+          new ResourceResolver(client)
+              .image(bareName, Optional.empty())
+              .image()
+              .build()
+              .orElse(latest);
     } catch (RestFailure e) {
       if (!e.isFinalRefusal()) {
         throw e;
       }
     }
     Build expected =
-        machine.over(
+        bootOptions.applyTo(
             new Build(build.digest(), latest.bootMode(), latest.architecture(), latest.platform()));
 
     if (!expected.isSameAs(build)) {
       throw CommandFailure.refused(
           "%s is for %s, and not for %s; if that is right, say so with --boot-mode, --architecture or --platform"
-              .formatted(version, ImportSigner.facts(build), ImportSigner.facts(expected)));
+              .formatted(
+                  version,
+                  ImportSigner.formatBootFacts(build),
+                  ImportSigner.formatBootFacts(expected)));
     }
   }
 
-  private void requireNoKey(DiskInput given) throws IOException, CommandFailure {
-    if (given instanceof DiskInput.FromFile file
+  private void requireNotKeyFile(DiskInput input) throws IOException, CommandFailure {
+    if (input instanceof DiskInput.FromFile file
         && Files.isRegularFile(file.path())
-        && Files.size(file.path()) < KEY_BYTES
+        && Files.size(file.path()) < MAX_KEY_FILE_BYTES
         && new String(SymlinkSafeFile.readAllBytes(file.path()), StandardCharsets.ISO_8859_1)
             .matches("(?s)(-----BEGIN |ssh-|ecdsa-).*")) {
       throw CommandFailure.usage(
@@ -185,13 +192,16 @@ public final class ImageSignCommand extends ClientCommand {
     }
   }
 
-  private ImageDigest digest(DiskInput given)
+  private ImageDigest computeDigest(DiskInput input)
       throws IOException, InterruptedException, CommandFailure {
-    try (ImportInput origin =
-            sourceOptions.resolve(
-                given, environment(), () -> files.downloads(environment()), notes());
+    try (ImportInput importInput =
+            downloadOptions.resolve(
+                input,
+                environment(),
+                () -> fileOptions.downloadDirectory(environment()),
+                messages());
         ProgressDisplay display = progress()) {
-      return HashedDisk.digest(files.hash(origin, input(), display, notes()));
+      return HashedDisk.digest(fileOptions.hash(importInput, input(), display, messages()));
     }
   }
 }

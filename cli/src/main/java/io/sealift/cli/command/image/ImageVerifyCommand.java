@@ -28,35 +28,36 @@ public final class ImageVerifyCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    ImageFound named = image.image(client);
-    noteVersion(named);
+    ImageFound lookup = image.image(client);
+    printVersionNotice(lookup);
     // Without --region, prefer the copy in this machine's region. Falling back to another region's
     // copy is harmless, because verification transfers no blocks.
-    List<ImageJson> copies = image.region().isPresent() ? List.of() : named.copies();
-    Optional<String> own =
+    List<ImageJson> copies = image.region().isPresent() ? List.of() : lookup.copies();
+    Optional<String> localRegion =
         LocalRegionFinder.among(
             copies.stream().map(copy -> copy.region().value()).toList(), client);
-    ImageJson found =
+    ImageJson target =
         copies.stream()
-            .filter(copy -> own.equals(Optional.of(copy.region().value())))
+            .filter(copy -> localRegion.equals(Optional.of(copy.region().value())))
             .findFirst()
-            .orElse(named.image());
-    if (found.status().is(ImageStatus.UNREACHABLE)) {
-      found.statusReason().ifPresent(this::note);
+            .orElse(lookup.image());
+    if (target.status().is(ImageStatus.UNREACHABLE)) {
+      target.statusReason().ifPresent(this::printNote);
     }
     OperationJson operation =
         new OperationWaiter(this, client)
-            .awaitEnd(client.call(ImageApi.VERIFY_IMAGE.of(found.imageId())));
+            .awaitEnd(client.call(ImageApi.VERIFY_IMAGE.of(target.imageId())));
     boolean verified = OperationWaiter.succeeded(operation);
-    printout.result(new Result(found.imageId(), verified, operation.result(), operation.failure()));
-    String name = ImageNames.version(found) + " in " + found.region();
+    commandOutput.result(
+        new Result(target.imageId(), verified, operation.result(), operation.failure()));
+    String name = ImageNames.version(target) + " in " + target.region();
     if (!verified) {
       throw operation
           .failure()
           .map(reason -> CommandFailure.failed(name + ": " + reason))
           .orElse(OperationWaiter.failure(operation));
     }
-    printout.line("OK: all blocks of %s verified (%s)".formatted(found.imageId(), name));
+    commandOutput.line("OK: all blocks of %s verified (%s)".formatted(target.imageId(), name));
   }
 
   private record Result(

@@ -21,58 +21,58 @@ final class ImportDiskChecks {
   /** A rebuilt system shares far more of its data with the version before. */
   private static final int LOW_SHARE_PERCENT = 25;
 
-  private final List<DiskInspection> disks = new ArrayList<>();
+  private final List<DiskInspection> inspections = new ArrayList<>();
 
-  ImportDiskChecks(List<LocalDisk> files) throws IOException, ImageRefusedException {
-    for (LocalDisk file : files) {
-      disks.add(new DiskInspection(file));
+  ImportDiskChecks(List<LocalDisk> localDisks) throws IOException, ImageRefusedException {
+    for (LocalDisk disk : localDisks) {
+      inspections.add(new DiskInspection(disk));
     }
   }
 
   /** Adds the findings that the coordinator compares with the version before. */
   ImportRequest withFindings(ImportRequest request) throws IOException, ImageRefusedException {
     return request.withFindings(
-        Optional.of(disks.get(0).addTo(request.findings().orElse(BootFindings.NONE))));
+        Optional.of(inspections.get(0).addTo(request.findings().orElse(BootFindings.NONE))));
   }
 
   /**
    * Refuses a disk that is not whole or not at rest. The disks of an existing version pass, so that
    * they can still seed or repair a site.
    */
-  void requireSound(ApiClient client, ImportRequest request, boolean allowsTruncated)
+  void requireNoDefects(ApiClient client, ImportRequest request, boolean allowsTruncated)
       throws IOException, ImageRefusedException, InterruptedException {
-    for (int disk = 0; disk < disks.size(); disk++) {
-      Optional<String> defect = disks.get(disk).defect(allowsTruncated);
+    for (int index = 0; index < inspections.size(); index++) {
+      Optional<String> defect = inspections.get(index).findDefect(allowsTruncated);
       if (defect.isPresent()
           && client
               .call(TransferApi.CHECK_IMPORT, request)
               .outcome()
               .is(ImportAnswer.Outcome.NEW_VERSION)) {
-        throw new ImageRefusedException(prefix(disk) + defect.get() + ", or add --force");
+        throw new ImageRefusedException(prefix(index) + defect.get() + ", or add --force");
       }
     }
   }
 
   /** Warns if a new version costs the sites far more traffic than its changed files would. */
-  void explainCost(ImportRequest request, ImportAnswer answer, UserMessages notes)
+  void warnIfCostly(ImportRequest request, ImportAnswer response, UserMessages messages)
       throws IOException, ImageRefusedException {
-    for (int disk = 0; disk < disks.size(); disk++) {
-      long bytes = request.disks().get(disk).sketch().map(DiskSketch::dataBytes).orElse(0L);
-      if (bytes < DiskInspection.NOTABLE_BYTES) {
+    for (int index = 0; index < inspections.size(); index++) {
+      long bytes = request.disks().get(index).sketch().map(DiskSketch::dataBytes).orElse(0L);
+      if (bytes < DiskInspection.WARNING_THRESHOLD_BYTES) {
         continue;
       }
-      Optional<String> waste = disks.get(disk).waste(bytes);
+      Optional<String> waste = inspections.get(index).describeWastedSpace(bytes);
       if (waste.isPresent()) {
-        notes.warn(prefix(disk) + "sites receive needless data: " + waste.get());
-      } else if (disk == 0 && answer.sharedPercent().orElse(100) < LOW_SHARE_PERCENT) {
-        notes.warn(
+        messages.warn(prefix(index) + "sites receive needless data: " + waste.get());
+      } else if (index == 0 && response.sharedPercent().orElse(100) < LOW_SHARE_PERCENT) {
+        messages.warn(
             "most of the disk's %s differ from the version before, so sites may receive them whole: %s"
-                .formatted(QuantityFormat.bytes(bytes), disks.get(0).causeOfDifference()));
+                .formatted(QuantityFormat.bytes(bytes), inspections.get(0).causeOfDifference()));
       }
     }
   }
 
-  private String prefix(int disk) {
-    return disks.size() == 1 ? "" : "disk %d: ".formatted(disk);
+  private String prefix(int index) {
+    return inspections.size() == 1 ? "" : "disk %d: ".formatted(index);
   }
 }

@@ -60,7 +60,7 @@ final class ImportFileOptions {
       paramLabel = "BYTES",
       converter = ByteCountConverter.class,
       description = "Refuse compressed files that unpack to more; 100G by default.")
-  private long maxUnpackedBytes = ImportWorkspace.DEFAULT_UNPACKED_BYTES;
+  private long maxUnpackedBytes = ImportWorkspace.DEFAULT_MAX_UNPACKED_BYTES;
 
   @Option(
       names = "--allow-truncated",
@@ -98,13 +98,13 @@ final class ImportFileOptions {
   }
 
   /** Validates the options before a download or a conversion, which may take long. */
-  void check(DiskInput first) throws IOException, CommandFailure {
+  void check(DiskInput systemDisk) throws IOException, CommandFailure {
     if (sizeBytes != null
-        && !first.equals(new DiskInput.FromFile(StdinDisk.ARGUMENT))
+        && !systemDisk.equals(new DiskInput.FromFile(StdinDisk.ARGUMENT))
         && !dataDisks.contains(new DiskInput.FromFile(StdinDisk.ARGUMENT))) {
       throw CommandFailure.usage("--size: is only for standard input");
     }
-    if (first instanceof DiskInput.FromNbd && format != null && format != ImageFormat.RAW) {
+    if (systemDisk instanceof DiskInput.FromNbd && format != null && format != ImageFormat.RAW) {
       throw CommandFailure.usage("--format: an NBD export must be raw");
     }
     for (DiskInput disk : dataDisks) {
@@ -124,55 +124,56 @@ final class ImportFileOptions {
     return Optional.ofNullable(format);
   }
 
-  DownloadDirectory downloads(Map<String, String> environment) throws CommandFailure {
+  DownloadDirectory downloadDirectory(Map<String, String> environment) throws CommandFailure {
     return temporaryDirectory == null
-        ? DownloadDirectory.inCache(environment, temporary())
+        ? DownloadDirectory.inCache(environment, tempDirectory())
         : DownloadDirectory.in(temporaryDirectory);
   }
 
   /** Opens the system disk or OVA, which must be downloaded already, and the data disks. */
   ImportSourceDisks open(
-      ImportInput origin, InputStream input, ProgressDisplay display, UserMessages notes)
+      ImportInput importInput, InputStream input, ProgressDisplay display, UserMessages messages)
       throws IOException, InterruptedException, CommandFailure {
     try {
       return ImportSourceDisks.open(
-          Stream.concat(Stream.of(origin.disk()), dataDisks.stream()).toList(),
+          Stream.concat(Stream.of(importInput.disk()), dataDisks.stream()).toList(),
           new ImportFormatResolver(format(), allowsTruncated),
-          new ImportWorkspace(temporary(), maxUnpackedBytes, display, notes),
+          new ImportWorkspace(tempDirectory(), maxUnpackedBytes, display, messages),
           Optional.of(
-              new StdinDisk(input, Optional.ofNullable(sizeBytes), origin.pipedChecksum())));
+              new StdinDisk(input, Optional.ofNullable(sizeBytes), importInput.pipedChecksum())));
     } catch (CommandFailure e) {
-      throw origin.refused(e);
+      throw importInput.handleRefusal(e);
     }
   }
 
   /** Fetches and hashes the files that a command names, without importing them. */
   List<HashedDisk> hash(
-      ImportInput origin, InputStream input, ProgressDisplay display, UserMessages notes)
+      ImportInput importInput, InputStream input, ProgressDisplay display, UserMessages messages)
       throws IOException, InterruptedException, CommandFailure {
-    origin.fetch(display);
+    importInput.fetch(display);
     List<HashedDisk> disks;
-    try (ImportSourceDisks source = open(origin, input, display, notes)) {
-      origin.requireUnchanged();
-      disks = hash(source, display, notes);
+    try (ImportSourceDisks source = open(importInput, input, display, messages)) {
+      importInput.requireUnchanged();
+      disks = hash(source, display, messages);
     }
-    origin.imported();
+    importInput.deleteDownload();
     return disks;
   }
 
   /** Reads the disks once, for their digests. */
-  List<HashedDisk> hash(ImportSourceDisks source, ProgressDisplay display, Consumer<String> notes)
+  List<HashedDisk> hash(
+      ImportSourceDisks source, ProgressDisplay display, Consumer<String> messages)
       throws IOException, InterruptedException {
     List<HashedDisk> disks =
         HashedDisk.of(
             source.disks(),
             geometry,
-            new TransferProgressPrinter(display, "digest", () -> "reading", notes));
+            new TransferProgressPrinter(display, "digest", () -> "reading", messages));
     display.remove("digest");
     return disks;
   }
 
-  private Path temporary() {
+  private Path tempDirectory() {
     return Objects.requireNonNullElse(
         temporaryDirectory, Path.of(System.getProperty("java.io.tmpdir")));
   }

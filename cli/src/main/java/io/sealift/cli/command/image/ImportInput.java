@@ -28,8 +28,8 @@ import java.util.regex.Pattern;
  * checksum.
  */
 final class ImportInput implements AutoCloseable {
-  private final DiskInput file;
-  private final Optional<Checksum> expected;
+  private final DiskInput input;
+  private final Optional<Checksum> expectedChecksum;
 
   private final Optional<ResumableDownload> download;
 
@@ -37,18 +37,19 @@ final class ImportInput implements AutoCloseable {
    * The local file's path and identity, recorded before its checksum was verified, to detect later
    * changes.
    */
-  private Optional<Map.Entry<Path, DiskFile.Identity>> checked = Optional.empty();
+  private Optional<Map.Entry<Path, DiskFile.Identity>> checkedFile = Optional.empty();
 
-  ImportInput(DiskInput file, Optional<Checksum> expected, Optional<ResumableDownload> download) {
+  ImportInput(
+      DiskInput input, Optional<Checksum> expectedChecksum, Optional<ResumableDownload> download) {
     this.download = download;
-    this.file = file;
-    this.expected = expected;
+    this.input = input;
+    this.expectedChecksum = expectedChecksum;
   }
 
   /** The file's URL without credentials, query and fragment. */
-  Optional<String> address() {
-    return file instanceof DiskInput.FromUrl remote
-        ? Optional.of(remote.address().toString())
+  Optional<String> url() {
+    return input instanceof DiskInput.FromUrl remote
+        ? Optional.of(remote.url().toString())
         : Optional.empty();
   }
 
@@ -57,22 +58,22 @@ final class ImportInput implements AutoCloseable {
    * coordinator knows a version with that checksum.
    */
   boolean isCheckedDownload() {
-    return download.isPresent() && expected.isPresent();
+    return download.isPresent() && expectedChecksum.isPresent();
   }
 
   /** Describes the file's origin for the coordinator. Empty for a local file without a checksum. */
   Optional<ImportedFrom> describe(Optional<ImageFormat> format, List<DiskInput> dataDisks) {
-    if (expected.isEmpty() && address().isEmpty()) {
+    if (expectedChecksum.isEmpty() && url().isEmpty()) {
       return Optional.empty();
     }
     // Record --format and --data-disk, because with them the same file can yield a different image.
     List<String> choices = new ArrayList<>();
-    format.ifPresent(stated -> choices.add(stated.label()));
+    format.ifPresent(requestedFormat -> choices.add(requestedFormat.label()));
     if (!dataDisks.isEmpty()) {
       choices.add("with data disks");
     }
     Optional<String> readAs = choices.stream().reduce((first, next) -> first + ", " + next);
-    return Optional.of(new ImportedFrom(address(), expected.map(Checksum::toString), readAs));
+    return Optional.of(new ImportedFrom(url(), expectedChecksum.map(Checksum::toString), readAs));
   }
 
   /**
@@ -80,14 +81,14 @@ final class ImportInput implements AutoCloseable {
    * first.
    */
   Path path() {
-    if (file instanceof DiskInput.FromNbd export) {
+    if (input instanceof DiskInput.FromNbd export) {
       return export.address().socket();
     }
-    return file instanceof DiskInput.FromFile local ? local.path() : download.orElseThrow().file();
+    return input instanceof DiskInput.FromFile local ? local.path() : download.orElseThrow().file();
   }
 
   DiskInput disk() {
-    return file instanceof DiskInput.FromUrl ? new DiskInput.FromFile(path()) : file;
+    return input instanceof DiskInput.FromUrl ? new DiskInput.FromFile(path()) : input;
   }
 
   /**
@@ -95,23 +96,23 @@ final class ImportInput implements AutoCloseable {
    * pipe can be read only once, so its reader must verify the checksum.
    */
   Optional<Checksum> pipedChecksum() {
-    return path().equals(StdinDisk.ARGUMENT) ? expected : Optional.empty();
+    return path().equals(StdinDisk.ARGUMENT) ? expectedChecksum : Optional.empty();
   }
 
   /** Downloads the file if it has a URL, and checks its checksum. */
   void fetch(ProgressDisplay display) throws IOException, InterruptedException, CommandFailure {
     if (download.isPresent()) {
       download.get().fetch(display);
-    } else if (expected.isPresent() && pipedChecksum().isEmpty()) {
-      Path whole = path();
-      if (Files.exists(whole)
-          && !Files.isRegularFile(whole)
-          && !DiskFileRange.isBlockDevice(whole)) {
+    } else if (expectedChecksum.isPresent() && pipedChecksum().isEmpty()) {
+      Path file = path();
+      if (Files.exists(file) && !Files.isRegularFile(file) && !DiskFileRange.isBlockDevice(file)) {
         throw CommandFailure.refused(
-            "%s is no file or block device; use - for a pipe".formatted(whole));
+            "%s is no file or block device; use - for a pipe".formatted(file));
       }
-      checked = Optional.of(Map.entry(whole, DiskFile.Identity.of(whole)));
-      expected.get().require(expected.get().compute(whole, display), whole.toString());
+      checkedFile = Optional.of(Map.entry(file, DiskFile.Identity.of(file)));
+      expectedChecksum
+          .get()
+          .require(expectedChecksum.get().compute(file, display), file.toString());
     }
   }
 
@@ -119,8 +120,8 @@ final class ImportInput implements AutoCloseable {
    * Refuses a file that has changed since {@link #fetch}. Call this method after opening the file.
    */
   void requireUnchanged() throws IOException, CommandFailure {
-    if (checked.isPresent()
-        && !DiskFile.Identity.of(checked.get().getKey()).equals(checked.get().getValue())) {
+    if (checkedFile.isPresent()
+        && !DiskFile.Identity.of(checkedFile.get().getKey()).equals(checkedFile.get().getValue())) {
       throw CommandFailure.refused("%s changed during the import".formatted(path()));
     }
   }
@@ -137,20 +138,20 @@ final class ImportInput implements AutoCloseable {
    * download. This is needed if the same content was first imported from another file, because the
    * coordinator then does not know this file's checksum.
    */
-  void rememberDigest(ImportRequest request, ImageDigest digest) throws IOException {
+  void cacheDigest(ImportRequest request, ImageDigest digest) throws IOException {
     if (isCheckedDownload()) {
-      download.orElseThrow().remember(digestQuestion(request), digest.value());
+      download.orElseThrow().putCached(digestCacheKey(request), digest.value());
     }
   }
 
   /** Returns the image digest that an earlier run has cached for this download, if any. */
-  Optional<ImageDigest> rememberedDigest(ImportRequest request) throws IOException {
+  Optional<ImageDigest> cachedDigest(ImportRequest request) throws IOException {
     return isCheckedDownload()
-        ? download.orElseThrow().recall(digestQuestion(request)).map(ImageDigest::new)
+        ? download.orElseThrow().getCached(digestCacheKey(request)).map(ImageDigest::new)
         : Optional.empty();
   }
 
-  private static String digestQuestion(ImportRequest request) {
+  private static String digestCacheKey(ImportRequest request) {
     return "digest of " + request.importedFrom().orElseThrow();
   }
 
@@ -158,15 +159,15 @@ final class ImportInput implements AutoCloseable {
    * Rewrites the error about a rejected download to name its URL instead of the local path, and
    * deletes an unverified download.
    */
-  CommandFailure refused(CommandFailure failure) throws IOException {
+  CommandFailure handleRefusal(CommandFailure failure) throws IOException {
     if (download.isPresent()
-        && expected.isEmpty()
+        && expectedChecksum.isEmpty()
         && failure.getCause() instanceof ImageRefusedException) {
       // Delete the rejected file: without a checksum, the download may be corrupt, and the next run
       // would reuse it.
       download.get().delete();
     }
-    return address()
+    return url()
         .map(
             url ->
                 new CommandFailure(
@@ -179,7 +180,7 @@ final class ImportInput implements AutoCloseable {
   }
 
   /** Deletes a download after its import. */
-  void imported() throws IOException {
+  void deleteDownload() throws IOException {
     if (download.isPresent()) {
       download.get().delete();
     }

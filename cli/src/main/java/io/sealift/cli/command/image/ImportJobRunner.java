@@ -24,18 +24,18 @@ final class ImportJobRunner {
 
   private final ApiClient client;
   private final String jobId;
-  private final CommandHintFormatter program;
+  private final CommandHintFormatter hints;
 
-  ImportJobRunner(ApiClient client, String jobId, CommandHintFormatter program) {
-    this.program = program;
+  ImportJobRunner(ApiClient client, String jobId, CommandHintFormatter hints) {
+    this.hints = hints;
     this.client = client.withTimeout(JobWatcher.TIMEOUT);
     this.jobId = jobId;
   }
 
   /** Uploads the disks. Returns the job when it has ended. */
-  JobJson run(ImageUpload upload, TransferProgress progress, WaitReasonTracker waits)
+  JobJson run(ImageUpload upload, TransferProgress progress, WaitReasonTracker waitReasons)
       throws IOException, InterruptedException {
-    JobWatcher watcher = new JobWatcher(client, jobId, waits, program);
+    JobWatcher watcher = new JobWatcher(client, jobId, waitReasons, hints);
     for (int conflicts = 1; ; conflicts++) {
       JobJson job = watcher.awaitStart();
       if (!job.targets().get(0).state().is(TargetStateName.CREATING)) {
@@ -67,7 +67,7 @@ final class ImportJobRunner {
     } catch (RestFailure e) {
       return "the import has ended";
     } catch (IOException e) {
-      return "cancel it with: " + program.command("job cancel", jobId);
+      return "cancel it with: " + hints.command("job cancel", jobId);
     }
   }
 
@@ -75,7 +75,7 @@ final class ImportJobRunner {
    * Returns a hint on how to cancel the import job, for a command that exits and leaves the job
    * running.
    */
-  String leave() {
-    return "if nobody continues the import: " + program.command("job cancel", jobId);
+  String cancelHint() {
+    return "if nobody continues the import: " + hints.command("job cancel", jobId);
   }
 }

@@ -11,35 +11,35 @@ import java.util.List;
 import java.util.Optional;
 
 /** Builds the messages that explain the coordinator's response to an import request. */
-record ImportMessages(ImportAnswer answer, ImportRequest request, CommandHintFormatter program) {
+record ImportMessages(ImportAnswer response, ImportRequest request, CommandHintFormatter hints) {
   /** Returns the name with its version, such as {@code web:7}. */
   String version() {
-    return answer.name() + answer.version().map(number -> ":" + number).orElse("");
+    return response.name() + response.version().map(number -> ":" + number).orElse("");
   }
 
   /**
    * Returns the messages to print before the upload, for example that an earlier import is being
    * continued.
    */
-  List<String> ofDecision() {
-    List<String> lines = new ArrayList<>(answer.notices());
-    if (answer.outcome().is(Outcome.CONTINUES)) {
+  List<String> decisionLines() {
+    List<String> lines = new ArrayList<>(response.notices());
+    if (response.outcome().is(Outcome.CONTINUES)) {
       lines.add("continuing " + version());
-    } else if (answer.outcome().is(Outcome.FILLS)) {
+    } else if (response.outcome().is(Outcome.FILLS)) {
       lines.add(
           "%s has this content, so the import fills that version in region %s, with its label, description and tags"
               .formatted(version(), request.region()));
-    } else if (answer.outcome().is(Outcome.NEW_VERSION)) {
+    } else if (response.outcome().is(Outcome.NEW_VERSION)) {
       // List other unfinished imports of this name, but do not cancel them: the user must judge
       // whether they are abandoned or still
       // uploading.
-      for (UnfinishedImport other : answer.unfinished()) {
+      for (UnfinishedImport other : response.unfinished()) {
         lines.add(
             "the import of %s:%d is unfinished, too; if nobody continues it: %s"
                 .formatted(
-                    answer.name(),
+                    response.name(),
                     other.version(),
-                    program.command("job cancel", other.jobId().value())));
+                    hints.command("job cancel", other.jobId().value())));
       }
     }
     return lines;
@@ -49,7 +49,7 @@ record ImportMessages(ImportAnswer answer, ImportRequest request, CommandHintFor
    * Returns the "is up to date" message for an import of existing content. It lists the requested
    * label, description or tags that were ignored.
    */
-  String ofUnchanged(ImageJson image) {
+  String upToDateMessage(ImageJson image) {
     List<String> ignored = new ArrayList<>();
     if (differs(request.label(), image.label())) {
       ignored.add("label");
@@ -65,7 +65,7 @@ record ImportMessages(ImportAnswer answer, ImportRequest request, CommandHintFor
         + (ignored.isEmpty() ? "" : ", and does not get the new " + String.join(" and ", ignored));
   }
 
-  private static boolean differs(Optional<?> wanted, Optional<?> actual) {
-    return wanted.isPresent() && !wanted.equals(actual);
+  private static boolean differs(Optional<?> requested, Optional<?> actual) {
+    return requested.isPresent() && !requested.equals(actual);
   }
 }

@@ -29,8 +29,8 @@ import picocli.CommandLine.Option;
  * /v1/imports}.
  */
 final class ImportOptions {
-  private static final int MAX_NAME = 128;
-  private static final Pattern WITH_VERSION = Pattern.compile("(.+):([0-9]{1,9})");
+  private static final int MAX_NAME_LENGTH = 128;
+  private static final Pattern NAME_WITH_VERSION = Pattern.compile("(.+):([0-9]{1,9})");
 
   @Option(
       names = {"-r", "--region"},
@@ -46,7 +46,7 @@ final class ImportOptions {
               + " web:7, the file must equal that version, so no new version can result.")
   private @Nullable String name;
 
-  @Mixin private ImageMetadataOptions labels = new ImageMetadataOptions();
+  @Mixin private ImageMetadataOptions metadata = new ImageMetadataOptions();
 
   @Option(
       names = "--label",
@@ -70,7 +70,7 @@ final class ImportOptions {
               + " similar one.")
   private @Nullable String base;
 
-  @Mixin private BootOptions machine = new BootOptions();
+  @Mixin private BootOptions bootOptions = new BootOptions();
 
   @Mixin private TransferModeOption transfer = new TransferModeOption();
 
@@ -78,47 +78,47 @@ final class ImportOptions {
    * Returns the transfer mode from {@code --transfer}, or else the default in the coordinator's
    * response.
    */
-  TransferMode transfer(ImportAnswer answer) {
-    return transfer.orDefault(answer.transfer().orElseThrow());
+  TransferMode transfer(ImportAnswer response) {
+    return transfer.orDefault(response.transfer().orElseThrow());
   }
 
   /**
    * Builds the import request from the options; the caller adds the disks and the base image later.
    * Each run of the command gets a new idempotency token.
    */
-  ImportRequest request(ApiClient client, DiskInput file)
+  ImportRequest request(ApiClient client, DiskInput input)
       throws IOException, InterruptedException, CommandFailure {
-    if (name == null && file.fileName().isEmpty()) {
+    if (name == null && input.fileName().isEmpty()) {
       throw CommandFailure.usage(
           "--name: is needed with "
-              + (file instanceof DiskInput.FromFile ? "standard input" : "this URL"));
+              + (input instanceof DiskInput.FromFile ? "standard input" : "this URL"));
     }
-    Optional<Matcher> numbered =
-        Optional.ofNullable(name).map(WITH_VERSION::matcher).filter(Matcher::matches);
+    Optional<Matcher> versionMatch =
+        Optional.ofNullable(name).map(NAME_WITH_VERSION::matcher).filter(Matcher::matches);
     String image =
         name == null
-            ? nameOf(file.fileName().orElseThrow())
-            : numbered.map(parts -> parts.group(1)).orElse(name);
-    String chosen =
-        numbered.isPresent()
+            ? nameOf(input.fileName().orElseThrow())
+            : versionMatch.map(matcher -> matcher.group(1)).orElse(name);
+    String targetRegion =
+        versionMatch.isPresent()
             ? RegionResolver.choose(client, Optional.ofNullable(region))
             : RegionResolver.forNewVersion(client, Optional.ofNullable(region), image);
-    EncryptionKeyChoice choice =
-        key == null ? EncryptionKeyChoice.NONE : EncryptionKeyChoice.of(client, chosen, key);
-    return machine
+    EncryptionKeyChoice keyChoice =
+        key == null ? EncryptionKeyChoice.NONE : EncryptionKeyChoice.of(client, targetRegion, key);
+    return bootOptions
         .addTo(ImportRequestBuilder.builder())
         .requestToken("import-" + UUID.randomUUID())
-        .region(chosen)
+        .region(targetRegion)
         .name(image)
-        .version(numbered.map(parts -> Integer.valueOf(parts.group(2))))
+        .version(versionMatch.map(matcher -> Integer.valueOf(matcher.group(2))))
         .disks(List.of())
-        .description(labels.description())
-        .resourceGroup(labels.resourceGroup())
-        .tags(labels.tags())
+        .description(metadata.description())
+        .resourceGroup(metadata.resourceGroup())
+        .tags(metadata.tags())
         .label(Optional.ofNullable(label))
-        .encrypt(choice.encrypt())
-        .keyId(choice.keyId())
-        .transfer(transfer.word())
+        .encrypt(keyChoice.encrypt())
+        .keyId(keyChoice.keyId())
+        .transfer(transfer.apiName())
         .build();
   }
 
@@ -129,16 +129,16 @@ final class ImportOptions {
    *     no error
    */
   Optional<String> baseId(
-      ApiClient client, String chosenRegion, boolean mayContinue, Consumer<String> notes)
+      ApiClient client, String chosenRegion, boolean mayContinue, Consumer<String> messages)
       throws IOException, InterruptedException, CommandFailure {
     if (base == null) {
       return Optional.empty();
     }
     Optional<String> id =
         new ResourceResolver(client)
-            .idOfOlderVersion(ResourceResolver.Kind.IMAGE, base, chosenRegion, mayContinue);
+            .idOfBase(ResourceResolver.Kind.IMAGE, base, chosenRegion, mayContinue);
     if (id.isEmpty()) {
-      notes.accept(
+      messages.accept(
           "--base: region %s has no single image \"%s\"; Sealift chooses the most similar one"
               .formatted(chosenRegion, base));
     }
@@ -150,8 +150,8 @@ final class ImportOptions {
     String stem =
         Compression.unpackedName(fileName).replaceFirst("(?<=.)\\.[A-Za-z][A-Za-z0-9]*$", "");
     // Avoid names that the API refuses: those with a suffix like ":7", or the prefix "aliyun".
-    String allowed = stem.replaceAll("[^\\p{L}\\p{N}._-]+", "-");
-    String name = allowed.matches("(?!aliyun)\\p{L}.+") ? allowed : "image-" + allowed;
-    return name.substring(0, Math.min(name.length(), MAX_NAME));
+    String sanitized = stem.replaceAll("[^\\p{L}\\p{N}._-]+", "-");
+    String name = sanitized.matches("(?!aliyun)\\p{L}.+") ? sanitized : "image-" + sanitized;
+    return name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
   }
 }

@@ -25,23 +25,24 @@ final class ImportSigner {
    * The maximum number of signing attempts. A retry is needed whenever a concurrent import takes
    * the version number.
    */
-  private static final int MOST_TRIES = 10;
+  private static final int MAX_ATTEMPTS = 10;
 
   private final ApiClient client;
   private final AccountId account;
   private final PublisherSigningKey key;
-  private final UserMessages notes;
+  private final UserMessages messages;
 
   /** Sends a request to the coordinator. */
   interface Sender {
     ImportAnswer send(ImportRequest request) throws IOException, InterruptedException;
   }
 
-  ImportSigner(ApiClient client, AccountId account, PublisherSigningKey key, UserMessages notes) {
+  ImportSigner(
+      ApiClient client, AccountId account, PublisherSigningKey key, UserMessages messages) {
     this.client = client;
     this.account = account;
     this.key = key;
-    this.notes = notes;
+    this.messages = messages;
   }
 
   /**
@@ -52,7 +53,7 @@ final class ImportSigner {
     return client
         .call(TransferApi.CHECK_IMPORT, request)
         .toSign()
-        .filter(next -> next.signers().contains(key.fingerprint()))
+        .filter(toSign -> toSign.signers().contains(key.fingerprint()))
         .isPresent();
   }
 
@@ -62,23 +63,23 @@ final class ImportSigner {
    */
   ImportAnswer send(ImportRequest request, Sender sender)
       throws IOException, InterruptedException, CommandFailure {
-    PublisherStatement statement = statement(request);
-    for (int tries = 1; ; tries++) {
+    PublisherStatement statement = fetchStatement(request);
+    for (int attempt = 1; ; attempt++) {
       String signature = key.sign(statement).armored();
-      notes.accept(line(statement, key));
+      messages.accept(signedMessage(statement, key));
       try {
         return sender.send(request.withSignature(Optional.of(signature)));
       } catch (RestFailure e) {
         if (!e.is(RefusalReason.SIGNATURE_MISMATCH)) {
           throw e;
         }
-        if (tries == MOST_TRIES) {
+        if (attempt == MAX_ATTEMPTS) {
           throw CommandFailure.failed(
               "other imports of %s keep taking its next number; repeat the command, or disable their access key"
                   .formatted(request.name()),
               e);
         }
-        statement = after(statement, statement(request));
+        statement = validateNextStatement(statement, fetchStatement(request));
       }
     }
   }
@@ -88,8 +89,8 @@ final class ImportSigner {
    * another import took the version number in {@code refused}. The two must be equal except for a
    * higher version number. Otherwise a compromised head office could get any content signed.
    */
-  private PublisherStatement after(PublisherStatement refused, PublisherStatement next)
-      throws CommandFailure {
+  private PublisherStatement validateNextStatement(
+      PublisherStatement refused, PublisherStatement next) throws CommandFailure {
     String version = refused.name() + ":" + refused.version();
     if (next.version() <= refused.version()
         || !next.owner().equals(refused.owner())
@@ -98,14 +99,14 @@ final class ImportSigner {
           "--sign: the head office has refused the signature of %s, and now asks for one of: %s. If nobody has just changed %s, it may be compromised"
               .formatted(version, next.text(), refused.name()));
     }
-    notes.warn(
+    messages.warn(
         "the head office says that another import has taken %s; signing again".formatted(version));
     return next;
   }
 
-  private PublisherStatement statement(ImportRequest request)
+  private PublisherStatement fetchStatement(ImportRequest request)
       throws IOException, InterruptedException, CommandFailure {
-    ImportAnswer.ToSign next =
+    ImportAnswer.ToSign toSign =
         client
             .call(TransferApi.CHECK_IMPORT, request)
             .toSign()
@@ -113,28 +114,28 @@ final class ImportSigner {
                 () ->
                     CommandFailure.refused(
                         "--sign: this access key may not add signatures; leave the option out"));
-    if (!request.build().matches(next.build())
-        || !account.equals(next.owner())
-        || request.version().orElse(next.version()) != next.version()) {
+    if (!request.build().matches(toSign.build())
+        || !account.equals(toSign.owner())
+        || request.version().orElse(toSign.version()) != toSign.version()) {
       throw CommandFailure.refused(
           "--sign: the head office asks for the signature of another build than yours, which was"
               + " not made. Tell your administrator, because it may be compromised");
     }
-    return new PublisherStatement(next.owner(), request.name(), next.version(), next.build());
+    return new PublisherStatement(toSign.owner(), request.name(), toSign.version(), toSign.build());
   }
 
-  static String line(PublisherStatement statement, PublisherSigningKey key) {
+  static String signedMessage(PublisherStatement statement, PublisherSigningKey key) {
     return "signed %s/%s:%d (%s) with %s"
         .formatted(
             statement.owner(),
             statement.name(),
             statement.version(),
-            facts(statement.build()),
+            formatBootFacts(statement.build()),
             key.fingerprint());
   }
 
   /** Formats the boot facts, such as {@code UEFI, x86_64, Debian}. */
-  static String facts(Build build) {
+  static String formatBootFacts(Build build) {
     return String.join(
         ", ",
         build.bootMode().orElse(Build.DEFAULT_BOOT_MODE),

@@ -35,19 +35,19 @@ import java.util.function.Consumer;
 /**
  * Watches a version until it has been replicated to all required regions.
  *
- * @param notes receives status messages for the user
+ * @param messages receives status messages for the user
  */
 record VersionReleaseWatcher(
     ApiClient client,
     String name,
-    int number,
+    int versionNumber,
     ProgressDisplay display,
-    Consumer<String> notes,
-    WaitReasonTracker waits,
-    CommandHintFormatter program) {
+    Consumer<String> messages,
+    WaitReasonTracker waitReasons,
+    CommandHintFormatter hints) {
 
   /** How many versions to fetch from an older coordinator, which cannot select one. */
-  private static final int VERSIONS = 100;
+  private static final int FALLBACK_VERSION_COUNT = 100;
 
   /**
    * Waits until the version is released, and returns it. If the replication rule requires a manual
@@ -56,65 +56,66 @@ record VersionReleaseWatcher(
    * @throws CommandFailure if the version cannot be released without a user's action
    */
   VersionJson await() throws IOException, InterruptedException, CommandFailure {
-    Map<String, String> reasons = new HashMap<>();
+    Map<String, String> lastReasonByRegion = new HashMap<>();
     RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL);
     ListFilter byName = ListFilter.NONE.name(name.substring(name.indexOf('/') + 1));
-    ListFilter filter = byName.version(number);
+    ListFilter filter = byName.version(versionNumber);
     while (true) {
-      List<NameJson> found;
+      List<NameJson> names;
       try {
-        found = client.withTimeout(JobWatcher.TIMEOUT).call(VersionApi.LIST_NAMES, filter).names();
+        names = client.withTimeout(JobWatcher.TIMEOUT).call(VersionApi.LIST_NAMES, filter).names();
       } catch (RestFailure e) {
-        if (!e.isUnknownQuery() || filter.equals(byName.versions(VERSIONS))) {
+        if (!e.isUnknownQuery() || filter.equals(byName.versions(FALLBACK_VERSION_COUNT))) {
           throw e;
         }
-        filter = byName.versions(VERSIONS);
+        filter = byName.versions(FALLBACK_VERSION_COUNT);
         continue;
       }
-      NameJson named = found.stream().findFirst().orElseThrow(() -> failure("was deleted"));
+      NameJson imageName = names.stream().findFirst().orElseThrow(() -> failure("was deleted"));
       VersionJson version =
-          named.versions().stream()
-              .filter(each -> each.version() == number)
+          imageName.versions().stream()
+              .filter(candidate -> candidate.version() == versionNumber)
               .findFirst()
               .orElseThrow(() -> failure("was deleted"));
-      if (isDone(named.rule(), version, reasons)) {
+      if (isDone(imageName.rule(), version, lastReasonByRegion)) {
         // Close the progress bars first, so that the final line appears below them.
-        display.remove(name + ":" + number);
+        display.remove(name + ":" + versionNumber);
         display.close();
-        named.rule().ifPresent(this::nameLeftOut);
-        notes.accept(end(named, version));
+        imageName.rule().ifPresent(this::printLeftOutRegions);
+        messages.accept(finalMessage(imageName, version));
         return version;
       }
       if (version.state().is(VersionState.WAITING)) {
-        showTurn(named);
+        printBlockingVersion(imageName);
       } else {
-        waits.set(unfinished(version));
+        waitReasons.set(formatWaitReason(version));
       }
       retries.pause();
     }
   }
 
-  private void nameLeftOut(NameJson.Rule rule) {
+  private void printLeftOutRegions(NameJson.Rule rule) {
     List<NameJson.RuleRegion> absent =
         rule.regions().stream()
             .filter(region -> region.leftOut() && region.versionsBehind() > 0)
             .toList();
     ShortList.grouped(
             absent, NameJson.RuleRegion::region, region -> "left out; it catches up by itself")
-        .forEach(notes);
+        .forEach(messages);
   }
 
   /**
    * Prints which other version must be released before the watched version, and why that other
    * version's copies are delayed.
    */
-  private void showTurn(NameJson named) {
-    StringBuilder line = new StringBuilder("%s:%d waits for its turn".formatted(name, number));
-    for (VersionJson other : named.versions()) {
+  private void printBlockingVersion(NameJson imageName) {
+    StringBuilder line =
+        new StringBuilder("%s:%d waits for its turn".formatted(name, versionNumber));
+    for (VersionJson other : imageName.versions()) {
       if (other.state().is(VersionState.CANDIDATE)) {
         line.append(" after %s:%s".formatted(name, other.version()));
         if (hasManyTargets(other)) {
-          printReasons(awaited(other));
+          printReasons(pendingCopies(other));
         } else {
           other.regions().stream()
               .filter(copy -> copy.reason().isPresent())
@@ -122,12 +123,12 @@ record VersionReleaseWatcher(
         }
       }
     }
-    waits.print(line.toString());
+    waitReasons.print(line.toString());
   }
 
-  private String unfinished(VersionJson version) {
+  private String formatWaitReason(VersionJson version) {
     List<String> regions =
-        awaited(version).stream()
+        pendingCopies(version).stream()
             .map(
                 copy ->
                     copy.reason().isPresent()
@@ -135,32 +136,35 @@ record VersionReleaseWatcher(
                         : "%s: %d %%".formatted(copy.region(), copy.progress()))
             .toList();
     return "%s:%d waits for %s"
-        .formatted(name, number, regions.isEmpty() ? "its release" : ShortList.clauses(regions));
+        .formatted(
+            name, versionNumber, regions.isEmpty() ? "its release" : ShortList.clauses(regions));
   }
 
-  private static List<VersionCopy> awaited(VersionJson version) {
-    Set<RegionId> lacking = Set.copyOf(version.waitsFor());
-    return version.regions().stream().filter(copy -> lacking.contains(copy.region())).toList();
+  private static List<VersionCopy> pendingCopies(VersionJson version) {
+    Set<RegionId> pendingRegions = Set.copyOf(version.waitsFor());
+    return version.regions().stream()
+        .filter(copy -> pendingRegions.contains(copy.region()))
+        .toList();
   }
 
-  private String end(NameJson named, VersionJson version) {
-    if (named.rule().isEmpty()) {
+  private String finalMessage(NameJson imageName, VersionJson version) {
+    if (imageName.rule().isEmpty()) {
       return "%s has no replication rule; to set one: %s"
-              .formatted(name, program.command("image replicate", name, "--to", "REGION"))
-          + (number == 1 ? "; for a version of another image, import it with --name" : "");
+              .formatted(name, hints.command("image replicate", name, "--to", "REGION"))
+          + (versionNumber == 1 ? "; for a version of another image, import it with --name" : "");
     }
-    String reference = name + ":" + number;
+    String reference = name + ":" + versionNumber;
     return version.state().is(VersionState.READY)
         ? reference
             + " is ready"
             + totals(version)
-            + ApprovalNotes.nextStep(reference, version, program, Instant.now())
+            + ApprovalNotes.nextStep(reference, version, hints, Instant.now())
         : reference + " is released" + totals(version);
   }
 
   /** Whether the regions besides the source are too many for a line each. */
   private static boolean hasManyTargets(VersionJson version) {
-    return version.regions().size() - 1 > ShortList.MOST_NAMED;
+    return version.regions().size() - 1 > ShortList.MAX_LISTED;
   }
 
   private static String totals(VersionJson version) {
@@ -168,7 +172,7 @@ record VersionReleaseWatcher(
     long total = 0;
     for (VersionCopy copy : version.regions()) {
       sent += copy.bytesTransferred().orElse(0L);
-      total += copy.bytesTransferred().flatMap(known -> copy.bytesTotal()).orElse(0L);
+      total += copy.bytesTransferred().flatMap(transferred -> copy.bytesTotal()).orElse(0L);
     }
     return hasManyTargets(version)
         ? ": %s; %s".formatted(RegionProgress.summary(version), QuantityFormat.sent(sent, total))
@@ -176,17 +180,17 @@ record VersionReleaseWatcher(
   }
 
   private void printReasons(List<VersionCopy> copies) {
-    RegionProgress.byReason(copies, program)
+    RegionProgress.byReason(copies, hints)
         .forEach(
-            (reason, where) ->
-                waits.printFirst(
+            (reason, regions) ->
+                waitReasons.printFirst(
                     reason,
-                    ShortList.of(where) + ": " + reason,
-                    program.command("image list", name)));
+                    ShortList.of(regions) + ": " + reason,
+                    hints.command("image list", name)));
   }
 
   private boolean isDone(
-      Optional<NameJson.Rule> rule, VersionJson version, Map<String, String> reasons)
+      Optional<NameJson.Rule> rule, VersionJson version, Map<String, String> lastReasonByRegion)
       throws CommandFailure {
 
     if (version.state().is(VersionState.SKIPPED)) {
@@ -200,46 +204,49 @@ record VersionReleaseWatcher(
           "is not released, because no key of its rule has signed it; repeat the import with --sign"
               + " and such a key");
     }
-    List<VersionCopy> awaited = awaited(version);
+    List<VersionCopy> pendingCopies = pendingCopies(version);
     if (version.needsUser()) {
       throw failure(
           "needs you: "
               + ShortList.clauses(
-                  awaited.stream()
+                  pendingCopies.stream()
                       .filter(copy -> copy.reason().isPresent())
                       .sorted(Comparator.comparing(copy -> copy.remedy().isEmpty()))
                       .map(this::reason)
                       .toList()));
     }
     if (hasManyTargets(version)) {
-      printReasons(awaited);
-      display.summarize(name + ":" + number, RegionProgress.summary(version));
+      printReasons(pendingCopies);
+      display.summarize(name + ":" + versionNumber, RegionProgress.summary(version));
     } else {
-      show(version, awaited, reasons);
+      showProgress(version, pendingCopies, lastReasonByRegion);
     }
     boolean isManual = rule.filter(NameJson.Rule::manual).isPresent();
     boolean waitsOnlyForRule =
         rule.flatMap(NameJson.Rule::pilots).isPresent()
-            ? version.state().is(VersionState.CANDIDATE) && awaited.isEmpty()
+            ? version.state().is(VersionState.CANDIDATE) && pendingCopies.isEmpty()
             : version.state().is(VersionState.READY) && !isManual;
     if (waitsOnlyForRule && rule.filter(NameJson.Rule::held).isPresent()) {
       throw failure(
-          "is not released until an administrator runs: " + program.command("confirm-restore"));
+          "is not released until an administrator runs: " + hints.command("confirm-restore"));
     }
-    return awaited.isEmpty()
+    return pendingCopies.isEmpty()
         && (version.state().is(VersionState.RELEASED)
             || (version.state().is(VersionState.READY) && isManual));
   }
 
-  private void show(VersionJson version, List<VersionCopy> awaited, Map<String, String> reasons) {
+  private void showProgress(
+      VersionJson version,
+      List<VersionCopy> pendingCopies,
+      Map<String, String> lastReasonByRegion) {
     long total =
         version.regions().stream().mapToLong(copy -> copy.bytesTotal().orElse(0L)).max().orElse(0);
     for (VersionCopy copy : version.regions()) {
       String region = copy.region().value();
-      if (awaited.contains(copy) || reasons.containsKey(region)) {
+      if (pendingCopies.contains(copy) || lastReasonByRegion.containsKey(region)) {
         String reason = copy.reason().orElse("");
-        if (!reason.equals(reasons.put(region, reason)) && !reason.isEmpty()) {
-          waits.print(reason(copy));
+        if (!reason.equals(lastReasonByRegion.put(region, reason)) && !reason.isEmpty()) {
+          waitReasons.print(reason(copy));
         }
 
         display.report(
@@ -249,19 +256,20 @@ record VersionReleaseWatcher(
             total);
         if (copy.state().is(ImageStatus.AVAILABLE)
             && copy.bytesTransferred().isPresent()
-            && reasons.remove(region) != null) {
+            && lastReasonByRegion.remove(region) != null) {
           display.remove(region);
-          notes.accept(region + ": " + QuantityFormat.sent(copy.bytesTransferred().get(), total));
+          messages.accept(
+              region + ": " + QuantityFormat.sent(copy.bytesTransferred().get(), total));
         }
       }
     }
   }
 
   private String reason(VersionCopy copy) {
-    return copy.region() + ": " + program.appendRemedy(copy.reason().orElse(""), copy.remedy());
+    return copy.region() + ": " + hints.appendRemedy(copy.reason().orElse(""), copy.remedy());
   }
 
   private CommandFailure failure(String text) {
-    return CommandFailure.failed("%s:%d %s".formatted(name, number, text));
+    return CommandFailure.failed("%s:%d %s".formatted(name, versionNumber, text));
   }
 }

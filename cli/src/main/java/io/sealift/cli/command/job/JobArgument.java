@@ -14,15 +14,15 @@ final class JobArgument {
       index = "0",
       paramLabel = "JOB",
       description = "The job's id, or the beginning of it.")
-  private String given = "";
+  private String idOrPrefix = "";
 
   JobJson find(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     return new ResourceResolver(client)
-        .find(ResourceResolver.Kind.JOB, given, Optional.empty())
+        .find(ResourceResolver.Kind.JOB, idOrPrefix, Optional.empty())
         .as(JobJson.class);
   }
 
   String id(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    return new ResourceResolver(client).id(ResourceResolver.Kind.JOB, given, Optional.empty());
+    return new ResourceResolver(client).id(ResourceResolver.Kind.JOB, idOrPrefix, Optional.empty());
   }
 }

@@ -44,25 +44,27 @@ public final class JobControlCommand extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     JobJson before = job.find(client);
     Optional<RegionId> target =
-        region == null ? Optional.empty() : Optional.of(RegionResolver.id("--region", region));
+        region == null ? Optional.empty() : Optional.of(RegionResolver.parseId("--region", region));
     JobJson changed = client.call(route.of(before.jobId()), new JobControl(target));
-    printout.result(changed);
+    commandOutput.result(changed);
     if (!changed.jobId().equals(before.jobId())) {
-      printout.line("The rule copies it in a new job: " + changed.jobId());
+      commandOutput.line("The rule copies it in a new job: " + changed.jobId());
     } else if (route.equals(JobApi.RETRY_JOB) && changed.state().is(JobState.CANCELLED)) {
-      printout.line(
+      commandOutput.line(
           "The rule copies it in a new job as soon as it can; see: "
-              + program().command("image list"));
+              + hints().command("image list"));
       return;
     } else if (route.equals(JobApi.CANCEL_JOB) && JobWatcher.hasEnded(before)) {
-      printout.line(
-          "This job had already ended. For running ones, see: " + program().command("job list"));
+      commandOutput.line(
+          "This job had already ended. For running ones, see: " + hints().command("job list"));
     }
     ShortList.grouped(
-            changed.targets(), TargetJson::region, each -> DisplayText.constant(each.state()))
-        .forEach(printout::line);
+            changed.targets(),
+            TargetJson::region,
+            jobTarget -> DisplayText.constant(jobTarget.state()))
+        .forEach(commandOutput::line);
     if (route.equals(JobApi.PAUSE_JOB)) {
-      printout.line("The data that has arrived is kept until you resume the job.");
+      commandOutput.line("The data that has arrived is kept until you resume the job.");
     }
   }
 }

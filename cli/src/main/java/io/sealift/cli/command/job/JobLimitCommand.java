@@ -40,10 +40,10 @@ public final class JobLimitCommand extends ClientCommand {
     String jobId = job.id(client);
     JobApi.JobLimit limit =
         new JobApi.JobLimit(Optional.ofNullable(maxRate), Optional.ofNullable(priority));
-    printout.result(client.call(JobApi.LIMIT_JOB.of(jobId), limit));
-    printout.line("changed " + jobId);
+    commandOutput.result(client.call(JobApi.LIMIT_JOB.of(jobId), limit));
+    commandOutput.line("changed " + jobId);
     if (maxRate != null && maxRate > 0) {
-      note("Each target receives at most %s.".formatted(QuantityFormat.linkRate(maxRate)));
+      printNote("Each target receives at most %s.".formatted(QuantityFormat.linkRate(maxRate)));
     }
   }
 }

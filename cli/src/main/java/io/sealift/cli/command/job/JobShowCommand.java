@@ -14,13 +14,13 @@ import picocli.CommandLine.Mixin;
 /** {@code job show}: a job with its targets. */
 @Command(name = "show", description = "Show a job and its targets.")
 public final class JobShowCommand extends ClientCommand {
-  @Mixin private JobArgument job = new JobArgument();
+  @Mixin private JobArgument argument = new JobArgument();
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    JobJson found = job.find(client);
-    printout.result(found);
-    ResourceDetailFormatter.of(found).lines(Instant.now()).forEach(printout::line);
-    JobWatcher.remedies(found).forEach(remedy -> printout.line(program().hint(remedy)));
+    JobJson job = argument.find(client);
+    commandOutput.result(job);
+    ResourceDetailFormatter.of(job).lines(Instant.now()).forEach(commandOutput::line);
+    JobWatcher.remedies(job).forEach(remedy -> commandOutput.line(hints().hint(remedy)));
   }
 }

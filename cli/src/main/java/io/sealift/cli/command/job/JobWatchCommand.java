@@ -16,8 +16,8 @@ public final class JobWatchCommand extends AbstractJobWatchingCommand {
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String jobId = job.find(client).jobId().value();
-    JobJson ended = follow(client, jobId);
-    printout.result(ended);
-    exitWith(printEnd(ended, jobId));
+    JobJson endedJob = follow(client, jobId);
+    commandOutput.result(endedJob);
+    exitWith(printResult(endedJob, jobId));
   }
 }

@@ -16,13 +16,14 @@ import picocli.CommandLine.Parameters;
     description = {"Cancel a verification or a rebuild.", "A change of a key cannot be cancelled."})
 public final class OperationCancelCommand extends ClientCommand {
   @Parameters(paramLabel = "OPERATION", description = "Its id, or the beginning of it.")
-  private String given = "";
+  private String idOrPrefix = "";
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String id =
-        new ResourceResolver(client).id(ResourceResolver.Kind.OPERATION, given, Optional.empty());
-    printout.result(client.call(JobApi.CANCEL_OPERATION.of(id)));
-    printout.line("cancelled " + id);
+        new ResourceResolver(client)
+            .id(ResourceResolver.Kind.OPERATION, idOrPrefix, Optional.empty());
+    commandOutput.result(client.call(JobApi.CANCEL_OPERATION.of(id)));
+    commandOutput.line("cancelled " + id);
   }
 }

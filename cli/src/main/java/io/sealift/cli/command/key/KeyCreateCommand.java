@@ -47,37 +47,39 @@ public final class KeyCreateCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    String chosen = RegionResolver.choose(client, Optional.ofNullable(region));
-    Optional<KeyId> known = known(client, chosen);
-    KeyId keyId = known.isPresent() ? known.get() : create(client, chosen);
-    known.ifPresent(id -> note("region %s has your key %s already".formatted(chosen, name)));
-    printout.result(
-        new Result(keyId, name == null ? keyId.value() : name, chosen, known.isEmpty()));
-    printout.line(keyId.value());
+    String targetRegion = RegionResolver.choose(client, Optional.ofNullable(region));
+    Optional<KeyId> existingKey = findExistingKey(client, targetRegion);
+    KeyId keyId = existingKey.isPresent() ? existingKey.get() : create(client, targetRegion);
+    existingKey.ifPresent(
+        id -> printNote("region %s has your key %s already".formatted(targetRegion, name)));
+    commandOutput.result(
+        new Result(
+            keyId, name == null ? keyId.value() : name, targetRegion, existingKey.isEmpty()));
+    commandOutput.line(keyId.value());
   }
 
   /**
    * Finds the user's existing key with the requested name in the region. A disabled key does not
    * count, because it cannot be used.
    */
-  private Optional<KeyId> known(ApiClient client, String chosen)
+  private Optional<KeyId> findExistingKey(ApiClient client, String targetRegion)
       throws IOException, InterruptedException {
     if (name == null) {
       return Optional.empty();
     }
-    return client.call(KeyApi.LIST_KEYS, ListFilter.NONE.region(chosen)).keys().stream()
+    return client.call(KeyApi.LIST_KEYS, ListFilter.NONE.region(targetRegion)).keys().stream()
         .filter(key -> key.state().is(KeyState.ENABLED) && key.aliases().contains("alias/" + name))
         .map(KeyJson::keyId)
         .findFirst();
   }
 
-  private KeyId create(ApiClient client, String chosen)
+  private KeyId create(ApiClient client, String targetRegion)
       throws IOException, InterruptedException, CommandFailure {
     Optional<String> text = description.isEmpty() ? Optional.empty() : Optional.of(description);
-    NewKey key = new NewKey(chosen, Optional.ofNullable(name), text, Optional.empty());
+    NewKey key = new NewKey(targetRegion, Optional.ofNullable(name), text, Optional.empty());
     OperationAccepted accepted = client.call(KeyApi.CREATE_KEY, key);
     new OperationWaiter(this, client).await(accepted);
-    sites().await();
+    siteSync().await();
     return accepted.keyId().orElseThrow();
   }
 }

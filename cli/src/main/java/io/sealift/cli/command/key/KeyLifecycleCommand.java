@@ -22,7 +22,7 @@ public final class KeyLifecycleCommand extends ClientCommand {
   /** The result that the command prints with {@code --json}. */
   private record Result(String keyId, String action, String result, boolean pending) {}
 
-  private static final String STILL_USES = "may still use the key";
+  private static final String LAGGING_SITE_WARNING = "may still use the key";
 
   private final ApiRoute<?, OperationAccepted> route;
 
@@ -35,9 +35,9 @@ public final class KeyLifecycleCommand extends ClientCommand {
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String keyId = key.id(client, ResourceResolver.Kind.KEY);
-    boolean deletes = route.equals(KeyApi.SCHEDULE_KEY_DELETION);
+    boolean isDeletion = route.equals(KeyApi.SCHEDULE_KEY_DELETION);
     OperationAccepted accepted =
-        deletes
+        isDeletion
             ? client.call(
                 KeyApi.SCHEDULE_KEY_DELETION.of(keyId),
                 new KeyDeletion(spec().findOption("--days").<Integer>getValue()))
@@ -45,30 +45,31 @@ public final class KeyLifecycleCommand extends ClientCommand {
     // When disabling or deleting a key, do not wait for an offline site. Only the site can change
     // its key
     // ring, so the request stays pending in the journal until the site is back.
-    boolean withdraws = deletes || route.equals(KeyApi.DISABLE_KEY);
+    boolean revokesKey = isDeletion || route.equals(KeyApi.DISABLE_KEY);
     OperationJson operation =
-        withdraws
+        revokesKey
             ? new OperationWaiter(this, client).awaitOrLeave(accepted)
             : new OperationWaiter(this, client).await(accepted);
     boolean isPending = !OperationWaiter.succeeded(operation);
-    Map<String, Object> behind = Map.of();
+    Map<String, Object> laggingSites = Map.of();
     if (isPending) {
-      behind =
-          sites()
+      laggingSites =
+          siteSync()
               .warnOfLaggingSites(
-                  operation.region(), operation.waitingReason().orElse(""), STILL_USES);
-    } else if (withdraws) {
-      behind = sites().warnOfLaggingSites(operation.region()::equals, STILL_USES);
+                  operation.region(), operation.waitingReason().orElse(""), LAGGING_SITE_WARNING);
+    } else if (revokesKey) {
+      laggingSites =
+          siteSync().warnOfLaggingSites(operation.region()::equals, LAGGING_SITE_WARNING);
     } else {
-      sites().await();
+      siteSync().await();
     }
     String result =
         isPending
             ? "pending: the site changes the key as soon as it can"
             : operation.result().orElse("");
-    printout.result(new Result(keyId, spec().name(), result, isPending), behind);
-    printout.line(result);
-    if (deletes) {
+    commandOutput.result(new Result(keyId, spec().name(), result, isPending), laggingSites);
+    commandOutput.line(result);
+    if (isDeletion) {
       warn("after the deletion, no disk that 'disk create' made under this key opens" + " again");
     }
   }

@@ -30,8 +30,8 @@ public final class KeyNameCommand extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String keyId =
         new ResourceResolver(client).id(ResourceResolver.Kind.KEY, key, Optional.empty());
-    KeyJson named = client.call(KeyApi.NAME_KEY.of(keyId), new KeyApi.KeyName(name));
-    printout.result(named);
-    printout.line("key %s is %s in region %s".formatted(keyId, name, named.region()));
+    KeyJson key = client.call(KeyApi.NAME_KEY.of(keyId), new KeyApi.KeyName(name));
+    commandOutput.result(key);
+    commandOutput.line("key %s is %s in region %s".formatted(keyId, name, key.region()));
   }
 }

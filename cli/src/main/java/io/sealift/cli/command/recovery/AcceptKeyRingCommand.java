@@ -35,14 +35,14 @@ public final class AcceptKeyRingCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    OperationAccepted begun =
+    OperationAccepted accepted =
         client.call(
             RecoveryApi.ACCEPT_KEY_RING.of(UrlPathIdValidator.require("REGION", region)),
             new AcceptKeyRing(!yes));
-    AcceptStoreCommand.print(new OperationWaiter(this, client).await(begun), printout);
+    AcceptStoreCommand.print(new OperationWaiter(this, client).await(accepted), commandOutput);
     if (!yes) {
       throw CommandFailure.refused("nothing was given up: if no backup has these keys, add --yes");
     }
-    printout.line("Start the region's agents again if they have stopped.");
+    commandOutput.line("Start the region's agents again if they have stopped.");
   }
 }

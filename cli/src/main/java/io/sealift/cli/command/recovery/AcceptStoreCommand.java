@@ -28,22 +28,22 @@ public final class AcceptStoreCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    OperationAccepted begun =
+    OperationAccepted accepted =
         client.call(RecoveryApi.ACCEPT_STORE.of(UrlPathIdValidator.require("REGION", region)));
-    print(new OperationWaiter(this, client).await(begun), printout);
-    printout.line(
+    print(new OperationWaiter(this, client).await(accepted), commandOutput);
+    commandOutput.line(
         "Start the region's agents again (in a trial, restart 'up'). Your rules then copy their"
             + " versions back. For other images: "
-            + program().command("image repair", "NAME", "--region", region));
-    printout.line(
+            + hints().command("image repair", "NAME", "--region", region));
+    commandOutput.line(
         "A branch behind NAT sends them through the head office's port. If it has joined with"
             + " 0.1.0, upgrade it and repeat its join first.");
   }
 
   /** Prints the lost images and keys that an operation reports, and its result. */
-  static void print(OperationJson operation, CommandOutput printout) {
-    operation.lines().orElse(List.of()).forEach(printout::line);
-    printout.line(operation.result().orElse(""));
-    printout.result(operation);
+  static void print(OperationJson operation, CommandOutput commandOutput) {
+    operation.lines().orElse(List.of()).forEach(commandOutput::line);
+    commandOutput.line(operation.result().orElse(""));
+    commandOutput.result(operation);
   }
 }

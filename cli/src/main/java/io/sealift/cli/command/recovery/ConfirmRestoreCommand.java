@@ -63,20 +63,20 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       description = "Confirm. Without this option, the command only lists.")
   private boolean yes;
 
-  private final Set<RestoreJson.RecoveredRevocation> printed = new HashSet<>();
+  private final Set<RestoreJson.RecoveredRevocation> printedRevocations = new HashSet<>();
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    RestoreJson restore = await(client, ConfirmRestoreCommand::runs);
-    restore.loss().ifPresent(printout::line);
+    RestoreJson restore = await(client, ConfirmRestoreCommand::isRunning);
+    restore.loss().ifPresent(commandOutput::line);
     if (restore.restoredAt().isEmpty() && !restore.regions().isEmpty()) {
-      printout.line(
+      commandOutput.line(
           "The report of the last restore; %s shows the present state:"
-              .formatted(program().command("status")));
+              .formatted(hints().command("status")));
     }
-    print(restore.regions());
+    printComparisons(restore.regions());
     for (OperationJson change : restore.keyChanges()) {
-      printout.line(
+      commandOutput.line(
           "%s: \"%s %s\" of account %s was unfinished; check the key, and repeat the change"
               .formatted(
                   change.region(),
@@ -92,53 +92,55 @@ public final class ConfirmRestoreCommand extends ClientCommand {
         // error if a key, share or region that the user wants excluded is active.
         client.call(RecoveryApi.CONFIRM_RESTORE, confirmation);
       }
-      printout.line("No restore waits for a confirmation.");
-      printout.result(restore);
+      commandOutput.line("No restore waits for a confirmation.");
+      commandOutput.result(restore);
       return;
     }
-    List<List<String>> rights = rights(restore);
+    List<List<String>> rights = suspendedRightRows(restore);
     if (!rights.isEmpty()) {
-      printout.line("");
-      printout.table(
+      commandOutput.line("");
+      commandOutput.table(
           List.of("SUSPENDED", "NAME", "ACCOUNT", "GIVES", "PROOF"),
-          RestoreEffects.marked(rights, 1, restore));
-      printout.line("");
+          RestoreEffects.withProofColumn(rights, 1, restore));
+      commandOutput.line("");
     }
     printAdvice();
     RestoreEffects effects = new RestoreEffects(restore);
-    effects.print(printout);
+    effects.print(commandOutput);
     if (!yes) {
-      printout.result(restore);
+      commandOutput.result(restore);
       throw CommandFailure.refused(
           "nothing was confirmed: check the list, then add --yes, and --except NAME for each right"
               + " that was withdrawn after the backup");
     }
 
-    RestoreJson answered = confirm(client, restore);
+    RestoreJson updatedRestore = confirm(client, restore);
     // Sites that the confirmation has admitted may have brought further versions.
-    print(
-        answered.regions().stream()
+    printComparisons(
+        updatedRestore.regions().stream()
             .filter(site -> site.compared() && !restore.regions().contains(site))
             .toList());
-    if (!answered.confirmed() && !new RestoreEffects(answered).isSameAs(effects)) {
-      printout.line("With the sites' reports, this is the result:");
-      new RestoreEffects(answered).print(printout);
+    if (!updatedRestore.confirmed() && !new RestoreEffects(updatedRestore).isSameAs(effects)) {
+      commandOutput.line("With the sites' reports, this is the result:");
+      new RestoreEffects(updatedRestore).print(commandOutput);
     }
-    printRecovered(answered);
-    Set<String> ended = new HashSet<>(except);
-    answered.recovered().orElse(List.of()).forEach(proof -> ended.add(proof.name()));
-    int withdrawn = ended.size();
-    printout.line(
+    printRecovered(updatedRestore);
+    Set<String> withdrawnNames = new HashSet<>(except);
+    updatedRestore.recovered().orElse(List.of()).forEach(proof -> withdrawnNames.add(proof.name()));
+    int withdrawnCount = withdrawnNames.size();
+    commandOutput.line(
         "The restore is confirmed. Rights that work again: %d. Withdrawn: %d."
             .formatted(
-                rights.stream().filter(row -> !ended.contains(row.get(1))).count(), withdrawn));
-    printout.result(
+                rights.stream().filter(row -> !withdrawnNames.contains(row.get(1))).count(),
+                withdrawnCount));
+    commandOutput.result(
         restore,
         Map.of("confirmed", true),
-        Map.of("recovered", answered.recovered().orElse(List.of())),
+        Map.of("recovered", updatedRestore.recovered().orElse(List.of())),
         confirmation,
-        sites()
-            .warnOfLaggingSites(region -> withdrawn > 0, "may still honour the withdrawn rights"));
+        siteSync()
+            .warnOfLaggingSites(
+                region -> withdrawnCount > 0, "may still honour the withdrawn rights"));
   }
 
   /**
@@ -154,12 +156,12 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     client.call(
         RecoveryApi.CONFIRM_RESTORE,
         new Confirmation(Optional.of(except), sitesFirst ? Optional.of(true) : Optional.empty()));
-    RestoreJson answered = awaitSites(client, restore.suspendedRegions());
+    RestoreJson updatedRestore = awaitSites(client, restore.suspendedRegions());
     if (sitesFirst) {
       client.call(
           RecoveryApi.CONFIRM_RESTORE, new Confirmation(Optional.of(except), Optional.empty()));
     }
-    return answered;
+    return updatedRestore;
   }
 
   /**
@@ -171,31 +173,34 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       throws IOException, InterruptedException {
     RestoreJson restore =
         await(client, site -> !site.compared() && suspended.contains(site.region()));
-    List<RegionId> silent =
+    List<RegionId> unreportedRegions =
         restore.regions().stream()
             .filter(site -> !site.compared())
             .map(RegionComparison::region)
             .toList();
-    if (!silent.isEmpty()) {
-      printout.line(
+    if (!unreportedRegions.isEmpty()) {
+      commandOutput.line(
           "No list of images has come from %s yet. Until then, new versions skip 1,000 numbers, because a site may have versions that the head office does not know."
-              .formatted(ShortList.of(silent)));
+              .formatted(ShortList.of(unreportedRegions)));
     }
     return restore;
   }
 
   private void printRecovered(RestoreJson restore) {
     for (RestoreJson.RecoveredRevocation proof : restore.recovered().orElse(List.of())) {
-      if (printed.add(proof)) {
-        printout.line(
+      if (printedRevocations.add(proof)) {
+        commandOutput.line(
             "%s: has proved that %s %s was withdrawn, so it stays withdrawn"
                 .formatted(proof.provedBy(), proof.kind(), proof.name()));
       }
     }
   }
 
-  private static boolean runs(RegionComparison region) {
-    return region.operation().filter(found -> found.state().is(OperationState.RUNNING)).isPresent();
+  private static boolean isRunning(RegionComparison region) {
+    return region
+        .operation()
+        .filter(operation -> operation.state().is(OperationState.RUNNING))
+        .isPresent();
   }
 
   /** Polls the restore's status until no region matches {@code isAwaited}, or the timeout ends. */
@@ -206,11 +211,11 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       RestoreJson restore = client.call(RecoveryApi.GET_RESTORE);
       List<RegionId> awaited =
           restore.regions().stream().filter(isAwaited).map(RegionComparison::region).toList();
-      if (awaited.isEmpty() || retries.isOver()) {
+      if (awaited.isEmpty() || retries.isTimedOut()) {
         return restore;
       }
       if (isFirst) {
-        note(
+        printNote(
             "Waiting up to %d s for the list of images from %s ..."
                 .formatted(TIMEOUT.toSeconds(), ShortList.of(awaited)));
       }
@@ -221,20 +226,20 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   /**
    * Prints every difference, because the administrator must review it. Sums up the other regions.
    */
-  private void print(List<RegionComparison> regions) {
-    List<RegionComparison> uneventful = new ArrayList<>();
+  private void printComparisons(List<RegionComparison> regions) {
+    List<RegionComparison> unchangedRegions = new ArrayList<>();
     for (RegionComparison region : regions) {
       List<String> lines = region.operation().flatMap(OperationJson::lines).orElse(List.of());
       if (lines.isEmpty() && ShortList.isLong(regions)) {
-        uneventful.add(region);
+        unchangedRegions.add(region);
       } else {
         Stream.concat(lines.stream(), Stream.of(outcome(region)))
-            .forEach(line -> printout.line(region.region() + ": " + line));
+            .forEach(line -> commandOutput.line(region.region() + ": " + line));
       }
     }
-    uneventful.sort(Comparator.comparing(RegionComparison::compared));
-    ShortList.grouped(uneventful, RegionComparison::region, ConfirmRestoreCommand::outcome)
-        .forEach(printout::line);
+    unchangedRegions.sort(Comparator.comparing(RegionComparison::compared));
+    ShortList.grouped(unchangedRegions, RegionComparison::region, ConfirmRestoreCommand::outcome)
+        .forEach(commandOutput::line);
   }
 
   private static String outcome(RegionComparison region) {
@@ -250,18 +255,19 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   }
 
   private void printAdvice() {
-    printout.line(
+    commandOutput.line(
         "Doubtful: the sites have not shown whether it was withdrawn after the backup. A later"
             + " proof still counts.");
-    printout.line(
+    commandOutput.line(
         "If the journal was lost, so are recent pins, changes of rules, and withdrawals without a"
             + " proof: repeat them first.");
-    printout.line("Recent holds may be lost, too: pin the versions of such linked disks first.");
-    printout.line(
+    commandOutput.line(
+        "Recent holds may be lost, too: pin the versions of such linked disks first.");
+    commandOutput.line(
         "Without a rule, the newest released version that came back is the latest already.");
   }
 
-  private static String gives(SuspendedAccessKey key) {
+  private static String describeRights(SuspendedAccessKey key) {
     return key.scope()
             .map(AccessScopeJson::describe)
             .orElse("all rights, role " + DisplayText.constant(key.role()))
@@ -269,14 +275,15 @@ public final class ConfirmRestoreCommand extends ClientCommand {
         + key.description().map(text -> " (" + text + ")").orElse("");
   }
 
-  private static List<List<String>> rights(RestoreJson restore) {
+  private static List<List<String>> suspendedRightRows(RestoreJson restore) {
     List<List<String>> rows = new ArrayList<>();
     for (SuspendedAccessKey key : restore.accessKeys()) {
-      rows.add(List.of("access key", key.accessKeyId(), key.accountId().value(), gives(key)));
+      rows.add(
+          List.of("access key", key.accessKeyId(), key.accountId().value(), describeRights(key)));
     }
     for (SuspendedShare share : restore.shares()) {
-      String where = share.region().map(RegionId::value).orElse("all regions");
-      String image = "image %s of %s in %s".formatted(share.name(), share.owner(), where);
+      String regionLabel = share.region().map(RegionId::value).orElse("all regions");
+      String image = "image %s of %s in %s".formatted(share.name(), share.owner(), regionLabel);
       rows.add(List.of("share", share.share(), share.sharedWith().value(), image));
     }
     for (RegionId region : restore.suspendedRegions()) {

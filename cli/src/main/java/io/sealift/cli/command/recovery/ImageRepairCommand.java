@@ -46,12 +46,12 @@ public final class ImageRepairCommand extends AbstractJobWatchingCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    ImageJson found = broken(image.image(client));
-    ImageId imageId = found.imageId();
-    if (found.status().is(ImageStatus.AVAILABLE)) {
+    ImageJson target = chooseDamagedCopy(image.image(client));
+    ImageId imageId = target.imageId();
+    if (target.status().is(ImageStatus.AVAILABLE)) {
       // A healthy image is no error: an automatic repair may have fixed it already.
-      printout.result(new Result(imageId, List.of(), false));
-      printout.line(
+      commandOutput.result(new Result(imageId, List.of(), false));
+      commandOutput.line(
           "%s has no known damage, or is already repaired; image verify checks it"
               .formatted(imageId));
       return;
@@ -60,37 +60,37 @@ public final class ImageRepairCommand extends AbstractJobWatchingCommand {
         client.call(
             ImageApi.REPAIR_IMAGE.of(imageId), new ImageApi.ImageRepair(Optional.ofNullable(from)));
     List<JobJson> jobs = new ArrayList<>();
-    ExitCode code = ExitCode.DONE;
+    ExitCode exitCode = ExitCode.DONE;
     for (CopyJobId jobId : accepted.jobIds()) {
-      JobJson ended = follow(client, jobId.value());
-      jobs.add(ended);
-      ExitCode own = printEnd(ended, jobId.value());
-      code = own == ExitCode.DONE ? code : own;
+      JobJson endedJob = follow(client, jobId.value());
+      jobs.add(endedJob);
+      ExitCode jobExitCode = printResult(endedJob, jobId.value());
+      exitCode = jobExitCode == ExitCode.DONE ? exitCode : jobExitCode;
     }
-    printout.result(new Result(imageId, jobs, code == ExitCode.DONE));
-    if (code == ExitCode.DONE) {
-      printout.line("OK: %s is repaired".formatted(imageId));
+    commandOutput.result(new Result(imageId, jobs, exitCode == ExitCode.DONE));
+    if (exitCode == ExitCode.DONE) {
+      commandOutput.line("OK: %s is repaired".formatted(imageId));
     }
-    exitWith(code);
+    exitWith(exitCode);
   }
 
   /**
    * Chooses the image to repair. Without {@code --region}, it is the version's only damaged or lost
    * copy.
    */
-  private ImageJson broken(ImageFound found) throws CommandFailure {
+  private ImageJson chooseDamagedCopy(ImageFound lookup) throws CommandFailure {
     if (image.region().isPresent()) {
-      return found.image();
+      return lookup.image();
     }
-    List<ImageJson> broken =
-        found.copies().stream()
+    List<ImageJson> damagedCopies =
+        lookup.copies().stream()
             .filter(copy -> copy.status().isAnyOf(ImageStatus.DAMAGED, ImageStatus.LOST))
             .toList();
-    if (broken.size() > 1) {
+    if (damagedCopies.size() > 1) {
       throw CommandFailure.usage(
           "--region: name one of: "
-              + ShortList.of(broken.stream().map(ImageJson::region).toList()));
+              + ShortList.of(damagedCopies.stream().map(ImageJson::region).toList()));
     }
-    return broken.isEmpty() ? found.image() : broken.get(0);
+    return damagedCopies.isEmpty() ? lookup.image() : damagedCopies.get(0);
   }
 }

@@ -44,9 +44,14 @@ public final class RebuildCommand extends ClientCommand {
       Optional<String> result,
       Optional<String> failure,
       Optional<List<String>> lines) {
-    static Report of(OperationJson op) {
+    static Report of(OperationJson operation) {
       return new Report(
-          op.region(), op.operationId(), op.state(), op.result(), op.failure(), op.lines());
+          operation.region(),
+          operation.operationId(),
+          operation.state(),
+          operation.result(),
+          operation.failure(),
+          operation.lines());
     }
   }
 
@@ -67,61 +72,63 @@ public final class RebuildCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    boolean adoptsAllOfNamed = adopt.equals(List.of(Rebuild.ALL)) && !regions.isEmpty();
-    if (!adopt.isEmpty() && regions.size() != 1 && !adoptsAllOfNamed) {
+    boolean adoptsAll = adopt.equals(List.of(Rebuild.ALL)) && !regions.isEmpty();
+    if (!adopt.isEmpty() && regions.size() != 1 && !adoptsAll) {
       throw CommandFailure.usage(
           "--adopt needs --region: the entry's region, or for \"all\" each region that you trust");
     }
     Rebuild request =
         new Rebuild(Optional.of(dryRun), adopt.isEmpty() ? Optional.empty() : Optional.of(adopt));
-    Map<String, OperationAccepted> begun = new LinkedHashMap<>();
-    Map<String, CommandFailure> failed = new LinkedHashMap<>();
-    for (String region : wanted(client)) {
+    Map<String, OperationAccepted> startedOperations = new LinkedHashMap<>();
+    Map<String, CommandFailure> failures = new LinkedHashMap<>();
+    for (String region : selectedRegions(client)) {
       UrlPathIdValidator.require("REGION", region);
       try {
-        begun.put(region, client.call(RecoveryApi.REBUILD_REGION.of(region), request));
+        startedOperations.put(region, client.call(RecoveryApi.REBUILD_REGION.of(region), request));
       } catch (RestFailure e) {
         // Record the refusal and continue, so that the rebuilds in other regions are still
         // reported.
-        if (!e.isClientError() || (begun.isEmpty() && !e.isConflict())) {
+        if (!e.isClientError() || (startedOperations.isEmpty() && !e.isConflict())) {
           throw e;
         }
-        failed.put(
-            region, CommandFailure.refused(program().appendRemedy(e.reason(), e.remedy()), e));
+        failures.put(
+            region, CommandFailure.refused(hints().appendRemedy(e.reason(), e.remedy()), e));
       }
     }
     List<OperationJson> reports = new ArrayList<>();
-    List<OperationJson> uneventful = new ArrayList<>();
-    for (String region : waitingLast(client, begun)) {
+    List<OperationJson> withoutDifferences = new ArrayList<>();
+    for (String region : sortBlockedLast(client, startedOperations)) {
       OperationJson operation =
-          new OperationWaiter(this, client).awaitEnd(Objects.requireNonNull(begun.get(region)));
+          new OperationWaiter(this, client)
+              .awaitEnd(Objects.requireNonNull(startedOperations.get(region)));
       reports.add(operation);
       // Never shorten the differences, because a second rebuild would not find them again.
-      if (ShortList.isLong(begun.keySet())
+      if (ShortList.isLong(startedOperations.keySet())
           && operation.result().isPresent()
           && operation.lines().orElse(List.of()).isEmpty()) {
-        uneventful.add(operation);
+        withoutDifferences.add(operation);
       } else {
         print(operation);
       }
       if (!OperationWaiter.succeeded(operation)) {
-        failed.put(region, OperationWaiter.failure(operation));
+        failures.put(region, OperationWaiter.failure(operation));
       }
     }
-    ShortList.grouped(uneventful, OperationJson::region, each -> each.result().orElseThrow())
-        .forEach(printout::line);
-    Optional<Boolean> waits =
+    ShortList.grouped(
+            withoutDifferences, OperationJson::region, report -> report.result().orElseThrow())
+        .forEach(commandOutput::line);
+    Optional<Boolean> needsConfirmation =
         dryRun ? Optional.empty() : Optional.of(!client.call(RecoveryApi.GET_RESTORE).confirmed());
-    if (waits.orElse(false)) {
-      printout.line(
+    if (needsConfirmation.orElse(false)) {
+      commandOutput.line(
           "Replication rules release and delete nothing until you run: "
-              + program().command("confirm-restore"));
+              + hints().command("confirm-restore"));
     }
-    printout.result(
+    commandOutput.result(
         Map.of("regions", reports.stream().map(Report::of).toList()),
-        Map.of("needsConfirmation", waits));
-    if (!failed.isEmpty()) {
-      throw together(failed);
+        Map.of("needsConfirmation", needsConfirmation));
+    if (!failures.isEmpty()) {
+      throw mergeFailures(failures);
     }
   }
 
@@ -129,47 +136,48 @@ public final class RebuildCommand extends ClientCommand {
    * Orders the regions with blocked rebuilds last, so that an offline region does not delay the
    * other reports.
    */
-  private List<String> waitingLast(ApiClient client, Map<String, OperationAccepted> begun)
+  private List<String> sortBlockedLast(
+      ApiClient client, Map<String, OperationAccepted> startedOperations)
       throws IOException, InterruptedException {
-    List<String> first = new ArrayList<>();
-    List<String> last = new ArrayList<>();
-    for (Map.Entry<String, OperationAccepted> each : begun.entrySet()) {
-      boolean waits =
-          new OperationWaiter(this, client).current(each.getValue()).waitingReason().isPresent();
-      (waits ? last : first).add(each.getKey());
+    List<String> ordered = new ArrayList<>();
+    List<String> blocked = new ArrayList<>();
+    for (Map.Entry<String, OperationAccepted> entry : startedOperations.entrySet()) {
+      boolean isBlocked =
+          new OperationWaiter(this, client).fetch(entry.getValue()).waitingReason().isPresent();
+      (isBlocked ? blocked : ordered).add(entry.getKey());
     }
-    first.addAll(last);
-    return first;
+    ordered.addAll(blocked);
+    return ordered;
   }
 
   /**
    * Merges the regions' failures into one. The exit code is {@code FAILED} unless all failures have
    * the same code.
    */
-  private static CommandFailure together(Map<String, CommandFailure> failed) {
+  private static CommandFailure mergeFailures(Map<String, CommandFailure> failures) {
     List<ExitCode> codes =
-        failed.values().stream().map(CommandFailure::exitCode).distinct().toList();
+        failures.values().stream().map(CommandFailure::exitCode).distinct().toList();
     return new CommandFailure(
         codes.size() == 1 ? codes.get(0) : ExitCode.FAILED,
         String.join(
             "\n",
             ShortList.grouped(
-                failed.entrySet(),
+                failures.entrySet(),
                 Map.Entry::getKey,
-                each -> String.valueOf(each.getValue().getMessage()))));
+                entry -> String.valueOf(entry.getValue().getMessage()))));
   }
 
-  private List<String> wanted(ApiClient client) throws IOException, InterruptedException {
+  private List<String> selectedRegions(ApiClient client) throws IOException, InterruptedException {
     if (!regions.isEmpty()) {
       return regions.stream().distinct().toList();
     }
-    return RegionResolver.all(client);
+    return RegionResolver.listRegions(client);
   }
 
   private void print(OperationJson operation) {
     for (String line : operation.lines().orElse(List.of())) {
-      printout.line(operation.region() + (dryRun ? " (dry run): " : ": ") + line);
+      commandOutput.line(operation.region() + (dryRun ? " (dry run): " : ": ") + line);
     }
-    operation.result().ifPresent(result -> printout.line(operation.region() + ": " + result));
+    operation.result().ifPresent(result -> commandOutput.line(operation.region() + ": " + result));
   }
 }

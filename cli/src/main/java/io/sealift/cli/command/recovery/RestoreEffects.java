@@ -21,58 +21,61 @@ record RestoreEffects(RestoreJson restore) {
         && restore.returned().equals(other.restore.returned());
   }
 
-  void print(CommandOutput printout) {
-    printReturned(printout);
+  void print(CommandOutput commandOutput) {
+    printReturned(commandOutput);
     if (!restore.rules().isEmpty()) {
-      printout.line("");
-      printout.table(
+      commandOutput.line("");
+      commandOutput.table(
           List.of("RULE OF", "LATEST", "WAITING", "KEEP", "WILL DELETE", "PROOF"),
-          marked(restore.rules().stream().map(RestoreEffects::row).toList(), 0, restore));
+          withProofColumn(restore.rules().stream().map(RestoreEffects::row).toList(), 0, restore));
     }
-    printout.line("");
+    commandOutput.line("");
     for (RestoreJson.ScheduledKeyDeletion key : restore.keyDeletions().orElse(List.of())) {
-      printout.line(
+      commandOutput.line(
           "%s: encryption key %s will be deleted, at the earliest seven days after the confirmation; to keep it: %s"
               .formatted(
                   key.region(),
                   key.keyId(),
-                  printout.program().command("key cancel-deletion", key.keyId())));
+                  commandOutput.hints().command("key cancel-deletion", key.keyId())));
     }
-    List<RegionId> silent =
+    List<RegionId> unreportedRegions =
         restore.regions().stream()
             .filter(site -> !site.compared())
             .map(RestoreJson.RegionComparison::region)
             .toList();
-    if (!silent.isEmpty()) {
-      printout.line(
+    if (!unreportedRegions.isEmpty()) {
+      commandOutput.line(
           "Still waiting for %s. More versions may come back from there, which can change these lists."
-              .formatted(ShortList.of(silent)));
+              .formatted(ShortList.of(unreportedRegions)));
     }
   }
 
-  private void printReturned(CommandOutput printout) {
-    List<ReturnedVersions> all = restore.returned().orElse(List.of());
-    List<ReturnedVersions> shown =
+  private void printReturned(CommandOutput commandOutput) {
+    List<ReturnedVersions> returned = restore.returned().orElse(List.of());
+    List<ReturnedVersions> listed =
         Stream.concat(
-                all.stream().filter(name -> !name.unreleased().isEmpty()),
-                all.stream().filter(name -> name.unreleased().isEmpty()).limit(MAX_ORDINARY_NAMES))
+                returned.stream().filter(name -> !name.unreleased().isEmpty()),
+                returned.stream()
+                    .filter(name -> name.unreleased().isEmpty())
+                    .limit(MAX_ORDINARY_NAMES))
             .toList();
-    if (shown.isEmpty()) {
+    if (listed.isEmpty()) {
       return;
     }
-    printout.line("");
-    printout.table(
+    commandOutput.line("");
+    commandOutput.table(
         List.of("CAME BACK", "VERSIONS", "STAY UNRELEASED"),
-        shown.stream()
+        listed.stream()
             .map(
                 name ->
                     List.of(
                         name.owner() + "/" + name.name(),
-                        numbers(name.versions()),
-                        numbers(name.unreleased())))
+                        formatVersions(name.versions()),
+                        formatVersions(name.unreleased())))
             .toList());
-    if (shown.size() < all.size()) {
-      printout.line("... and %d more names; --json lists all".formatted(all.size() - shown.size()));
+    if (listed.size() < returned.size()) {
+      commandOutput.line(
+          "... and %d more names; --json lists all".formatted(returned.size() - listed.size()));
     }
   }
 
@@ -80,12 +83,12 @@ record RestoreEffects(RestoreJson restore) {
     return List.of(
         rule.owner() + "/" + rule.name(),
         rule.latest().map(String::valueOf).orElse("-"),
-        numbers(rule.waiting()),
+        formatVersions(rule.waiting()),
         rule.keep().map(String::valueOf).orElse("all"),
-        numbers(rule.expiring()));
+        formatVersions(rule.expiring()));
   }
 
-  private static String numbers(List<Integer> versions) {
+  private static String formatVersions(List<Integer> versions) {
     return versions.isEmpty() ? "-" : DisplayText.list(versions);
   }
 
@@ -95,16 +98,17 @@ record RestoreEffects(RestoreJson restore) {
    *
    * @param column the index of the cell with the name of the key, share or rule
    */
-  static List<List<String>> marked(List<List<String>> rows, int column, RestoreJson restore) {
-    List<List<String>> marked = new ArrayList<>();
+  static List<List<String>> withProofColumn(
+      List<List<String>> rows, int column, RestoreJson restore) {
+    List<List<String>> result = new ArrayList<>();
     for (List<String> row : rows) {
       // An older coordinator cannot tell what was revoked after the backup, and sends no list. Then
       // mark every row as doubtful.
       boolean isDoubtful =
           restore.doubtful().map(names -> names.contains(row.get(column))).orElse(true);
-      marked.add(
+      result.add(
           Stream.concat(row.stream(), Stream.of(isDoubtful ? "doubtful" : "sites agree")).toList());
     }
-    return marked;
+    return result;
   }
 }

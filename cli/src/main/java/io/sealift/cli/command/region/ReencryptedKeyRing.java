@@ -28,14 +28,14 @@ record ReencryptedKeyRing(BackupFileJson source, KeyRingId ringId, RecoveryKey k
    * Re-encrypts the region's newest key ring backup made no later than {@code at}. If {@code at} is
    * empty, prefers a backup of the key ring that the region currently uses.
    */
-  static ReencryptedKeyRing of(BackupDownloader backups, RegionId region, Optional<Instant> at)
+  static ReencryptedKeyRing of(BackupDownloader downloader, RegionId region, Optional<Instant> at)
       throws IOException, InterruptedException, CommandFailure {
     List<BackupFileJson> files =
-        backups
+        downloader
             .ofMachine(Optional.of(region))
             .filter(file -> !file.storedAt().isAfter(at.orElse(Instant.MAX)))
             .toList();
-    BackupFileJson chosen =
+    BackupFileJson backup =
         files.stream()
             .filter(file -> file.inUse() || at.isPresent())
             .findFirst()
@@ -52,18 +52,18 @@ record ReencryptedKeyRing(BackupFileJson source, KeyRingId ringId, RecoveryKey k
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     SealedBackup.Label label;
     try {
-      label = backups.open(chosen, content);
+      label = downloader.open(backup, content);
     } catch (IOException e) {
       // Decryption failed, so check whether the recovery key is wrong. Do not check this earlier,
       // because an outdated recovery key can still decrypt an older backup.
-      BackupDownloader unused = backups.requireCurrentKey();
+      BackupDownloader unused = downloader.requireCurrentKey();
       throw e;
     }
     RecoveryKey key = RecoveryKey.generate();
     byte[] file =
-        SealedBackup.seal(label, key.publicHalf(), key.headOffice(), content.toByteArray());
+        SealedBackup.seal(label, key.publicHalf(), key.headOfficeSigner(), content.toByteArray());
     return new ReencryptedKeyRing(
-        chosen, new KeyRingId(label.series()), key, Base64.getEncoder().encodeToString(file));
+        backup, new KeyRingId(label.series()), key, Base64.getEncoder().encodeToString(file));
   }
 
   /**

@@ -59,7 +59,7 @@ public final class RegionAddCommand extends ClientCommand {
    * The coordinator notices only missing heartbeats, so this exceeds an idle agent's heartbeat
    * interval.
    */
-  private static final Duration SILENCE = Duration.ofMinutes(4);
+  private static final Duration HEARTBEAT_TIMEOUT = Duration.ofMinutes(4);
 
   @Parameters(paramLabel = "REGION", description = "Name of the region.")
   private String region = "";
@@ -93,7 +93,7 @@ public final class RegionAddCommand extends ClientCommand {
           "With --recovery-key, take the last backup up to this time, as 2026-03-01T12:00:00Z.")
   private @Nullable Instant at;
 
-  private Optional<ReencryptedKeyRing> handover = Optional.empty();
+  private Optional<ReencryptedKeyRing> reencryptedRing = Optional.empty();
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
@@ -102,32 +102,33 @@ public final class RegionAddCommand extends ClientCommand {
       throw CommandFailure.usage("--force: needs --replace");
     }
     requireAccount(client);
-    handover = openBackup(client, id);
+    reencryptedRing = openBackup(client, id);
     if (replace) {
       replace(client, id);
       return;
     }
-    boolean exists = RegionResolver.all(client).contains(id.value());
+    boolean exists = RegionResolver.listRegions(client).contains(id.value());
     AddedRegion added = client.call(RegionApi.ADD_REGION, new NewRegion(id));
-    String done = exists ? "Region %s exists.".formatted(id) : "Added region %s.".formatted(id);
-    if (handover.isEmpty() && !client.call(SiteApi.LIST_CERTIFICATES).hasAuthority()) {
-      printout.result(added);
-      printout.line(
+    String statusMessage =
+        exists ? "Region %s exists.".formatted(id) : "Added region %s.".formatted(id);
+    if (reencryptedRing.isEmpty() && !client.call(SiteApi.LIST_CERTIFICATES).hasAuthority()) {
+      commandOutput.result(added);
+      commandOutput.line(
           "%s This cluster signs no certificates, so there is no join token. With 'sealift up', restart it with all regions in --regions. Otherwise, start an agent with agent.region = %s, as the Kafka user %s (docs/guides/sites.md)."
-              .formatted(done, id, added.principal()));
+              .formatted(statusMessage, id, added.principal()));
       String user = added.principal();
       if (!user.equals(Principals.agent(id))) {
-        note(
+        printNote(
             "If Kafka has access rules, first run 'sealift init kafka' with --regions %s --user %s. That also ends the access of the region's earlier users."
                 .formatted(id, user));
       }
       return;
     }
-    printCommand(client, id, done);
+    printJoinCommand(client, id, statusMessage);
     if (exists && imagesOf != null) {
-      note(
+      printNote(
           "Logins from earlier joins work until you disable them. To see them: "
-              + program().command("account list"));
+              + hints().command("account list"));
     }
   }
 
@@ -160,15 +161,15 @@ public final class RegionAddCommand extends ClientCommand {
           "the backup of %s has a key ring that %s has given up, and that may be stolen; to use it in place of the present one, add --replace --force"
               .formatted(ReadableTime.withSeconds(storedAt), id));
     }
-    note(
+    printNote(
         "The keys of %s come from its backup of %s (%s)."
             .formatted(
                 id,
                 ReadableTime.withSeconds(storedAt),
                 QuantityFormat.age(storedAt, Instant.now())));
     if (!ring.source().inUse()) {
-      note(
-          program()
+      printNote(
+          hints()
               .hint(
                   Remedy.of(
                       "To list your own keys again after the join", "rebuild", "--region", id)));
@@ -179,12 +180,13 @@ public final class RegionAddCommand extends ClientCommand {
   private void replace(ApiClient client, RegionId id)
       throws IOException, InterruptedException, CommandFailure {
     var request =
-        new RegionApi.Replacement(Optional.of(force), handover.map(ReencryptedKeyRing::ringId));
+        new RegionApi.Replacement(
+            Optional.of(force), reencryptedRing.map(ReencryptedKeyRing::ringId));
     OperationJson losses =
         new OperationWaiter(this, client).await(replaceWhenSilent(client, id, request));
-    losses.lines().orElse(List.of()).forEach(this::note);
-    losses.result().ifPresent(this::note);
-    printCommand(client, id, "The old machine of %s has no access any more.".formatted(id));
+    losses.lines().orElse(List.of()).forEach(this::printNote);
+    losses.result().ifPresent(this::printNote);
+    printJoinCommand(client, id, "The old machine of %s has no access any more.".formatted(id));
   }
 
   /**
@@ -194,20 +196,21 @@ public final class RegionAddCommand extends ClientCommand {
   private OperationAccepted replaceWhenSilent(
       ApiClient client, RegionId id, RegionApi.Replacement request)
       throws IOException, InterruptedException {
-    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION, SILENCE);
-    List<Instant> heard = heartbeats(client, id);
+    RetryLoop retries =
+        new RetryLoop(SystemRuntime.INSTANCE, Backoff.CONNECTION, HEARTBEAT_TIMEOUT);
+    List<Instant> initialHeartbeats = heartbeats(client, id);
     for (boolean isFirst = true; ; isFirst = false) {
       try {
         return client.call(RegionApi.REPLACE_MACHINE.of(id), request);
       } catch (RestFailure e) {
         if (!e.is(RefusalReason.AGENT_RUNS)
-            || retries.isOver()
-            || !heard.containsAll(heartbeats(client, id))) {
+            || retries.isTimedOut()
+            || !initialHeartbeats.containsAll(heartbeats(client, id))) {
           throw e;
         }
       }
       if (isFirst) {
-        note(
+        printNote(
             "%s was heard a moment ago. Waiting up to 3 minutes, to be sure that its machine is dead."
                 .formatted(id));
       }
@@ -223,31 +226,31 @@ public final class RegionAddCommand extends ClientCommand {
         .toList();
   }
 
-  private void printCommand(ApiClient client, RegionId id, String done)
+  private void printJoinCommand(ApiClient client, RegionId id, String statusMessage)
       throws IOException, InterruptedException {
     var request =
         new SiteApi.NewJoinToken(
             Optional.empty(),
-            handover.map(ReencryptedKeyRing::file),
+            reencryptedRing.map(ReencryptedKeyRing::file),
             Optional.ofNullable(imagesOf));
     JoinTokenJson created = client.call(SiteApi.CREATE_JOIN_TOKEN.of(id), request);
-    JoinTokenJson token = handover.map(ring -> ring.addTo(created)).orElse(created);
-    note(
-        done
+    JoinTokenJson token = reencryptedRing.map(ring -> ring.addTo(created)).orElse(created);
+    printNote(
+        statusMessage
             + " Run this as root on %s machine. It works once, within an hour:"
                 .formatted(replace ? "the new" : "its"));
-    SecretOutput.protect(notes());
-    printout.result(token);
-    printout.line(token.command());
+    SecretOutput.protect(messages());
+    commandOutput.result(token);
+    commandOutput.line(token.command());
     token
         .imagesOf()
         .ifPresent(
             account ->
-                note(
+                printNote(
                     "The machine can then pull the images of account %s in %s."
                         .formatted(account, id)));
     if (token.url().startsWith("https://127.0.0.1:")) {
-      note(
+      printNote(
           "No other machine can reach this address. With 'sealift up', restart it with all regions"
               + " in --regions. With Compose, set SEALIFT_PUBLIC_HOST.");
     }

@@ -32,20 +32,20 @@ public final class RegionHealthText {
     return region.keyRing().is(KeyRingCondition.IN_ORDER)
         ? region
             .keyProtection()
-            .map(keys -> kindAndHealth(keys.kind(), keys.problem(), "ok"))
+            .map(protection -> kindAndHealth(protection.kind(), protection.problem(), "ok"))
             .orElse("unknown")
         : DisplayText.constant(region.keyRing());
   }
 
   private static String kindAndHealth(
-      OpenEnum<?> kind, Optional<String> problem, String otherwise) {
+      OpenEnum<?> kind, Optional<String> problem, String healthyText) {
     String name =
         switch (kind.text()) {
           case "S3" -> "S3";
           case "VAULT" -> "Vault";
           default -> DisplayText.constant(kind);
         };
-    return name + (problem.isPresent() ? ", unavailable" : ", " + otherwise);
+    return name + (problem.isPresent() ? ", unavailable" : ", " + healthyText);
   }
 
   /**

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /** Prints the links between regions. */
 public final class RegionLinkTable {
-  private static final int FEW = 12;
+  private static final int MAX_UNMERGED_LINKS = 12;
 
   private RegionLinkTable() {}
 
@@ -23,20 +23,21 @@ public final class RegionLinkTable {
    * Prints a table with a row for each link. Failed links with the same source region and state are
    * merged into one row, and so are unused links if the table is long.
    */
-  public static void print(List<LinkJson> links, CommandOutput printout) {
+  public static void print(List<LinkJson> links, CommandOutput commandOutput) {
     Map<List<Object>, List<LinkJson>> groups = new LinkedHashMap<>();
     for (LinkJson link : links) {
-      boolean shares =
-          link.problem().isPresent() || (links.size() > FEW && link.bytesPerSecond().isEmpty());
+      boolean isMerged =
+          link.problem().isPresent()
+              || (links.size() > MAX_UNMERGED_LINKS && link.bytesPerSecond().isEmpty());
       groups
           .computeIfAbsent(
-              List.of(link.source(), shares ? state(link) : link.target()),
+              List.of(link.source(), isMerged ? state(link) : link.target()),
               key -> new ArrayList<>())
           .add(link);
     }
     if (!groups.isEmpty()) {
-      printout.line("");
-      printout.table(
+      commandOutput.line("");
+      commandOutput.table(
           List.of("COPIES FROM", "TO", "ROUND TRIP", "LAST RATE", "LINK"),
           groups.values().stream().map(RegionLinkTable::row).toList());
     }
@@ -44,15 +45,18 @@ public final class RegionLinkTable {
 
   private static List<String> row(List<LinkJson> group) {
     LinkJson link =
-        Collections.max(group, Comparator.comparingLong(each -> each.roundTripMicros().orElse(0L)));
-    String roundTrip = group.size() > 1 ? "up to %.1f ms" : "%.1f ms";
+        Collections.max(
+            group, Comparator.comparingLong(member -> member.roundTripMicros().orElse(0L)));
+    String roundTripFormat = group.size() > 1 ? "up to %.1f ms" : "%.1f ms";
     return List.of(
         link.source().value(),
         group.size() > 3
             ? group.size() + " regions"
-            : group.stream().map(each -> each.target().value()).collect(Collectors.joining(",")),
+            : group.stream()
+                .map(member -> member.target().value())
+                .collect(Collectors.joining(",")),
         link.roundTripMicros()
-            .map(micros -> String.format(Locale.ROOT, roundTrip, micros / 1000.0))
+            .map(micros -> String.format(Locale.ROOT, roundTripFormat, micros / 1000.0))
             .orElse("-"),
         link.bytesPerSecond().map(QuantityFormat::perSecond).orElse("-"),
         state(link));

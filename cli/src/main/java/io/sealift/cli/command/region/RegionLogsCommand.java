@@ -45,47 +45,48 @@ public final class RegionLogsCommand extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     RegionId id = RegionNameParser.parse("REGION", region);
     client.call(DiagnosisApi.REQUEST_REGION_LOGS.of(id));
-    long end = System.nanoTime() + OFFLINE_WAIT.toNanos();
+    long deadlineNanos = System.nanoTime() + OFFLINE_WAIT.toNanos();
     RetryLoop retries =
         new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, Duration.ofMinutes(1));
     RegionLogsJson logs;
     do {
       retries.pause();
       logs = client.call(DiagnosisApi.GET_REGION_LOGS.of(id));
-    } while (!retries.isOver()
+    } while (!retries.isTimedOut()
         && (logs.waiting()
-            || (end - System.nanoTime() > 0
+            || (deadlineNanos - System.nanoTime() > 0
                 && logs.agents().stream().noneMatch(AgentLogJson::answered))));
     if (logs.agents().isEmpty()) {
       throw CommandFailure.failed(
           "no agent of region %s has reported yet; run 'sealift doctor' on its machine"
               .formatted(id));
     }
-    printout.result(logs);
+    commandOutput.result(logs);
     logs.agents().forEach(this::print);
   }
 
   /** Prints an agent's log and then its health checks, so that the checks stay on the screen. */
   private void print(AgentLogJson agent) {
-    printout.line("Agent %s of region %s reports this log:".formatted(agent.agentId(), region));
-    agent.log().forEach(printout::line);
-    printout.line("");
-    printout.line("It reports these checks. Text in quotation marks comes from the site.");
-    DoctorCheckFormatter.of(agent.checks()).forEach(printout::line);
-    printout.line("");
-    for (AbsenceJson away : agent.absences()) {
-      printout.line(
+    commandOutput.line(
+        "Agent %s of region %s reports this log:".formatted(agent.agentId(), region));
+    agent.log().forEach(commandOutput::line);
+    commandOutput.line("");
+    commandOutput.line("It reports these checks. Text in quotation marks comes from the site.");
+    DoctorCheckFormatter.of(agent.checks()).forEach(commandOutput::line);
+    commandOutput.line("");
+    for (AbsenceJson absence : agent.absences()) {
+      commandOutput.line(
           "Away from %s to %s: %s"
               .formatted(
-                  ReadableTime.withSeconds(away.from()),
-                  ReadableTime.withSeconds(away.until()),
-                  away.reason()));
+                  ReadableTime.withSeconds(absence.from()),
+                  ReadableTime.withSeconds(absence.until()),
+                  absence.reason()));
     }
     String state =
         agent.online()
             ? "has not answered; its link may be down, or it was asked too often"
             : "is offline";
-    printout.line(
+    commandOutput.line(
         agent.answered()
             ? "Agent %s has answered just now.".formatted(agent.agentId())
             : "Agent %s %s. This is its last result, from %s."

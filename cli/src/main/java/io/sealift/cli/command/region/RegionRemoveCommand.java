@@ -45,17 +45,17 @@ public final class RegionRemoveCommand extends ClientCommand {
     print(losses);
     if (dryRun) {
       if (!losses.hubOf().isEmpty()) {
-        printout.line("A hub cannot be removed while regions fetch from it.");
+        commandOutput.line("A hub cannot be removed while regions fetch from it.");
       } else if (!force && (!losses.onlyCopies().isEmpty() || losses.offlineLimit())) {
-        printout.line("The removal needs --force.");
+        commandOutput.line("The removal needs --force.");
       }
-      printout.result(losses);
+      commandOutput.result(losses);
       return;
     }
     RemovedRegion removed =
         client.call(RegionApi.REMOVE_REGION.of(id), new RemovalQuery(Optional.of(force)));
-    printout.result(losses, removed);
-    printout.line(
+    commandOutput.result(losses, removed);
+    commandOutput.line(
         "Removed region %s. Stop the site's agents when no VM needs them.".formatted(region));
     if (removed.remaining().isPresent()) {
       warn("the site can use Kafka until you run: " + removed.remaining().get());
@@ -63,21 +63,21 @@ public final class RegionRemoveCommand extends ClientCommand {
   }
 
   private void print(RegionRemovalJson losses) {
-    printout.table(
+    commandOutput.table(
         List.of("REGION", "IMAGES", "KEYS", "LINKED DISKS", "RUNNING COPIES"),
         List.of(
             Stream.of(
                     losses.region(), losses.images(), losses.keys(), losses.holds(), losses.jobs())
                 .map(Object::toString)
                 .toList()));
-    losses.onlyCopies().forEach(image -> printout.line("only copy: " + image));
+    losses.onlyCopies().forEach(image -> commandOutput.line("only copy: " + image));
     if (!losses.rules().isEmpty()) {
-      printout.line("named in the replication rule of " + ShortList.of(losses.rules()));
+      commandOutput.line("named in the replication rule of " + ShortList.of(losses.rules()));
     }
     if (!losses.hubOf().isEmpty()) {
-      printout.line("hub of " + ShortList.of(losses.hubOf()));
+      commandOutput.line("hub of " + ShortList.of(losses.hubOf()));
     }
-    note(
+    printNote(
         "After the removal, the site's agents keep serving their last view to its hosts, so its VMs"
             + " still start.");
     warn(

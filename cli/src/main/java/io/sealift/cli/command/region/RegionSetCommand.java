@@ -96,14 +96,14 @@ public final class RegionSetCommand extends ClientCommand {
       paramLabel = "TIME",
       converter = ScrubIntervalConverter.class,
       description = "Time between checks for damage, as 12h or 7d; off stops them. At first 30d.")
-  private @Nullable Long everySeconds;
+  private @Nullable Long scrubIntervalSeconds;
 
   @Option(
       names = "--scrub-rate",
       paramLabel = "RATE",
       converter = ByteCountConverter.class,
       description = "Bytes per second that a check reads, as 200M. At first 50M.")
-  private @Nullable Long bytesPerSecond;
+  private @Nullable Long scrubBytesPerSecond;
 
   @Option(
       names = "--max-offline",
@@ -143,8 +143,8 @@ public final class RegionSetCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    RegionChange change = change();
-    boolean onlyShows = ApiJson.texts(change).isEmpty();
+    RegionChange change = buildChange();
+    boolean onlyShows = ApiJson.toStringMap(change).isEmpty();
     if (onlyShows) {
       for (String region : regions) {
         RegionResolver.requireKnown(client, region);
@@ -154,21 +154,21 @@ public final class RegionSetCommand extends ClientCommand {
     }
     List<RegionJson> changed =
         client.call(RegionApi.LIST_REGIONS).regions().stream()
-            .filter(each -> regions.contains(each.region().value()))
+            .filter(region -> regions.contains(region.region().value()))
             .toList();
     if (!onlyShows && ShortList.isLong(changed)) {
       print(changed.get(0), false);
-      printout.line(
+      commandOutput.line(
           "%d more regions got the same change; see: %s"
-              .formatted(changed.size() - 1, program().command("region list")));
+              .formatted(changed.size() - 1, hints().command("region list")));
     } else {
       changed.forEach(region -> print(region, onlyShows));
     }
     if (change.maxBytesPerSecond().isPresent() && maxSendRate == null) {
-      note("This limits only what a region receives. For its uplink, use --max-send-rate.");
+      printNote("This limits only what a region receives. For its uplink, use --max-send-rate.");
     }
     if (via != null && !via.equals(NONE)) {
-      note(
+      printNote(
           "These regions now copy only from %s, so put it into the --to of their rules too."
               .formatted(via));
     }
@@ -177,11 +177,11 @@ public final class RegionSetCommand extends ClientCommand {
           "after a restart, such a site refuses reads and disk keys until it reaches a"
               + " coordinator, so its VMs cannot start");
     }
-    printout.result(
+    commandOutput.result(
         Map.of("regions", changed),
         maxOfflineSeconds == null
             ? Map.of()
-            : sites()
+            : siteSync()
                 .warnOfLaggingSites(
                     region -> regions.contains(region.value()), "keeps its earlier offline limit"));
   }
@@ -200,20 +200,25 @@ public final class RegionSetCommand extends ClientCommand {
       }
     }
     // Regions that keep their zone come first, so that an unknown name changes nothing.
-    List<String> keeping = regions.stream().filter(name -> !zones.containsKey(name)).toList();
-    if (!keeping.isEmpty()) {
-      client.call(RegionApi.CHANGE_REGIONS, new RegionsChange(keeping, change));
+    List<String> regionsKeepingZone =
+        regions.stream().filter(name -> !zones.containsKey(name)).toList();
+    if (!regionsKeepingZone.isEmpty()) {
+      client.call(RegionApi.CHANGE_REGIONS, new RegionsChange(regionsKeepingZone, change));
     }
-    for (String own :
+    for (String machineZone :
         regions.stream().filter(zones::containsKey).map(zones::get).distinct().toList()) {
-      List<String> group = regions.stream().filter(name -> own.equals(zones.get(name))).toList();
-      String chosen = own.isEmpty() ? ReadableTime.machineZone().orElse("UTC") : own;
-      RegionChange local = RegionChangeBuilder.builder(change).zone(Optional.of(chosen)).build();
-      client.call(RegionApi.CHANGE_REGIONS, new RegionsChange(group, local));
-      if (own.isEmpty()) {
+      List<String> group =
+          regions.stream().filter(name -> machineZone.equals(zones.get(name))).toList();
+      String effectiveZone =
+          machineZone.isEmpty() ? ReadableTime.machineZone().orElse("UTC") : machineZone;
+      RegionChange zonedChange =
+          RegionChangeBuilder.builder(change).zone(Optional.of(effectiveZone)).build();
+      client.call(RegionApi.CHANGE_REGIONS, new RegionsChange(group, zonedChange));
+      if (machineZone.isEmpty()) {
         warn(
             "no local time zone is known for %s, so the periods count in %s; to change that, add --zone"
-                .formatted(group.size() == 1 ? group.get(0) : group.size() + " regions", chosen));
+                .formatted(
+                    group.size() == 1 ? group.get(0) : group.size() + " regions", effectiveZone));
       }
     }
   }
@@ -222,57 +227,60 @@ public final class RegionSetCommand extends ClientCommand {
   private static boolean hasNoZone(RegionJson region) {
     return region.calendar().zone().equals(BandwidthCalendar.UNLIMITED.zone())
         && region.calendar().windows().isEmpty()
-        && region.sendLimit().stream().allMatch(send -> send.calendar().windows().isEmpty());
+        && region.sendLimit().stream()
+            .allMatch(sendLimit -> sendLimit.calendar().windows().isEmpty());
   }
 
-  private RegionChange change() throws CommandFailure {
+  private RegionChange buildChange() throws CommandFailure {
     return new RegionChange(
         Optional.ofNullable(via),
-        maxRate("--max-rate", maxRate),
+        parseMaxRate("--max-rate", maxRate),
         unlimited(maxRate),
-        windows("--during", windows),
+        parseWindows("--during", windows),
         Optional.ofNullable(zone),
-        Optional.ofNullable(everySeconds),
-        Optional.ofNullable(bytesPerSecond),
+        Optional.ofNullable(scrubIntervalSeconds),
+        Optional.ofNullable(scrubBytesPerSecond),
         Optional.ofNullable(maxOfflineSeconds),
-        maxRate("--max-send-rate", maxSendRate),
+        parseMaxRate("--max-send-rate", maxSendRate),
         unlimited(maxSendRate),
-        windows("--send-during", sendWindows));
+        parseWindows("--send-during", sendWindows));
   }
 
-  private static Optional<Long> maxRate(String option, @Nullable String text)
+  private static Optional<Long> parseMaxRate(String option, @Nullable String text)
       throws CommandFailure {
-    return text == null || text.equals(NONE) ? Optional.empty() : Optional.of(rate(option, text));
+    return text == null || text.equals(NONE)
+        ? Optional.empty()
+        : Optional.of(parseRate(option, text));
   }
 
   private static Optional<Boolean> unlimited(@Nullable String rate) {
     return NONE.equals(rate) ? Optional.of(true) : Optional.empty();
   }
 
-  private static Optional<List<RateWindow>> windows(String option, List<String> texts)
+  private static Optional<List<RateWindow>> parseWindows(String option, List<String> texts)
       throws CommandFailure {
     List<RateWindow> parsed = new ArrayList<>();
     if (!texts.equals(List.of(NONE))) {
       for (String text : texts) {
-        parsed.add(window(option, text));
+        parsed.add(parseWindow(option, text));
       }
     }
     return texts.isEmpty() ? Optional.empty() : Optional.of(parsed);
   }
 
-  private static RateWindow window(String option, String text) throws CommandFailure {
+  private static RateWindow parseWindow(String option, String text) throws CommandFailure {
     String[] parts = text.split("=", 2);
     if (parts.length < 2) {
       throw CommandFailure.usage(option + ": must be HOURS=RATE, as 'mon-fri 08:00-18:00=2MiB'");
     }
     try {
-      return new RateWindow(WeeklyHours.parse(parts[0]), rate(option, parts[1].strip()));
+      return new RateWindow(WeeklyHours.parse(parts[0]), parseRate(option, parts[1].strip()));
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usage("%s: '%s' %s".formatted(option, parts[0], e.getMessage()), e);
     }
   }
 
-  private static long rate(String option, String text) throws CommandFailure {
+  private static long parseRate(String option, String text) throws CommandFailure {
     try {
       return text.equals("off") ? 0 : new ByteCountConverter().convert(text);
     } catch (TypeConversionException e) {
@@ -280,50 +288,50 @@ public final class RegionSetCommand extends ClientCommand {
     }
   }
 
-  private void print(RegionJson region, boolean all) {
+  private void print(RegionJson region, boolean showsAll) {
     RegionId name = region.region();
-    if (all || via != null) {
-      printout.line(
+    if (showsAll || via != null) {
+      commandOutput.line(
           name + " fetches " + region.via().map(hub -> "from its hub " + hub).orElse("directly"));
     }
-    if (all || maxRate != null || zone != null || !windows.isEmpty()) {
+    if (showsAll || maxRate != null || zone != null || !windows.isEmpty()) {
       print("receive limit of region " + name, region.limitBytesPerSecond(), region.calendar());
     }
-    if (all
+    if (showsAll
         || maxSendRate != null
         || !sendWindows.isEmpty()
         || (zone != null && region.sendLimit().isPresent())) {
-      RegionJson.SendLimit send =
+      RegionJson.SendLimit sendLimit =
           region
               .sendLimit()
               .orElse(
                   new RegionJson.SendLimit(
                       BandwidthCalendar.UNLIMITED, Optional.empty(), List.of()));
-      print("send limit of region " + name, send.bytesPerSecond(), send.calendar());
-      for (String agent : send.ignoredBy()) {
+      print("send limit of region " + name, sendLimit.bytesPerSecond(), sendLimit.calendar());
+      for (String agent : sendLimit.ignoredBy()) {
         warn("agent %s is too old to keep the send limit; upgrade Sealift there".formatted(agent));
       }
     }
-    if (all || everySeconds != null || bytesPerSecond != null) {
-      printout.line("scrub of region %s: %s".formatted(name, settings(region.scrub())));
+    if (showsAll || scrubIntervalSeconds != null || scrubBytesPerSecond != null) {
+      commandOutput.line("scrub of region %s: %s".formatted(name, formatScrub(region.scrub())));
     }
-    if (all || maxOfflineSeconds != null) {
-      printout.line("offline limit of region %s: %s".formatted(name, offlineLimit(region)));
+    if (showsAll || maxOfflineSeconds != null) {
+      commandOutput.line("offline limit of region %s: %s".formatted(name, offlineLimit(region)));
     }
   }
 
   private void print(String subject, Optional<Long> rateNow, BandwidthCalendar calendar) {
-    printout.line("%s now: %s".formatted(subject, withBits(rateNow)));
+    commandOutput.line("%s now: %s".formatted(subject, formatLimitWithBits(rateNow)));
     for (RateWindow window : calendar.windows()) {
-      printout.line(
+      commandOutput.line(
           "  %s %s: %s"
               .formatted(
                   window.hours().text(),
                   calendar.zone(),
-                  withBits(Optional.of(window.bytesPerSecond()))));
+                  formatLimitWithBits(Optional.of(window.bytesPerSecond()))));
     }
     if (!calendar.windows().isEmpty()) {
-      printout.line("  at other times: " + withBits(calendar.maxBytesPerSecond()));
+      commandOutput.line("  at other times: " + formatLimitWithBits(calendar.maxBytesPerSecond()));
     }
   }
 
@@ -334,16 +342,16 @@ public final class RegionSetCommand extends ClientCommand {
   /**
    * Formats a bandwidth limit in bytes per second. Empty means unlimited, and 0 means no copies.
    */
-  public static String limit(Optional<Long> rate) {
+  public static String formatLimit(Optional<Long> rate) {
     return rate.map(bytes -> bytes == 0 ? "no copies" : QuantityFormat.perSecond(bytes))
         .orElse("no limit");
   }
 
-  private static String withBits(Optional<Long> rate) {
-    return rate.filter(bytes -> bytes > 0).map(QuantityFormat::linkRate).orElse(limit(rate));
+  private static String formatLimitWithBits(Optional<Long> rate) {
+    return rate.filter(bytes -> bytes > 0).map(QuantityFormat::linkRate).orElse(formatLimit(rate));
   }
 
-  private static String settings(ScrubJson scrub) {
+  private static String formatScrub(ScrubJson scrub) {
     return scrub.everySeconds() == 0
         ? "off"
         : "every %s, at %s"

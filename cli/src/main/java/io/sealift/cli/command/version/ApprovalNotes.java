@@ -17,14 +17,14 @@ public final class ApprovalNotes {
   private ApprovalNotes() {}
 
   /** Returns the lines about the newest version that waits; none if no version does. */
-  static List<String> of(NameJson named, CommandHintFormatter program, Instant now) {
+  static List<String> of(NameJson imageName, CommandHintFormatter hints, Instant now) {
     Optional<VersionJson> waiting =
-        named.versions().stream().filter(each -> each.approval().isPresent()).findFirst();
+        imageName.versions().stream().filter(version -> version.approval().isPresent()).findFirst();
     if (waiting.isEmpty()) {
       return List.of();
     }
     VersionJson.Approval approval = waiting.get().approval().orElseThrow();
-    String reference = named.name() + ":" + waiting.get().version();
+    String reference = imageName.name() + ":" + waiting.get().version();
     String since = approval.since().map(at -> " since " + ReadableTime.local(at, now)).orElse("");
     List<String> lines =
         new ArrayList<>(
@@ -32,26 +32,26 @@ public final class ApprovalNotes {
                 reference
                     + " waits for approval"
                     + since
-                    + nextStep(reference, waiting.get(), program, now)));
+                    + nextStep(reference, waiting.get(), hints, now)));
     lines.addAll(
         ShortList.lines(
             approval.obstacles().stream()
-                .filter(one -> one.failed() || approval.releaseAt().isPresent())
-                .map(one -> "  " + one.reason())
+                .filter(obstacle -> obstacle.failed() || approval.releaseAt().isPresent())
+                .map(obstacle -> "  " + obstacle.reason())
                 .toList()));
     return lines;
   }
 
   /** Returns clauses, each after a semicolon, about a ready version's pilots and its release. */
   public static String nextStep(
-      String reference, VersionJson version, CommandHintFormatter program, Instant now) {
+      String reference, VersionJson version, CommandHintFormatter hints, Instant now) {
     String pilots = version.pilots().isEmpty() ? "" : "; pilots: " + ShortList.of(version.pilots());
     Optional<String> failure =
         version.approval().stream()
             .flatMap(approval -> approval.obstacles().stream())
             .filter(VersionJson.ReleaseObstacle::failed)
             .findFirst()
-            .map(any -> "; it fails at a pilot");
+            .map(obstacle -> "; it fails at a pilot");
     return pilots
         + failure.orElse("")
         + version
@@ -63,7 +63,7 @@ public final class ApprovalNotes {
                         + (at.isAfter(now)
                             ? ", but not before " + ReadableTime.local(at, now)
                             : ""))
-            .orElse("; after your test: " + program.command("image release", reference));
+            .orElse("; after your test: " + hints.command("image release", reference));
   }
 
   /** Returns the clauses about approvals in the description of a rule. */
@@ -78,15 +78,15 @@ public final class ApprovalNotes {
   }
 
   /** Warns of pilots that would hold each automatic release, before the first version waits. */
-  static Optional<String> pilotsWithoutHosts(NameJson named) {
+  static Optional<String> pilotsWithoutHosts(NameJson imageName) {
     List<RegionId> pilots =
         new ArrayList<>(
-            named
+            imageName
                 .rule()
                 .filter(rule -> rule.releaseAfterSeconds().isPresent())
                 .flatMap(NameJson.Rule::pilots)
                 .orElse(List.of()));
-    named.hosts().orElse(List.of()).forEach(host -> pilots.remove(host.region()));
+    imageName.hosts().orElse(List.of()).forEach(host -> pilots.remove(host.region()));
     return pilots.isEmpty()
         ? Optional.empty()
         : Optional.of("releases wait until a host runs 'image follow' in " + ShortList.of(pilots));

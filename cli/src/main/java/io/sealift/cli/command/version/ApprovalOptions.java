@@ -54,7 +54,8 @@ final class ApprovalOptions {
   }
 
   Optional<List<String>> pilots() {
-    return Optional.ofNullable(pilots).map(all -> all.equals(List.of("none")) ? List.of() : all);
+    return Optional.ofNullable(pilots)
+        .map(regions -> regions.equals(List.of("none")) ? List.of() : regions);
   }
 
   Optional<Long> releaseAfterSeconds() {

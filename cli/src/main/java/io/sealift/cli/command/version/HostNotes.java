@@ -17,41 +17,42 @@ final class HostNotes {
 
   /** Adds a line that counts the hosts with the latest version, and a line for each other host. */
   static void add(
-      NameJson named, Optional<String> region, List<String> notes, Instant now, int columns) {
+      NameJson imageName, Optional<String> region, List<String> notes, Instant now, int columns) {
     List<FollowerJson> hosts =
-        named.hosts().orElse(List.of()).stream()
+        imageName.hosts().orElse(List.of()).stream()
             .filter(host -> region.map(host.region().value()::equals).orElse(true))
             .toList();
     if (hosts.isEmpty()) {
       return;
     }
     // A pilot's host is behind while it has only the latest version, but it still has that one.
-    long withLatest =
+    long latestCount =
         hosts.stream()
             .filter(
                 host ->
                     !host.state().is(FollowerState.UNKNOWN)
                         && !host.state().is(FollowerState.SILENT))
-            .filter(host -> host.version().isPresent() && host.version().equals(named.latest()))
+            .filter(host -> host.version().isPresent() && host.version().equals(imageName.latest()))
             .count();
-    long piloting =
+    long pilotCount =
         hosts.stream()
             .filter(
                 host ->
                     host.state().is(FollowerState.CURRENT)
-                        && host.version().orElse(0) > named.latest().orElse(0))
+                        && host.version().orElse(0) > imageName.latest().orElse(0))
             .count();
-    String latest = named.latest().map(number -> ":" + number).orElse("");
-    long unknown = hosts.stream().filter(host -> host.state().is(FollowerState.UNKNOWN)).count();
+    String latest = imageName.latest().map(number -> ":" + number).orElse("");
+    long unknownCount =
+        hosts.stream().filter(host -> host.state().is(FollowerState.UNKNOWN)).count();
     notes.add(
         "%s%s is on %d of %s%s%s"
             .formatted(
-                named.name(),
+                imageName.name(),
                 latest,
-                withLatest,
+                latestCount,
                 Plurals.of(hosts.size(), "host"),
-                piloting == 0 ? "" : "; the pilot version is on " + piloting,
-                unknown == 0 ? "" : "; %d unknown".formatted(unknown)));
+                pilotCount == 0 ? "" : "; the pilot version is on " + pilotCount,
+                unknownCount == 0 ? "" : "; %d unknown".formatted(unknownCount)));
     for (FollowerJson host : hosts) {
       if (host.state().is(FollowerState.UNKNOWN)) {
         notes.add(
@@ -62,18 +63,24 @@ final class HostNotes {
                     host.entry(),
                     ReadableTime.local(host.reportedAt(), now)));
       } else if (!host.state().is(FollowerState.CURRENT) || host.error().isPresent()) {
-        String has = host.version().map(number -> named.name() + ":" + number).orElse("no version");
+        String installedVersion =
+            host.version().map(number -> imageName.name() + ":" + number).orElse("no version");
         notes.add(
             "  %s in %s (%s) has %s: %s"
-                .formatted(host.host(), host.region(), host.entry(), has, why(host, now)));
+                .formatted(
+                    host.host(),
+                    host.region(),
+                    host.entry(),
+                    installedVersion,
+                    lagReason(host, now)));
       }
     }
-    SoftwareReleaseSummary programs = new SoftwareReleaseSummary();
-    hosts.forEach(host -> programs.add(host.host() + " in " + host.region(), host.program()));
-    notes.addAll(programs.ofHosts(columns));
+    SoftwareReleaseSummary summary = new SoftwareReleaseSummary();
+    hosts.forEach(host -> summary.add(host.host() + " in " + host.region(), host.program()));
+    notes.addAll(summary.ofHosts(columns));
   }
 
-  private static String why(FollowerJson host, Instant now) {
+  private static String lagReason(FollowerJson host, Instant now) {
     if (host.state().is(FollowerState.WITHDRAWN) && host.error().isEmpty()) {
       return "that version is withdrawn";
     }

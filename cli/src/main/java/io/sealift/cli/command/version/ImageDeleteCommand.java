@@ -50,12 +50,13 @@ public final class ImageDeleteCommand extends ClientCommand {
       String id = image.id(client, ResourceResolver.Kind.IMAGE);
       if (id.startsWith(image.name())) {
         ImageDeletion deletion = new ImageDeletion(flag(keepSnapshots), flag(force));
-        printout.result(client.call(ImageApi.DELETE_IMAGE.of(id), deletion), sitesBehind());
-        printout.line("deleted " + id);
+        commandOutput.result(
+            client.call(ImageApi.DELETE_IMAGE.of(id), deletion), warnOfLaggingSites());
+        commandOutput.line("deleted " + id);
         return;
       }
     }
-    String shown =
+    String displayName =
         ImageName.parse(image.name()).flatMap(ImageName::digest).isPresent()
             ? ImageNames.version(
                 new ResourceResolver(client).image(image.name(), Optional.empty()).image())
@@ -68,17 +69,17 @@ public final class ImageDeleteCommand extends ClientCommand {
             Optional.of(keepSnapshots),
             flag(force));
     VersionsDeleted deleted = client.call(VersionApi.DELETE_VERSIONS, deletion);
-    printout.result(deleted, sitesBehind());
-    printout.line(
+    commandOutput.result(deleted, warnOfLaggingSites());
+    commandOutput.line(
         "deleted %s%s: %s"
             .formatted(
-                shown,
+                displayName,
                 image.region().map(region -> " in " + region).orElse(""),
                 Plurals.of(deleted.deletedImages(), "copy", "copies")));
   }
 
-  private Map<String, Object> sitesBehind() throws InterruptedException {
-    return sites()
+  private Map<String, Object> warnOfLaggingSites() throws InterruptedException {
+    return siteSync()
         .warnOfLaggingSites(
             region -> image.region().map(region.value()::equals).orElse(true),
             "still serves the image if it has it");

@@ -76,30 +76,32 @@ public final class ImageListCommand extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     // With --account, ask only the coordinator: a site lists just the images that this access key
     // may read.
-    List<Section> parts =
-        program().account().isPresent()
-            ? read(client, printout.asJson())
-            : hostSites(client)
-                .askOfficeFirst(
-                    Optional.ofNullable(region), this::read, () -> read(client, printout.asJson()));
+    List<Section> sections =
+        hints().account().isPresent()
+            ? fetchSections(client, commandOutput.asJson())
+            : siteRouter(client)
+                .askHeadOfficeFirst(
+                    Optional.ofNullable(region),
+                    this::fetchSections,
+                    () -> fetchSections(client, commandOutput.asJson()));
     List<Object> json = new ArrayList<>();
     List<NameJson> names = new ArrayList<>();
-    for (Section part : parts) {
-      for (NameJson named : part.names()) {
-        if (isWanted(named.owner())) {
-          String shown = prefix(part.isShared(), named.owner()) + named.name();
-          json.add(ApiJson.merged(named, Map.of("name", shown)));
-          names.add(named.withName(shown));
+    for (Section section : sections) {
+      for (NameJson imageName : section.names()) {
+        if (matchesOwner(imageName.owner())) {
+          String displayName = prefix(section.isShared(), imageName.owner()) + imageName.name();
+          json.add(ApiJson.merged(imageName, Map.of("name", displayName)));
+          names.add(imageName.withName(displayName));
         }
       }
     }
-    if (printout.asJson()) {
-      printout.result(images(parts), Map.of("names", limited(json)));
+    if (commandOutput.asJson()) {
+      commandOutput.result(images(sections), Map.of("names", applyLimit(json)));
     } else {
-      new ImageVersionTable(limited(names), Optional.ofNullable(region))
-          .print(printout, Instant.now());
+      new ImageVersionTable(applyLimit(names), Optional.ofNullable(region))
+          .print(commandOutput, Instant.now());
       if (names.isEmpty() && name != null) {
-        note(
+        printNote(
             "no image is named \"%s\"%s"
                 .formatted(
                     name,
@@ -107,19 +109,19 @@ public final class ImageListCommand extends ClientCommand {
                         ? "; leave out the version"
                         : "; another account's is OWNER/" + name));
       } else if (names.isEmpty() && search == null && !shared && isInteractive()) {
-        note("this access key sees no images; each account has its own");
+        printNote("this access key sees no images; each account has its own");
       }
     }
   }
 
-  private List<Section> read(ApiClient client, boolean withImages)
+  private List<Section> fetchSections(ApiClient client, boolean withImages)
       throws IOException, InterruptedException, CommandFailure {
     if (region != null) {
       // Check that the region exists, so that a typo gives an error instead of an empty list.
       RegionResolver.requireKnown(client, region);
     }
-    List<Section> parts = new ArrayList<>();
-    for (boolean isShared : parts()) {
+    List<Section> sections = new ArrayList<>();
+    for (boolean isShared : sectionSharedFlags()) {
       ListFilter filter = filter(isShared);
       boolean seesAll = isShared && !shared && administratorAccount(client).isPresent();
       List<NameJson> names =
@@ -127,49 +129,50 @@ public final class ImageListCommand extends ClientCommand {
       if (withImages) {
         ImagesJson page =
             client.call(ImageApi.LIST_IMAGES, region == null ? filter : filter.region(region));
-        parts.add(new Section(isShared, names, page.images(), page.total()));
+        sections.add(new Section(isShared, names, page.images(), page.total()));
       } else {
-        parts.add(new Section(isShared, names, List.of(), 0));
+        sections.add(new Section(isShared, names, List.of(), 0));
       }
     }
-    return parts;
+    return sections;
   }
 
-  private List<Section> read(SiteClient site) throws IOException, InterruptedException {
+  private List<Section> fetchSections(SiteClient site) throws IOException, InterruptedException {
     if (limit != null && !limit.matches("[1-9][0-9]{0,8}")) {
       throw RestFailure.of(RefusedException.invalid("limit", "must be 1 or more").refusal());
     }
     Optional<String> bareName =
-        Optional.ofNullable(name).map(given -> given.substring(given.indexOf('/') + 1));
-    SiteImageListing lists = new SiteImageListing(site.list(bareName), Optional.ofNullable(search));
-    List<Section> parts = new ArrayList<>();
-    for (boolean isShared : parts()) {
-      List<ImageJson> images = lists.images(isShared);
-      parts.add(new Section(isShared, lists.names(isShared), images, images.size()));
+        Optional.ofNullable(name).map(argument -> argument.substring(argument.indexOf('/') + 1));
+    SiteImageListing listing =
+        new SiteImageListing(site.list(bareName), Optional.ofNullable(search));
+    List<Section> sections = new ArrayList<>();
+    for (boolean isShared : sectionSharedFlags()) {
+      List<ImageJson> images = listing.images(isShared);
+      sections.add(new Section(isShared, listing.names(isShared), images, images.size()));
     }
-    return parts;
+    return sections;
   }
 
-  private Images images(List<Section> parts) {
+  private Images images(List<Section> sections) {
     List<Object> json = new ArrayList<>();
     int total = 0;
-    for (Section part : parts) {
-      total += part.total();
-      for (ImageJson image : part.images()) {
-        if (isWanted(image.owner())) {
-          String owner = prefix(part.isShared(), image.owner());
+    for (Section section : sections) {
+      total += section.total();
+      for (ImageJson image : section.images()) {
+        if (matchesOwner(image.owner())) {
+          String owner = prefix(section.isShared(), image.owner());
           json.add(ApiJson.merged(image, Map.of("name", owner + image.name())));
         }
       }
     }
-    return new Images(limited(json), owner().isEmpty() ? total : json.size());
+    return new Images(applyLimit(json), owner().isEmpty() ? total : json.size());
   }
 
   /**
    * Returns an {@code isShared} flag for each section to list: false for the caller's images, true
    * for images shared with the caller.
    */
-  private List<Boolean> parts() {
+  private List<Boolean> sectionSharedFlags() {
     if (shared) {
       return List.of(true);
     }
@@ -190,7 +193,7 @@ public final class ImageListCommand extends ClientCommand {
         : Optional.of(name.substring(0, name.indexOf('/')));
   }
 
-  private boolean isWanted(AccountId account) {
+  private boolean matchesOwner(AccountId account) {
     return owner().map(account.value()::equals).orElse(true);
   }
 
@@ -203,7 +206,7 @@ public final class ImageListCommand extends ClientCommand {
   }
 
   /** Applies {@code --limit}, which was validated when the lists were fetched. */
-  private <T> List<T> limited(List<T> all) {
-    return limit == null ? all : all.stream().limit(Long.parseLong(limit)).toList();
+  private <T> List<T> applyLimit(List<T> items) {
+    return limit == null ? items : items.stream().limit(Long.parseLong(limit)).toList();
   }
 }

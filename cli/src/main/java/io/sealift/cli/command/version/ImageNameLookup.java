@@ -17,13 +17,13 @@ public final class ImageNameLookup {
   /**
    * Fetches the versions and the replication rule of one of the user's image names.
    *
-   * @param newest how many of the newest versions to return; the latest released version is always
-   *     included
+   * @param versionCount how many of the newest versions to return; the latest released version is
+   *     always included
    */
-  public static Optional<NameJson> find(ApiClient client, String name, int newest)
+  public static Optional<NameJson> find(ApiClient client, String name, int versionCount)
       throws IOException, InterruptedException {
     ListFilter filter =
-        ListFilter.NONE.name(name.substring(name.indexOf('/') + 1)).versions(newest);
+        ListFilter.NONE.name(name.substring(name.indexOf('/') + 1)).versions(versionCount);
     return client.call(VersionApi.LIST_NAMES, filter).names().stream().findFirst();
   }
 
@@ -31,13 +31,13 @@ public final class ImageNameLookup {
    * Converts an image argument from the command line for the API: expands an id prefix, and leaves
    * a name unchanged.
    */
-  static String reference(ApiClient client, String given)
+  static String reference(ApiClient client, String nameOrId)
       throws IOException, InterruptedException, CommandFailure {
-    ResourceResolver finder = new ResourceResolver(client);
-    if (ResourceResolver.Kind.IMAGE.hasIdForm(given) && find(client, given, 1).isEmpty()) {
-      return finder.id(ResourceResolver.Kind.IMAGE, given, Optional.empty());
+    ResourceResolver resolver = new ResourceResolver(client);
+    if (ResourceResolver.Kind.IMAGE.hasIdForm(nameOrId) && find(client, nameOrId, 1).isEmpty()) {
+      return resolver.id(ResourceResolver.Kind.IMAGE, nameOrId, Optional.empty());
     }
-    finder.requireNoIdBeginsWith(ResourceResolver.Kind.IMAGE, given);
-    return given;
+    resolver.requireNoIdBeginsWith(ResourceResolver.Kind.IMAGE, nameOrId);
+    return nameOrId;
   }
 }

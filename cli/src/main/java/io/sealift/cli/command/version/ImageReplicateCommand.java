@@ -163,7 +163,7 @@ public final class ImageReplicateCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    boolean changes =
+    boolean hasChanges =
         noOptional
             || approval.isGiven()
             || Stream.of(
@@ -177,21 +177,22 @@ public final class ImageReplicateCommand extends ClientCommand {
                     transfer,
                     trust)
                 .anyMatch(Objects::nonNull);
-    if (stop && (dryRun || changes)) {
+    if (stop && (dryRun || hasChanges)) {
       throw CommandFailure.usage("--stop: takes no other option");
     }
     if (stop) {
-      NameJson named =
+      NameJson imageName =
           client.call(
               VersionApi.STOP_REPLICATION, new NameChoice(ImageNameLookup.reference(client, name)));
-      sites().await();
-      printout.result(named);
-      printout.line(
-          "%s has no rule now; %s".formatted(named.name(), ImageVersionTable.latest(named)));
+      siteSync().await();
+      commandOutput.result(imageName);
+      commandOutput.line(
+          "%s has no rule now; %s"
+              .formatted(imageName.name(), ImageVersionTable.describeLatest(imageName)));
       return;
     }
     // Without an option, the command only shows the rule.
-    RuleChange change = change(client, dryRun || !changes);
+    RuleChange change = buildChange(client, dryRun || !hasChanges);
     List<RegionId> before =
         targets == null && removed == null
             ? List.of()
@@ -199,23 +200,25 @@ public final class ImageReplicateCommand extends ClientCommand {
                 .map(ImageReplicateCommand::ruleRegions)
                 .orElse(List.of());
     ReplicationPlan plan = client.call(VersionApi.REPLICATE_NAME, change);
-    if (changes && !dryRun) {
-      sites().await();
+    if (hasChanges && !dryRun) {
+      siteSync().await();
     }
-    printout.result(plan);
+    commandOutput.result(plan);
     print(plan);
-    ApprovalNotes.pilotsWithoutHosts(plan.after()).ifPresent(this::note);
+    ApprovalNotes.pilotsWithoutHosts(plan.after()).ifPresent(this::printNote);
     List<RegionId> after = ruleRegions(plan.after());
     String effect =
         dryRun ? " would leave the rule" : " is no longer in the rule, and gets no new copies";
-    List<RegionId> left = before.stream().filter(region -> !after.contains(region)).toList();
-    if (ShortList.isLong(left)) {
-      note("each of " + ShortList.of(left) + effect);
+    List<RegionId> droppedRegions =
+        before.stream().filter(region -> !after.contains(region)).toList();
+    if (ShortList.isLong(droppedRegions)) {
+      printNote("each of " + ShortList.of(droppedRegions) + effect);
     } else {
-      left.forEach(region -> note(region + effect));
+      droppedRegions.forEach(region -> printNote(region + effect));
     }
     if (removed != null && !after.containsAll(before)) {
-      note("images there stay; --keep still deletes old versions, but never a region's newest");
+      printNote(
+          "images there stay; --keep still deletes old versions, but never a region's newest");
     }
     if (targets != null
         && targets.stream()
@@ -223,25 +226,25 @@ public final class ImageReplicateCommand extends ClientCommand {
                 text ->
                     text.startsWith(ALL + "=")
                         && !text.endsWith("=" + EncryptionKeyChoice.DEFAULT))) {
-      note("a region that is added later gets its default key, until you repeat this command");
+      printNote("a region that is added later gets its default key, until you repeat this command");
     }
     if (dryRun) {
-      printout.line("Dry run: nothing was changed.");
+      commandOutput.line("Dry run: nothing was changed.");
     } else if (!plan.copies().isEmpty()) {
       suggest("follow it", "image list", plan.after().name());
     }
   }
 
-  private static List<RegionId> ruleRegions(NameJson named) {
-    return named.rule().stream()
+  private static List<RegionId> ruleRegions(NameJson imageName) {
+    return imageName.rule().stream()
         .flatMap(rule -> rule.regions().stream())
         .map(RuleRegion::region)
         .toList();
   }
 
-  private RuleChange change(ApiClient client, boolean changesNothing)
+  private RuleChange buildChange(ApiClient client, boolean changesNothing)
       throws IOException, InterruptedException, CommandFailure {
-    if (added != null && TargetRegionArgument.allIn(added).isPresent()) {
+    if (added != null && TargetRegionArgument.findWildcard(added).isPresent()) {
       throw CommandFailure.usage("--add: takes single regions; for all, use --to all");
     }
     if (optional != null && noOptional) {
@@ -251,126 +254,134 @@ public final class ImageReplicateCommand extends ClientCommand {
       throw CommandFailure.usage("--keep: must be a number from 1, or all, as 3 or 12,shop-1=2");
     }
     Optional<String> count = Optional.ofNullable(keep).map(text -> text.split(",", -1)[0]);
-    Optional<Long> wait = Optional.ofNullable(maxWaitSeconds);
+    Optional<Long> maxWait = Optional.ofNullable(maxWaitSeconds);
     return new RuleChange(
         ImageNameLookup.reference(client, name),
         targets == null
             ? Optional.empty()
-            : Optional.of(TargetRegionArgument.allIn(targets).isPresent()),
-        targets == null ? Optional.empty() : Optional.of(targets(client, targets)),
+            : Optional.of(TargetRegionArgument.findWildcard(targets).isPresent()),
+        targets == null ? Optional.empty() : Optional.of(parseTargets(client, targets)),
         noOptional ? Optional.of(List.of()) : Optional.ofNullable(optional),
         count.filter(text -> !text.equals(ALL)).map(Integer::valueOf),
         count.map(ALL::equals),
-        keep == null ? Optional.empty() : Optional.of(keepIn(keep)),
-        wait.filter(seconds -> seconds != FOREVER),
-        wait.map(seconds -> seconds == FOREVER),
+        keep == null ? Optional.empty() : Optional.of(parseKeepByRegion(keep)),
+        maxWait.filter(seconds -> seconds != FOREVER),
+        maxWait.map(seconds -> seconds == FOREVER),
         Optional.ofNullable(graceSeconds),
         approval.manual(),
-        Optional.ofNullable(transfer).map(TransferMode::word),
+        Optional.ofNullable(transfer).map(TransferMode::lowerCaseName),
         Optional.of(changesNothing),
-        trust == null ? Optional.empty() : Optional.of(keys(trust)),
-        added == null ? Optional.empty() : Optional.of(targets(client, added)),
+        trust == null ? Optional.empty() : Optional.of(readTrustedKeys(trust)),
+        added == null ? Optional.empty() : Optional.of(parseTargets(client, added)),
         Optional.ofNullable(removed),
         approval.pilots(),
         approval.releaseAfterSeconds(),
         approval.releaseAfterNever());
   }
 
-  private static List<String> keys(String file) throws IOException, CommandFailure {
+  private static List<String> readTrustedKeys(String file) throws IOException, CommandFailure {
     return file.equals(TrustedPublishersOption.NONE)
         ? List.of()
         : TrustedKeysFile.read(Path.of(file)).keys().stream().map(PublisherKey::line).toList();
   }
 
-  private static Map<String, Integer> keepIn(String typed) throws CommandFailure {
-    Map<String, Integer> numbers = new LinkedHashMap<>();
-    String[] words = typed.split("[,=]", -1);
-    for (int i = 1; i < words.length; i += 2) {
-      if (numbers.put(words[i], Integer.valueOf(words[i + 1])) != null) {
-        throw CommandFailure.usage("--keep: names %s twice".formatted(words[i]));
+  private static Map<String, Integer> parseKeepByRegion(String text) throws CommandFailure {
+    Map<String, Integer> keepByRegion = new LinkedHashMap<>();
+    String[] tokens = text.split("[,=]", -1);
+    for (int i = 1; i < tokens.length; i += 2) {
+      if (keepByRegion.put(tokens[i], Integer.valueOf(tokens[i + 1])) != null) {
+        throw CommandFailure.usage("--keep: names %s twice".formatted(tokens[i]));
       }
     }
-    return numbers;
+    return keepByRegion;
   }
 
-  private static List<RuleTarget> targets(ApiClient client, List<String> typed)
+  private static List<RuleTarget> parseTargets(ApiClient client, List<String> values)
       throws IOException, InterruptedException, CommandFailure {
-    Optional<String> all = TargetRegionArgument.allIn(typed);
-    List<String> single =
-        all.isEmpty()
-            ? typed
+    Optional<String> wildcard = TargetRegionArgument.findWildcard(values);
+    List<String> expanded =
+        wildcard.isEmpty()
+            ? values
             : TargetRegionArgument.expand(
-                typed, all.get(), all.get().equals(ALL) ? List.of() : RegionResolver.all(client));
-    List<RuleTarget> named = new ArrayList<>();
-    for (String text : single) {
-      TargetRegionArgument to = TargetRegionArgument.parse(text);
+                values,
+                wildcard.get(),
+                wildcard.get().equals(ALL) ? List.of() : RegionResolver.listRegions(client));
+    List<RuleTarget> ruleTargets = new ArrayList<>();
+    for (String text : expanded) {
+      TargetRegionArgument argument = TargetRegionArgument.parse(text);
       Optional<String> key =
           text.contains("=")
-              ? Optional.of(EncryptionKeyChoice.id(client, to.region(), to.key()))
+              ? Optional.of(
+                  EncryptionKeyChoice.resolveKeyId(client, argument.region(), argument.key()))
               : Optional.empty();
-      named.add(new RuleTarget(to.region(), key));
+      ruleTargets.add(new RuleTarget(argument.region(), key));
     }
-    return named;
+    return ruleTargets;
   }
 
   private void print(ReplicationPlan plan) {
     String name = plan.after().name();
-    ImageVersionTable.rule(plan.after()).ifPresent(printout::line);
-    ApprovalNotes.of(plan.after(), program(), Instant.now()).forEach(printout::line);
+    ImageVersionTable.describeRule(plan.after()).ifPresent(commandOutput::line);
+    ApprovalNotes.of(plan.after(), hints(), Instant.now()).forEach(commandOutput::line);
     plan.after().rule().flatMap(NameJson.Rule::versionCost).ifPresent(this::printCost);
-    String will = dryRun ? "would" : "will";
-    print(plan.copies(), will + " copy " + name, "to", "");
+    String auxiliaryVerb = dryRun ? "would" : "will";
+    print(plan.copies(), auxiliaryVerb + " copy " + name, "to", "");
     for (int number : plan.releases()) {
-      printout.line("%s %s:%s".formatted(dryRun ? "would release" : "released", name, number));
+      commandOutput.line("%s %s:%s".formatted(dryRun ? "would release" : "released", name, number));
     }
     List<String> deletions = new ArrayList<>();
     Set<Integer> deleted = new LinkedHashSet<>(plan.deletions());
     for (VersionJson version : plan.after().versions()) {
       if (deleted.remove(version.version())) {
-        deletions.add("%s delete %s:%s%s".formatted(will, name, version.version(), delay(version)));
+        deletions.add(
+            "%s delete %s:%s%s"
+                .formatted(auxiliaryVerb, name, version.version(), formatDeletionDelay(version)));
       }
     }
     deleted.forEach(number -> deletions.add("deleted %s:%s".formatted(name, number)));
-    ShortList.lines(deletions).forEach(printout::line);
-    print(plan.regionDeletions(), will + " delete " + name, "in", " after the grace period");
+    ShortList.lines(deletions).forEach(commandOutput::line);
+    print(
+        plan.regionDeletions(), auxiliaryVerb + " delete " + name, "in", " after the grace period");
   }
 
-  private void print(List<PlannedCopy> copies, String start, String preposition, String end) {
+  private void print(List<PlannedCopy> copies, String prefix, String preposition, String suffix) {
     Map<Integer, List<RegionId>> regions = new LinkedHashMap<>();
     for (PlannedCopy copy : copies) {
       regions.computeIfAbsent(copy.version(), version -> new ArrayList<>()).add(copy.region());
     }
     List<String> lines = new ArrayList<>();
     regions.forEach(
-        (version, where) ->
+        (version, versionRegions) ->
             lines.add(
-                "%s:%s %s %s".formatted(start, version, preposition, ShortList.of(where) + end)));
-    ShortList.lines(lines).forEach(printout::line);
+                "%s:%s %s %s"
+                    .formatted(
+                        prefix, version, preposition, ShortList.of(versionRegions) + suffix)));
+    ShortList.lines(lines).forEach(commandOutput::line);
   }
 
   /**
    * Formats the time until retention deletes a version, and each region's reason for keeping its
    * image, if any.
    */
-  private String delay(VersionJson version) {
+  private String formatDeletionDelay(VersionJson version) {
     StringBuilder text = new StringBuilder();
     ImageVersionTable.timeUntilDeletion(version, Instant.now())
         .ifPresent(time -> text.append(" " + time));
     ShortList.grouped(
             version.regions().stream().filter(copy -> copy.reason().isPresent()).toList(),
             VersionCopy::region,
-            copy -> program().appendRemedy(copy.reason().orElseThrow(), copy.remedy()))
+            copy -> hints().appendRemedy(copy.reason().orElseThrow(), copy.remedy()))
         .forEach(reason -> text.append("; ").append(reason));
     return text.toString();
   }
 
   private void printCost(NameJson.VersionCost cost) {
-    printout.line(
+    commandOutput.line(
         "each version adds %s per region (%s); --keep N deletes old ones"
             .formatted(
                 QuantityFormat.bytes(cost.storedBytes()),
                 Plurals.of(cost.regionCount(), "region")));
-    printout.line(
+    commandOutput.line(
         "at the head office, it adds %s of memory and %s of backup"
             .formatted(
                 QuantityFormat.bytes(cost.memoryBytes()),

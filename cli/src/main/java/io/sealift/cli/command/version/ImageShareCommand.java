@@ -32,14 +32,14 @@ public final class ImageShareCommand extends ClientCommand {
     }
     ShareChange change =
         new ShareChange(share.reference(client), Optional.of(share.accounts()), Optional.empty());
-    SharesChanged answer = client.call(VersionApi.CHANGE_SHARES, change);
-    String image = answer.image();
+    SharesChanged response = client.call(VersionApi.CHANGE_SHARES, change);
+    String image = response.image();
     String extent =
         ImageName.hasVersion(image) ? "in all regions" : "all versions, also future ones";
-    boolean isSingle = ResourceResolver.Kind.IMAGE.isWholeId(image);
-    sites().await();
-    printout.result(answer);
-    printout.line(
+    boolean isSingle = ResourceResolver.Kind.IMAGE.isFullId(image);
+    siteSync().await();
+    commandOutput.result(response);
+    commandOutput.line(
         "%s is shared with %s (%s)"
             .formatted(
                 image, String.join(", ", share.accounts()), isSingle ? "only this image" : extent));

@@ -28,21 +28,22 @@ public final class ImageUnshareCommand extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (share.accounts().isEmpty()) {
       String image = share.reference(client);
-      printout.result(client.call(VersionApi.DROP_SHARE, new ShareDrop(image)), sitesBehind());
-      printout.line(image + " is no longer shared with you");
+      commandOutput.result(
+          client.call(VersionApi.DROP_SHARE, new ShareDrop(image)), warnOfLaggingSites());
+      commandOutput.line(image + " is no longer shared with you");
     } else {
       ShareChange change =
           new ShareChange(share.reference(client), Optional.empty(), Optional.of(share.accounts()));
-      SharesChanged answer = client.call(VersionApi.CHANGE_SHARES, change);
-      printout.result(answer, sitesBehind());
-      printout.line(
+      SharesChanged response = client.call(VersionApi.CHANGE_SHARES, change);
+      commandOutput.result(response, warnOfLaggingSites());
+      commandOutput.line(
           "%s is not shared with %s"
-              .formatted(answer.image(), String.join(", ", share.accounts())));
+              .formatted(response.image(), String.join(", ", share.accounts())));
     }
   }
 
-  private Map<String, Object> sitesBehind() throws InterruptedException {
-    return sites()
+  private Map<String, Object> warnOfLaggingSites() throws InterruptedException {
+    return siteSync()
         .warnOfLaggingSites(region -> true, "still honours the share if it has the image");
   }
 }

@@ -34,12 +34,12 @@ import java.util.stream.Collectors;
 final class ImageVersionTable {
 
   /** Above this number of regions, one summary column replaces the regions' columns. */
-  private static final int MOST_COLUMNS = 8;
+  private static final int MAX_REGION_COLUMNS = 8;
 
-  private static final int MOST_NAMED = 3;
+  private static final int MAX_LISTED_REGIONS = 3;
 
   /** The minimum width of a truncated label; enough for a short Git hash. */
-  private static final int LEAST_LABEL = 9;
+  private static final int MIN_LABEL_WIDTH = 9;
 
   /** One version, with its copies in the shown regions. */
   private record Row(String name, VersionJson version, Map<String, VersionCopy> copies) {}
@@ -57,12 +57,12 @@ final class ImageVersionTable {
   ImageVersionTable(List<NameJson> names, Optional<String> region) {
     this.names = List.copyOf(names);
     this.region = region;
-    for (NameJson named : names) {
-      String name = named.name();
-      for (VersionJson version : named.versions()) {
+    for (NameJson imageName : names) {
+      String name = imageName.name();
+      for (VersionJson version : imageName.versions()) {
         Map<String, VersionCopy> copies = new TreeMap<>();
         version.regions().forEach(copy -> copies.put(copy.region().value(), copy));
-        region.ifPresent(only -> copies.keySet().retainAll(Set.of(only)));
+        region.ifPresent(selectedRegion -> copies.keySet().retainAll(Set.of(selectedRegion)));
         if (!copies.isEmpty()) {
           rows.add(new Row(name, version, copies));
         }
@@ -74,29 +74,32 @@ final class ImageVersionTable {
    * Prints the table and its notes. If the table is too wide, shortens the labels. If that is not
    * enough, merges the region columns into one.
    */
-  void print(CommandOutput printout, Instant now) {
-    int columns = printout.columns();
+  void print(CommandOutput commandOutput, Instant now) {
+    int columns = commandOutput.columns();
     List<String> regions =
         rows.stream().flatMap(row -> row.copies().keySet().stream()).distinct().sorted().toList();
-    int leastLabel = Math.min(LEAST_LABEL, longestLabel());
-    boolean summingHelps =
-        table(regions, now, leastLabel).width() > columns
-            && table(List.of(), now, leastLabel).fits(columns);
-    List<String> shown = regions.size() > MOST_COLUMNS || summingHelps ? List.of() : regions;
-    int spare = Math.max(0, columns - table(shown, now, leastLabel).width());
-    printout.table(table(shown, now, leastLabel + Math.min(spare, longestLabel())));
+    int minLabelWidth = Math.min(MIN_LABEL_WIDTH, longestLabel());
+    boolean fitsOnlyAsSummary =
+        table(regions, now, minLabelWidth).width() > columns
+            && table(List.of(), now, minLabelWidth).fits(columns);
+    List<String> regionColumns =
+        regions.size() > MAX_REGION_COLUMNS || fitsOnlyAsSummary ? List.of() : regions;
+    int freeColumns = Math.max(0, columns - table(regionColumns, now, minLabelWidth).width());
+    commandOutput.table(
+        table(regionColumns, now, minLabelWidth + Math.min(freeColumns, longestLabel())));
     List<String> notes = new ArrayList<>();
-    names.forEach(named -> rule(named).ifPresent(notes::add));
-    names.forEach(named -> notes.addAll(ApprovalNotes.of(named, printout.program(), now)));
-    names.forEach(named -> addBehind(named, notes));
-    names.forEach(named -> HostNotes.add(named, region, notes, now, columns));
-    names.forEach(named -> addShares(named, notes));
+    names.forEach(imageName -> describeRule(imageName).ifPresent(notes::add));
+    names.forEach(
+        imageName -> notes.addAll(ApprovalNotes.of(imageName, commandOutput.hints(), now)));
+    names.forEach(imageName -> addLaggingRegions(imageName, notes));
+    names.forEach(imageName -> HostNotes.add(imageName, region, notes, now, columns));
+    names.forEach(imageName -> addShares(imageName, notes));
     addUnreachable(notes);
-    rows.forEach(row -> addReasons(row, notes, printout.program(), now));
+    rows.forEach(row -> addReasons(row, notes, commandOutput.hints(), now));
     if (!notes.isEmpty()) {
-      printout.line("");
+      commandOutput.line("");
     }
-    notes.forEach(printout::line);
+    notes.forEach(commandOutput::line);
   }
 
   private int longestLabel() {
@@ -112,9 +115,9 @@ final class ImageVersionTable {
    * is empty.
    */
   private TerminalTable table(List<String> regions, Instant now, int labelLength) {
-    List<String> head = new ArrayList<>(List.of("NAME", "VERSION", "CREATED", "SIZE", "STORED"));
-    head.addAll(regions.isEmpty() && !rows.isEmpty() ? List.of("REGIONS") : regions);
-    head.addAll(labelLength > 0 ? List.of("LABEL") : List.of());
+    List<String> header = new ArrayList<>(List.of("NAME", "VERSION", "CREATED", "SIZE", "STORED"));
+    header.addAll(regions.isEmpty() && !rows.isEmpty() ? List.of("REGIONS") : regions);
+    header.addAll(labelLength > 0 ? List.of("LABEL") : List.of());
     List<List<String>> lines = new ArrayList<>();
     for (Row row : rows) {
       List<String> line =
@@ -138,7 +141,7 @@ final class ImageVersionTable {
       }
       lines.add(line);
     }
-    return new TerminalTable(head, lines);
+    return new TerminalTable(header, lines);
   }
 
   /**
@@ -184,38 +187,39 @@ final class ImageVersionTable {
   }
 
   private static String summary(Row row) {
-    List<String> others =
+    List<String> notOk =
         row.copies().entrySet().stream()
             .filter(copy -> !cell(copy.getValue()).equals("ok"))
             .map(copy -> copy.getKey() + " " + cell(copy.getValue()))
             .toList();
-    String named = String.join(", ", others.subList(0, Math.min(MOST_NAMED, others.size())));
-    return "%d of %d ok".formatted(row.copies().size() - others.size(), row.copies().size())
-        + (others.isEmpty() ? "" : "; " + named)
-        + (others.size() > MOST_NAMED ? " and more" : "");
+    String listedRegions =
+        String.join(", ", notOk.subList(0, Math.min(MAX_LISTED_REGIONS, notOk.size())));
+    return "%d of %d ok".formatted(row.copies().size() - notOk.size(), row.copies().size())
+        + (notOk.isEmpty() ? "" : "; " + listedRegions)
+        + (notOk.size() > MAX_LISTED_REGIONS ? " and more" : "");
   }
 
-  private static void addBehind(NameJson named, List<String> notes) {
+  private static void addLaggingRegions(NameJson imageName, List<String> notes) {
     List<String> regions = new ArrayList<>();
-    for (RuleRegion region : named.rule().map(NameJson.Rule::regions).orElse(List.of())) {
+    for (RuleRegion region : imageName.rule().map(NameJson.Rule::regions).orElse(List.of())) {
       if (region.versionsBehind() > 0) {
         String count = Plurals.of(region.versionsBehind(), "version");
         regions.add(region.region() + " (" + count + (region.leftOut() ? ", left out)" : ")"));
       }
     }
     if (!regions.isEmpty()) {
-      notes.add(named.name() + " is behind in " + ShortList.of(regions));
+      notes.add(imageName.name() + " is behind in " + ShortList.of(regions));
     }
   }
 
-  private static void addShares(NameJson named, List<String> notes) {
+  private static void addShares(NameJson imageName, List<String> notes) {
     Map<String, List<String>> accounts = new LinkedHashMap<>();
-    for (ShareJson share : named.shares()) {
+    for (ShareJson share : imageName.shares()) {
       String images =
-          named.name()
+          imageName.name()
               + share.version().map(number -> ":" + number).orElse(" (all versions)")
               + share.region().map(region -> " in " + region).orElse("");
-      accounts.computeIfAbsent(images, any -> new ArrayList<>()).add(share.account().value());
+      accounts.computeIfAbsent(images, key -> new ArrayList<>()).add(share.account().value());
     }
     accounts.forEach(
         (images, names) -> notes.add(images + " is shared with " + String.join(", ", names)));
@@ -234,7 +238,7 @@ final class ImageVersionTable {
   }
 
   private static void addReasons(
-      Row row, List<String> notes, CommandHintFormatter program, Instant now) {
+      Row row, List<String> notes, CommandHintFormatter hints, Instant now) {
     String name = row.name() + ":" + row.version().version();
     if (row.version().deleteAt().isPresent()) {
       notes.add(
@@ -251,7 +255,7 @@ final class ImageVersionTable {
             .toList();
     notes.addAll(
         ShortList.lines(
-            RegionProgress.byReason(copies, program).entrySet().stream()
+            RegionProgress.byReason(copies, hints).entrySet().stream()
                 .map(
                     group ->
                         "%s in %s: %s"
@@ -265,15 +269,22 @@ final class ImageVersionTable {
   }
 
   /** Describes the replication rule of an image name in one line; empty without a rule. */
-  static Optional<String> rule(NameJson named) {
-    return named
+  static Optional<String> describeRule(NameJson imageName) {
+    return imageName
         .rule()
-        .map(rule -> named.name() + " goes to " + rule(rule) + unsignedLatest(named));
+        .map(
+            rule ->
+                imageName.name()
+                    + " goes to "
+                    + describeRule(rule)
+                    + unsignedLatestWarning(imageName));
   }
 
-  private static String rule(NameJson.Rule rule) {
+  private static String describeRule(NameJson.Rule rule) {
     String except =
-        rule.excluded().map(some -> " (except %s)".formatted(ShortList.of(some))).orElse("");
+        rule.excluded()
+            .map(excluded -> " (except %s)".formatted(ShortList.of(excluded)))
+            .orElse("");
     List<String> regions =
         new ArrayList<>(rule.allRegions() ? List.of("all regions" + except) : List.of());
     for (RuleRegion region : rule.regions()) {
@@ -287,15 +298,15 @@ final class ImageVersionTable {
     String grace = QuantityFormat.duration(rule.graceSeconds());
     List<String> counts = new ArrayList<>(List.of(rule.keep().map(String::valueOf).orElse("all")));
     rule.keepIn().forEach((region, count) -> counts.add(region + "=" + count));
-    String kept = ShortList.of(counts, ",", 1 + ShortList.MOST_NAMED);
-    String wait = rule.maxWaitSeconds().map(QuantityFormat::duration).orElse("forever");
+    String keepCounts = ShortList.of(counts, ",", 1 + ShortList.MAX_LISTED);
+    String maxWait = rule.maxWaitSeconds().map(QuantityFormat::duration).orElse("forever");
     return (regions.isEmpty() ? "no region" : ShortList.of(regions))
         + (rule.keep().isEmpty() && rule.keepIn().isEmpty()
             ? "; keeps all versions"
-            : "; keeps %s, deletes older ones after %s".formatted(kept, grace))
-        + (rule.maxWaitSeconds().equals(Optional.of(NameJson.Rule.USUAL_WAIT_SECONDS))
+            : "; keeps %s, deletes older ones after %s".formatted(keepCounts, grace))
+        + (rule.maxWaitSeconds().equals(Optional.of(NameJson.Rule.DEFAULT_WAIT_SECONDS))
             ? ""
-            : "; waits %s for an absent region".formatted(wait))
+            : "; waits %s for an absent region".formatted(maxWait))
         + rule.trust()
             .map(
                 keys ->
@@ -309,30 +320,33 @@ final class ImageVersionTable {
         + (rule.held() ? "; releases and deletions wait for confirm-restore" : "");
   }
 
-  static String latest(NameJson named) {
-    return named
+  static String describeLatest(NameJson imageName) {
+    return imageName
         .latest()
-        .map(number -> "latest is %s:%s%s".formatted(named.name(), number, unsignedLatest(named)))
-        .orElse(named.name() + " has no released version");
+        .map(
+            number ->
+                "latest is %s:%s%s"
+                    .formatted(imageName.name(), number, unsignedLatestWarning(imageName)))
+        .orElse(imageName.name() + " has no released version");
   }
 
   /** Returns a warning if none of the rule's trusted SSH keys has signed the latest version. */
-  private static String unsignedLatest(NameJson named) {
+  private static String unsignedLatestWarning(NameJson imageName) {
     List<String> keys =
-        named.rule().flatMap(NameJson.Rule::trust).orElse(List.of()).stream()
+        imageName.rule().flatMap(NameJson.Rule::trust).orElse(List.of()).stream()
             .map(NameJson.TrustedKey::fingerprint)
             .toList();
-    return named.versions().stream()
+    return imageName.versions().stream()
         .filter(version -> version.latest() && !keys.isEmpty())
         .filter(
             version ->
                 version.signatures().orElse(List.of()).stream()
-                    .noneMatch(each -> keys.contains(each.signer())))
+                    .noneMatch(signature -> keys.contains(signature.signer())))
         .findFirst()
         .map(
             version ->
                 "; hosts with --trust refuse %s:%d until a key of the rule signs it with 'image sign'"
-                    .formatted(named.name(), version.version()))
+                    .formatted(imageName.name(), version.version()))
         .orElse("");
   }
 }

@@ -20,60 +20,64 @@ import java.util.stream.Stream;
  * Builds the data for {@code image list} from one site's catalogue, for use without a coordinator.
  * It lacks replication rules, pins and running copies, which sites do not know.
  */
-record SiteImageListing(SiteImageCatalog site, Optional<String> search) {
+record SiteImageListing(SiteImageCatalog catalog, Optional<String> search) {
   List<ImageJson> images(boolean isShared) {
-    return entries(isShared).filter(this::isFound).map(SiteImage::image).toList();
+    return entries(isShared).filter(this::matchesSearch).map(SiteImage::image).toList();
   }
 
   List<NameJson> names(boolean isShared) {
     return entries(isShared)
-        .sorted(Comparator.comparing((SiteImage entry) -> entry.image().version()).reversed())
+        .sorted(
+            Comparator.comparing((SiteImage siteImage) -> siteImage.image().version()).reversed())
         .collect(
             Collectors.groupingBy(
-                entry -> ImageNames.name(entry.image()), TreeMap::new, Collectors.toList()))
+                siteImage -> ImageNames.name(siteImage.image()), TreeMap::new, Collectors.toList()))
         .values()
         .stream()
-        .filter(versions -> versions.stream().anyMatch(this::isFound))
-        .map(SiteImageListing::named)
+        .filter(versions -> versions.stream().anyMatch(this::matchesSearch))
+        .map(SiteImageListing::toNameJson)
         .toList();
   }
 
   private Stream<SiteImage> entries(boolean isShared) {
-    return site.images().stream()
-        .filter(entry -> entry.image().owner().equals(site.account()) != isShared);
+    return catalog.images().stream()
+        .filter(siteImage -> siteImage.image().owner().equals(catalog.account()) != isShared);
   }
 
-  private boolean isFound(SiteImage entry) {
-    ImageJson image = entry.image();
-    String part = search.orElse("").strip().toLowerCase(Locale.ROOT);
+  private boolean matchesSearch(SiteImage siteImage) {
+    ImageJson image = siteImage.image();
+    String query = search.orElse("").strip().toLowerCase(Locale.ROOT);
     List<String> texts = new ArrayList<>(List.of(image.name(), image.imageId().value()));
     image.ecsName().ifPresent(texts::add);
-    if (part.contains(":")) {
+    if (query.contains(":")) {
       texts.add(ImageNames.version(image));
     }
     image.label().ifPresent(texts::add);
     image.tags().forEach((key, value) -> texts.add(key + "=" + value));
-    if (part.contains("1-")) {
-      image.digest().ifPresent(own -> texts.add(own.value()));
+    if (query.contains("1-")) {
+      image.digest().ifPresent(digest -> texts.add(digest.value()));
     }
-    return texts.stream().anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(part));
+    return texts.stream().anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(query));
   }
 
-  private static NameJson named(List<SiteImage> versions) {
+  private static NameJson toNameJson(List<SiteImage> versions) {
     ImageJson newest = versions.get(0).image();
     return new NameJson(
         newest.name(),
         newest.owner(),
-        versions.stream().filter(SiteImage::latest).findFirst().map(it -> it.image().version()),
+        versions.stream()
+            .filter(SiteImage::latest)
+            .findFirst()
+            .map(siteImage -> siteImage.image().version()),
         versions.size(),
         Optional.empty(),
         List.of(),
-        versions.stream().map(SiteImageListing::version).toList(),
+        versions.stream().map(SiteImageListing::toVersionJson).toList(),
         Optional.empty());
   }
 
-  private static VersionJson version(SiteImage entry) {
-    ImageJson image = entry.image();
+  private static VersionJson toVersionJson(SiteImage siteImage) {
+    ImageJson image = siteImage.image();
     VersionCopy copy =
         new VersionCopy(
             image.region(),
@@ -93,8 +97,8 @@ record SiteImageListing(SiteImageCatalog site, Optional<String> search) {
         image.digest(),
         image.label(),
         image.importedFrom(),
-        entry.state(),
-        entry.latest(),
+        siteImage.state(),
+        siteImage.latest(),
         false,
         image.createdAt(),
         image.disks().stream().mapToLong(ImageJson.ImageDisk::sizeBytes).sum(),

@@ -38,7 +38,7 @@ public class VersionStateCommand extends ClientCommand {
       index = "0",
       paramLabel = "VERSION",
       description = "The version, as web:7 or web@DIGEST, or the id of one of its images.")
-  private String given = "";
+  private String versionArgument = "";
 
   /**
    * Creates a command that calls {@code route}.
@@ -52,7 +52,7 @@ public class VersionStateCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    change(client, given);
+    change(client, versionArgument);
   }
 
   final void change(ApiClient client, String version)
@@ -62,8 +62,8 @@ public class VersionStateCommand extends ClientCommand {
       image = new ResourceResolver(client).image(version, Optional.empty()).image();
     } catch (CommandFailure | RestFailure e) {
       boolean isMissing =
-          e instanceof RestFailure rest
-              ? rest.isNotFound()
+          e instanceof RestFailure restFailure
+              ? restFailure.isNotFound()
               : ((CommandFailure) e).exitCode() == ExitCode.NOT_FOUND;
       if (isMissing && changeDeleted(client, version)) {
         return;
@@ -79,40 +79,43 @@ public class VersionStateCommand extends ClientCommand {
         route.equals(VersionApi.ROLLBACK_VERSION)
             ? image.imageId().value()
             : ImageNameLookup.reference(client, version);
-    NameJson named = client.call(route, new VersionChange(reference, force()));
-    printout.result(named, Map.of("version", image.version()), awaitSites(named, image.version()));
-    boolean isOnlyAllowed =
+    NameJson imageName = client.call(route, new VersionChange(reference, force()));
+    commandOutput.result(
+        imageName, Map.of("version", image.version()), awaitSites(imageName, image.version()));
+    boolean isReleasePending =
         route.equals(VersionApi.RELEASE_VERSION)
-            && named.versions().stream()
+            && imageName.versions().stream()
                 .anyMatch(
-                    each ->
-                        each.version() == image.version()
-                            && !each.state().is(VersionState.RELEASED));
-    printout.line(
+                    candidate ->
+                        candidate.version() == image.version()
+                            && !candidate.state().is(VersionState.RELEASED));
+    commandOutput.line(
         "%s is %s; %s"
             .formatted(
                 ImageNames.version(image),
-                isOnlyAllowed
+                isReleasePending
                     ? (image.withdrawn().orElse(false) ? "no longer withdrawn" : "queued")
                     : outcome,
-                ImageVersionTable.latest(named)));
+                ImageVersionTable.describeLatest(imageName)));
     if (outcome.equals("withdrawn")) {
-      adviseAfterWithdrawal(named, image);
-    } else if (route.equals(VersionApi.RELEASE_VERSION) && !isOnlyAllowed) {
-      named.versions().stream()
-          .filter(each -> each.version() == image.version() && !each.waitsFor().isEmpty())
+      adviseAfterWithdrawal(imageName, image);
+    } else if (route.equals(VersionApi.RELEASE_VERSION) && !isReleasePending) {
+      imageName.versions().stream()
+          .filter(
+              candidate ->
+                  candidate.version() == image.version() && !candidate.waitsFor().isEmpty())
           .forEach(
-              each ->
-                  note(
+              candidate ->
+                  printNote(
                       "not yet in %s; hosts there keep their version until it arrives"
-                          .formatted(ShortList.of(each.waitsFor()))));
+                          .formatted(ShortList.of(candidate.waitsFor()))));
     }
   }
 
   /** Refuses a bare name while pilots use another version. The coordinator gets only an id. */
-  private static void requireUnambiguous(ApiClient client, String given, String name)
+  private static void requireUnambiguous(ApiClient client, String argument, String name)
       throws IOException, InterruptedException, CommandFailure {
-    if (!List.of(name, name + ":latest").contains(given.substring(given.indexOf('/') + 1))) {
+    if (!List.of(name, name + ":latest").contains(argument.substring(argument.indexOf('/') + 1))) {
       return;
     }
     for (VersionJson version :
@@ -125,22 +128,27 @@ public class VersionStateCommand extends ClientCommand {
     }
   }
 
-  private Map<String, Object> awaitSites(NameJson named, int number) throws InterruptedException {
+  private Map<String, Object> awaitSites(NameJson imageName, int number)
+      throws InterruptedException {
     if (route.equals(VersionApi.ROLLBACK_VERSION) || route.equals(VersionApi.WITHDRAW_VERSION)) {
-      return sites()
+      return siteSync()
           .warnOfLaggingSites(
               region ->
-                  named.versions().stream()
-                      .anyMatch(each -> regions(named, each.version()).contains(region.value())),
-              "may still serve a withdrawn version as " + named.name());
+                  imageName.versions().stream()
+                      .anyMatch(
+                          candidate ->
+                              regions(imageName, candidate.version()).contains(region.value())),
+              "may still serve a withdrawn version as " + imageName.name());
     }
     if (route.equals(VersionApi.RELEASE_VERSION)) {
       Optional<VersionJson> released =
-          named.versions().stream().filter(each -> each.version() == number).findFirst();
+          imageName.versions().stream()
+              .filter(candidate -> candidate.version() == number)
+              .findFirst();
       if (released.isPresent()) {
-        return sites().awaitRelease(named.name(), released.get());
+        return siteSync().awaitRelease(imageName.name(), released.get());
       }
-      sites().await();
+      siteSync().await();
     }
     return Map.of();
   }
@@ -160,66 +168,67 @@ public class VersionStateCommand extends ClientCommand {
     if (!isRelease && !route.equals(VersionApi.WITHDRAW_VERSION)) {
       return false;
     }
-    NameJson named;
+    NameJson imageName;
     try {
-      named = client.call(route, new VersionChange(version, force()));
+      imageName = client.call(route, new VersionChange(version, force()));
     } catch (RestFailure e) {
       if (e.isNotFound()) {
         return false;
       }
       throw e;
     }
-    printout.result(named);
-    printout.line(
+    commandOutput.result(imageName);
+    commandOutput.line(
         (isRelease
                 ? "%s was deleted; its build may be imported again; %s"
                 : "there is no %s; its import is refused from now on; %s")
-            .formatted(version, ImageVersionTable.latest(named)));
+            .formatted(version, ImageVersionTable.describeLatest(imageName)));
     return true;
   }
 
-  private void adviseAfterWithdrawal(NameJson named, ImageJson image) {
-    int withdrawn = image.version();
-    for (VersionJson passed : named.versions()) {
-      int number = passed.version();
-      if (passed.state().is(VersionState.WITHDRAWN)
-          && number != withdrawn
+  private void adviseAfterWithdrawal(NameJson imageName, ImageJson image) {
+    int withdrawnVersion = image.version();
+    for (VersionJson other : imageName.versions()) {
+      int number = other.version();
+      if (other.state().is(VersionState.WITHDRAWN)
+          && number != withdrawnVersion
           && image
               .digest()
-              .filter(digest -> passed.digest().equals(Optional.of(digest)))
+              .filter(digest -> other.digest().equals(Optional.of(digest)))
               .isPresent()) {
-        note("%s:%d has the same digest, and is withdrawn too".formatted(named.name(), number));
+        printNote(
+            "%s:%d has the same digest, and is withdrawn too".formatted(imageName.name(), number));
       }
-      if (passed.state().is(VersionState.SKIPPED)
-          && number > named.latest().orElse(0)
-          && number < withdrawn) {
-        note(
+      if (other.state().is(VersionState.SKIPPED)
+          && number > imageName.latest().orElse(0)
+          && number < withdrawnVersion) {
+        printNote(
             "%s:%d is skipped, because it was not %s; to use it later: %s"
                 .formatted(
-                    named.name(),
+                    imageName.name(),
                     number,
-                    named.rule().flatMap(NameJson.Rule::pilots).isPresent()
+                    imageName.rule().flatMap(NameJson.Rule::pilots).isPresent()
                         ? "approved or not complete"
                         : "complete",
-                    program().command("image release", named.name() + ":" + number)));
+                    hints().command("image release", imageName.name() + ":" + number)));
       }
     }
-    if (named.rule().isEmpty() && named.latest().isPresent()) {
-      List<String> lacking = new ArrayList<>(regions(named, withdrawn));
-      lacking.removeAll(regions(named, named.latest().get()));
-      if (!lacking.isEmpty()) {
-        String regions = String.join(",", lacking);
-        note(
+    if (imageName.rule().isEmpty() && imageName.latest().isPresent()) {
+      List<String> missingRegions = new ArrayList<>(regions(imageName, withdrawnVersion));
+      missingRegions.removeAll(regions(imageName, imageName.latest().get()));
+      if (!missingRegions.isEmpty()) {
+        String regions = String.join(",", missingRegions);
+        printNote(
             "the latest is not in %s; to copy it: %s"
                 .formatted(
-                    ShortList.of(lacking),
-                    program().command("image copy", named.name(), "--to", regions)));
+                    ShortList.of(missingRegions),
+                    hints().command("image copy", imageName.name(), "--to", regions)));
       }
     }
   }
 
-  private static List<String> regions(NameJson named, int number) {
-    return named.versions().stream()
+  private static List<String> regions(NameJson imageName, int number) {
+    return imageName.versions().stream()
         .filter(version -> version.version() == number)
         .flatMap(version -> version.regions().stream())
         .map(copy -> copy.region().value())

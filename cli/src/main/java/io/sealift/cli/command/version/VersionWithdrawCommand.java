@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(description = "Withdraw versions. Only their numbers still reach them.")
 public final class VersionWithdrawCommand extends VersionStateCommand {
   @Parameters(index = "1..*", paramLabel = "VERSION", description = "More versions.")
-  private List<String> more = new ArrayList<>();
+  private List<String> extraVersions = new ArrayList<>();
 
   public VersionWithdrawCommand() {
     super(VersionApi.WITHDRAW_VERSION, "withdrawn");
@@ -21,11 +21,11 @@ public final class VersionWithdrawCommand extends VersionStateCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    if (printout.asJson() && !more.isEmpty()) {
+    if (commandOutput.asJson() && !extraVersions.isEmpty()) {
       throw CommandFailure.usage("with --json, withdraw one version at a time");
     }
     super.run(client);
-    for (String version : more) {
+    for (String version : extraVersions) {
       change(client, version);
     }
   }

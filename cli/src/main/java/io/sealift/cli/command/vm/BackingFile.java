@@ -22,12 +22,12 @@ record BackingFile(NbdAddress export, long sizeBytes) {
   private static final int SECTOR_BYTES = 512;
 
   /**
-   * Returns the NBD export for disk {@code number} of the image, after checking that the socket
+   * Returns the NBD export for disk {@code diskIndex} of the image, after checking that the socket
    * serves it.
    */
-  static BackingFile at(Path socket, ImageJson image, int number) throws CommandFailure {
-    NbdAddress export = new NbdAddress(ImageNbdExports.pinnedName(image, number), socket);
-    long sizeBytes = image.disks().get(number).sizeBytes();
+  static BackingFile at(Path socket, ImageJson image, int diskIndex) throws CommandFailure {
+    NbdAddress export = new NbdAddress(ImageNbdExports.pinnedName(image, diskIndex), socket);
+    long sizeBytes = image.disks().get(diskIndex).sizeBytes();
     // Require whole sectors, or QEMU 7.2 crashes when 'virsh blockpull' copies the backing file.
     if (sizeBytes % SECTOR_BYTES != 0) {
       throw CommandFailure.refused(
@@ -43,10 +43,10 @@ record BackingFile(NbdAddress export, long sizeBytes) {
     // Also request the nonexistent export "none". Sealift's server refuses it, so a server that
     // accepts it is another program, which ignores export names.
     Optional<String> problem =
-        problem(export, sizeBytes)
+        probeExport(export, sizeBytes)
             .or(
                 () ->
-                    problem(new NbdAddress("none", export.socket()), sizeBytes).isPresent()
+                    probeExport(new NbdAddress("none", export.socket()), sizeBytes).isPresent()
                         ? Optional.empty()
                         : Optional.of("it belongs to another program"));
     if (problem.isPresent()) {
@@ -68,12 +68,12 @@ record BackingFile(NbdAddress export, long sizeBytes) {
    * Connects to the NBD export, and returns why it is unusable, or empty if it works. There is no
    * timeout, because the server may have to wait for the source region of a running copy.
    */
-  private static Optional<String> problem(NbdAddress export, long sizeBytes) {
+  private static Optional<String> probeExport(NbdAddress export, long sizeBytes) {
     try (SymlinkSafeFile socket = SymlinkSafeFile.of(export.socket().toAbsolutePath());
         SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket.path()))) {
-      NbdClient server = NbdClient.open(channel, export.export());
-      server.disconnect();
-      return server.isReadOnly() && server.sizeBytes() == sizeBytes
+      NbdClient client = NbdClient.open(channel, export.export());
+      client.disconnect();
+      return client.isReadOnly() && client.sizeBytes() == sizeBytes
           ? Optional.empty()
           : Optional.of("it has another disk");
     } catch (IOException e) {

@@ -84,29 +84,29 @@ public final class DiskCreateCommand extends ClientCommand {
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     checkOptions();
-    TrustedPublishersOption.ImageVerifier check = trust.open(notes());
-    SiteRequestRouter sites = hostSites(client);
-    ImageFound found =
-        sites.ask(source.region(), site -> site.readable(source.name()), () -> find(client));
-    noteVersion(found);
-    ImageJson image = found.image();
-    check.require(source.name(), sites.account(), image);
-    boolean isOwn = image.keyName().isPresent();
-    if (socket != null && isOwn) {
+    TrustedPublishersOption.ImageVerifier verifier = trust.open(messages());
+    SiteRequestRouter sites = siteRouter(client);
+    ImageFound lookup =
+        sites.ask(source.region(), site -> site.findReadable(source.name()), () -> find(client));
+    printVersionNotice(lookup);
+    ImageJson image = lookup.image();
+    verifier.require(source.name(), sites.account(), image);
+    boolean isOwnImage = image.keyName().isPresent();
+    if (socket != null && isOwnImage) {
       requireHeadOffice(client, image);
     }
     List<VmDiskFile> disks = new ArrayList<>();
-    try (DiskCreationTransaction files =
-        new DiskCreationTransaction(new DiskHoldClient(client), notes(), program())) {
-      for (int number = 0; number < image.disks().size(); number++) {
-        files.reserve(file(number));
+    try (DiskCreationTransaction transaction =
+        new DiskCreationTransaction(new DiskHoldClient(client), messages(), hints())) {
+      for (int diskIndex = 0; diskIndex < image.disks().size(); diskIndex++) {
+        transaction.reserve(file(diskIndex));
       }
-      for (int number = 0; number < image.disks().size(); number++) {
-        disks.add(write(sites, image, number));
+      for (int diskIndex = 0; diskIndex < image.disks().size(); diskIndex++) {
+        disks.add(write(sites, image, diskIndex));
       }
-      files.publish(disks, socket != null && isOwn);
+      transaction.publish(disks, socket != null && isOwnImage);
     }
-    if (socket != null && !isOwn) {
+    if (socket != null && !isOwnImage) {
       warn(
           "a shared image cannot be held; the disk stops working if its owner deletes or"
               + " unshares "
@@ -117,7 +117,7 @@ public final class DiskCreateCommand extends ClientCommand {
           "this image needs UEFI; add --boot uefi to virt-install, or -bios"
               + " /usr/share/ovmf/OVMF.fd to QEMU");
     }
-    new VmDiskPrinter(spec(), printout)
+    new VmDiskPrinter(spec(), commandOutput)
         .print(
             disks, disk -> "created %s from %s".formatted(disk.path(), ImageNames.version(image)));
   }
@@ -130,7 +130,7 @@ public final class DiskCreateCommand extends ClientCommand {
       throw CommandFailure.usage("--output: the name must end in " + EXTENSION);
     }
     if (!TextSanitizer.isPrintable(output.toAbsolutePath().toString())) {
-      throw CommandFailure.usage("--output: " + TextSanitizer.REFUSAL);
+      throw CommandFailure.usage("--output: " + TextSanitizer.UNSAFE_TEXT_MESSAGE);
     }
   }
 
@@ -144,13 +144,13 @@ public final class DiskCreateCommand extends ClientCommand {
       RegionResolver.requireKnown(client, source.region().get());
     }
     Optional<String> region = RegionResolver.forReading(client, source.region(), source.name());
-    ImageFound found = ReadableImageLookup.image(client, source.name(), region);
-    ImageJson image = found.image();
+    ImageFound lookup = ReadableImageLookup.find(client, source.name(), region);
+    ImageJson image = lookup.image();
     if (image.disks().isEmpty()) {
       throw CommandFailure.refused(
           "the copy of %s has failed; copy it again first".formatted(ImageNames.version(image)));
     }
-    return found;
+    return lookup;
   }
 
   private static void requireHeadOffice(ApiClient client, ImageJson image)
@@ -165,47 +165,47 @@ public final class DiskCreateCommand extends ClientCommand {
     }
   }
 
-  private Path file(int number) {
-    return VmDiskFile.pathOf(output, number);
+  private Path file(int diskIndex) {
+    return VmDiskFile.pathOf(output, diskIndex);
   }
 
-  private VmDiskFile write(SiteRequestRouter sites, ImageJson image, int number)
+  private VmDiskFile write(SiteRequestRouter sites, ImageJson image, int diskIndex)
       throws IOException, InterruptedException, CommandFailure {
     ImageId imageId = image.imageId();
     UUID diskId = UUID.randomUUID();
     Optional<DiskPassphrase> secret =
-        plain ? Optional.empty() : Optional.of(newKey(sites, image, diskId));
+        plain ? Optional.empty() : Optional.of(createPassphrase(sites, image, diskId));
     Qcow2FileWriter writer =
         new Qcow2FileWriter(
-            DiskCreationTransaction.unfinished(file(number)),
+            DiskCreationTransaction.tempFileOf(file(diskIndex)),
             secret.map(DiskPassphrase::passphrase));
     if (socket == null) {
-      copy(sites, image, number, writer);
+      copy(sites, image, diskIndex, writer);
     } else {
-      BackingFile backing = BackingFile.at(socket, image, number);
+      BackingFile backing = BackingFile.at(socket, image, diskIndex);
       writer.link(backing.export(), backing.sizeBytes());
     }
     secret.ifPresent(
-        answer ->
-            note(
+        passphrase ->
+            printNote(
                 "%s opens only with %s and the key '%s' of region %s"
                     .formatted(
-                        file(number),
-                        VmDiskFile.keyFileOf(file(number)),
-                        answer.keyName(),
+                        file(diskIndex),
+                        VmDiskFile.keyFileOf(file(diskIndex)),
+                        passphrase.keyName(),
                         image.region().value())));
     return new VmDiskFile(
-        file(number),
+        file(diskIndex),
         new VmDiskFile.KeyFile(
             diskId,
             imageId,
             ImageNames.version(image),
             image.region().value(),
-            socket == null ? Optional.empty() : Optional.of(image.disks().get(number).digest()),
+            socket == null ? Optional.empty() : Optional.of(image.disks().get(diskIndex).digest()),
             secret.map(DiskPassphrase::wrapped)));
   }
 
-  private DiskPassphrase newKey(SiteRequestRouter sites, ImageJson image, UUID diskId)
+  private DiskPassphrase createPassphrase(SiteRequestRouter sites, ImageJson image, UUID diskId)
       throws IOException, InterruptedException, CommandFailure {
     return sites.call(
         image.region().value(),
@@ -228,20 +228,21 @@ public final class DiskCreateCommand extends ClientCommand {
     }
     return image
         .keyId()
-        .filter(own -> !own.is(KeyReference.SERVICE))
+        .filter(keyId -> !keyId.is(KeyReference.SERVICE))
         .map(OpenEnum::text)
         .orElse("service");
   }
 
-  private void copy(SiteRequestRouter sites, ImageJson image, int number, Qcow2FileWriter writer)
+  private void copy(SiteRequestRouter sites, ImageJson image, int diskIndex, Qcow2FileWriter writer)
       throws IOException, InterruptedException, CommandFailure {
     try (ProgressDisplay display = progress();
         RemoteImagePool images =
-            new RemoteImagePool(sites, image.region().value(), any -> true, notes());
-        RemoteImage opened = images.open(image.imageId())) {
-      String work = String.valueOf(file(number).getFileName());
-      new RemoteDiskCopier(opened.disk(number, Optional.of(image.disks().get(number).digest())))
-          .writeTo(writer, (done, total) -> display.report(work, "writing", done, total));
+            new RemoteImagePool(sites, image.region().value(), unused -> true, messages());
+        RemoteImage remoteImage = images.open(image.imageId())) {
+      String label = String.valueOf(file(diskIndex).getFileName());
+      new RemoteDiskCopier(
+              remoteImage.disk(diskIndex, Optional.of(image.disks().get(diskIndex).digest())))
+          .writeTo(writer, (done, total) -> display.report(label, "writing", done, total));
     } catch (FailureException e) {
       throw new CommandFailure(
           e.code() == FailureCode.TICKET_REFUSED ? ExitCode.REFUSED : ExitCode.FAILED,

@@ -26,20 +26,21 @@ import java.util.List;
  * existing file. Confined to one thread.
  */
 final class DiskCreationTransaction implements AutoCloseable {
-  private final DiskHoldClient holds;
-  private final CommandHintFormatter program;
-  private final UserMessages notes;
-  private final List<Path> temporary = new ArrayList<>();
-  private final List<VmDiskFile> held = new ArrayList<>();
+  private final DiskHoldClient holdClient;
+  private final CommandHintFormatter hints;
+  private final UserMessages messages;
+  private final List<Path> filesToDelete = new ArrayList<>();
+  private final List<VmDiskFile> heldDisks = new ArrayList<>();
 
-  DiskCreationTransaction(DiskHoldClient holds, UserMessages notes, CommandHintFormatter program) {
-    this.program = program;
-    this.holds = holds;
-    this.notes = notes;
+  DiskCreationTransaction(
+      DiskHoldClient holdClient, UserMessages messages, CommandHintFormatter hints) {
+    this.hints = hints;
+    this.holdClient = holdClient;
+    this.messages = messages;
   }
 
   /** Returns the temporary file into which a disk is written before it gets its final name. */
-  static Path unfinished(Path disk) {
+  static Path tempFileOf(Path disk) {
     return SidecarPath.of(disk, ".creating");
   }
 
@@ -48,18 +49,18 @@ final class DiskCreationTransaction implements AutoCloseable {
    * temporary file exists.
    */
   void reserve(Path disk) throws IOException, CommandFailure {
-    if (!Files.isDirectory(Directories.of(disk))) {
-      throw CommandFailure.notFound("--output: no such directory: " + Directories.of(disk));
+    if (!Files.isDirectory(Directories.parentOf(disk))) {
+      throw CommandFailure.notFound("--output: no such directory: " + Directories.parentOf(disk));
     }
     for (Path file : List.of(disk, VmDiskFile.keyFileOf(disk))) {
       if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-        throw taken(file, disk);
+        throw fileExistsFailure(file, disk);
       }
     }
     try {
-      temporary.add(
+      filesToDelete.add(
           Files.createFile(
-              unfinished(disk), PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE)));
+              tempFileOf(disk), PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE)));
     } catch (FileAlreadyExistsException e) {
       throw CommandFailure.refused(
           "--output: %s exists; delete it if no other 'disk create' is running"
@@ -68,7 +69,7 @@ final class DiskCreationTransaction implements AutoCloseable {
     }
   }
 
-  private static CommandFailure taken(Path file, Path disk) {
+  private static CommandFailure fileExistsFailure(Path file, Path disk) {
     return CommandFailure.refused("--output: %s exists; choose another name".formatted(file))
         .with(
             Remedy.of(
@@ -87,30 +88,30 @@ final class DiskCreationTransaction implements AutoCloseable {
   void publish(List<VmDiskFile> disks, boolean needHolds)
       throws IOException, InterruptedException, CommandFailure {
     for (VmDiskFile disk : disks) {
-      try (FileChannel data = FileChannel.open(unfinished(disk.path()), StandardOpenOption.WRITE)) {
+      try (FileChannel data = FileChannel.open(tempFileOf(disk.path()), StandardOpenOption.WRITE)) {
         data.force(true);
       }
       Path keyFile = VmDiskFile.keyFileOf(disk.path());
       if (!disk.createKeyFile()) {
-        throw taken(keyFile, disk.path());
+        throw fileExistsFailure(keyFile, disk.path());
       }
-      temporary.add(keyFile);
+      filesToDelete.add(keyFile);
       if (needHolds) {
         // Record the hold for cleanup first, because a failed request may still have added it.
-        held.add(disk);
-        holds.add(disk);
+        heldDisks.add(disk);
+        holdClient.add(disk);
       }
     }
     for (VmDiskFile disk : disks) {
       try {
-        temporary.add(giveFinalName(disk.path()));
+        filesToDelete.add(giveFinalName(disk.path()));
       } catch (FileAlreadyExistsException e) {
-        throw taken(disk.path(), disk.path());
+        throw fileExistsFailure(disk.path(), disk.path());
       }
-      Directories.sync(Directories.of(disk.path()));
+      Directories.sync(Directories.parentOf(disk.path()));
     }
-    held.clear();
-    temporary.retainAll(disks.stream().map(disk -> unfinished(disk.path())).toList());
+    heldDisks.clear();
+    filesToDelete.retainAll(disks.stream().map(disk -> tempFileOf(disk.path())).toList());
   }
 
   /**
@@ -120,30 +121,30 @@ final class DiskCreationTransaction implements AutoCloseable {
    */
   static Path giveFinalName(Path disk) throws IOException {
     try {
-      return Files.createLink(disk, unfinished(disk));
+      return Files.createLink(disk, tempFileOf(disk));
     } catch (FileSystemException | UnsupportedOperationException e) {
-      return Files.move(unfinished(disk), disk);
+      return Files.move(tempFileOf(disk), disk);
     }
   }
 
   @Override
   public void close() throws IOException {
     boolean wasInterrupted = Thread.interrupted();
-    for (Path file : temporary) {
+    for (Path file : filesToDelete) {
       Files.deleteIfExists(file);
     }
     try {
-      for (VmDiskFile disk : held) {
+      for (VmDiskFile disk : heldDisks) {
         // Add the hold again (idempotent) to get its id, then remove it. The engine handles
         // requests in order, so a delayed original request cannot recreate the hold afterwards.
-        holds.remove(disk.content().imageId().value(), holds.add(disk).holdId());
+        holdClient.remove(disk.content().imageId().value(), holdClient.add(disk).holdId());
       }
     } catch (IOException | InterruptedException e) {
       wasInterrupted |= e instanceof InterruptedException;
       if (!(e instanceof RestFailure refusal && refusal.isAboutContent())) {
-        notes.warn(
+        messages.warn(
             "a hold may remain; see: "
-                + program.command("image show", held.get(0).content().imageId()));
+                + hints.command("image show", heldDisks.get(0).content().imageId()));
       }
     }
     if (wasInterrupted) {

@@ -44,43 +44,43 @@ public final class DiskDetachCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    DiskHoldClient holds = new DiskHoldClient(client);
+    DiskHoldClient holdClient = new DiskHoldClient(client);
     if (file != null && imageId == null && holdId == null) {
-      detach(holds, VmDiskFile.read(file));
+      detach(holdClient, VmDiskFile.read(file));
     } else if (file == null && imageId != null && holdId != null) {
       if (!imageId.matches("m-[a-z0-9]+") || !holdId.matches("h-[a-z0-9]+")) {
         throw CommandFailure.usage("--image and --hold need the ids from 'image show'");
       }
-      remove(holds, imageId, holdId);
+      remove(holdClient, imageId, holdId);
     } else {
       throw CommandFailure.usage("give either FILE, or --image and --hold");
     }
   }
 
-  private void detach(DiskHoldClient holds, VmDiskFile disk)
+  private void detach(DiskHoldClient holdClient, VmDiskFile disk)
       throws IOException, InterruptedException, CommandFailure {
     if (!force) {
       requireIndependent(disk);
     }
     String image = disk.content().imageId().value();
-    List<ImageHold> all =
-        holds
-            .of(disk)
+    List<ImageHold> matchingHolds =
+        holdClient
+            .findHolds(disk)
             .orElseThrow(
                 () ->
                     CommandFailure.notFound(
                         "there is no image %s for this access key; a deleted image has no holds"
                             .formatted(image)));
-    for (ImageHold hold : all) {
-      if (DiskHoldClient.isOf(disk, hold)) {
-        remove(holds, image, hold.holdId());
+    for (ImageHold hold : matchingHolds) {
+      if (DiskHoldClient.isHoldOf(disk, hold)) {
+        remove(holdClient, image, hold.holdId());
         return;
       }
     }
-    if (!all.isEmpty()) {
+    if (!matchingHolds.isEmpty()) {
       throw CommandFailure.refused(
               "the hold is for a disk that was at %s"
-                  .formatted(UntrustedText.value(DiskHoldClient.placeOf(all.get(0)))))
+                  .formatted(UntrustedText.value(DiskHoldClient.locationOf(matchingHolds.get(0)))))
           .with(
               Remedy.of(
                   "if that disk is gone, run",
@@ -88,10 +88,10 @@ public final class DiskDetachCommand extends ClientCommand {
                   "--image",
                   image,
                   "--hold",
-                  all.get(0).holdId()));
+                  matchingHolds.get(0).holdId()));
     }
-    printout.result(Map.of("imageId", image));
-    printout.line(disk.path() + " holds no image");
+    commandOutput.result(Map.of("imageId", image));
+    commandOutput.line(disk.path() + " holds no image");
   }
 
   private static void requireIndependent(VmDiskFile disk) throws IOException, CommandFailure {
@@ -102,14 +102,14 @@ public final class DiskDetachCommand extends ClientCommand {
     if (disk.isLinked()) {
       throw CommandFailure.refused(
           "%s still has a backing file; run 'virsh blockpull VM %s --wait' or QEMU's block-stream first"
-              .formatted(disk.path(), disk.place()));
+              .formatted(disk.path(), disk.realPath()));
     }
   }
 
-  private void remove(DiskHoldClient holds, String image, String hold)
+  private void remove(DiskHoldClient holdClient, String image, String hold)
       throws IOException, InterruptedException {
-    holds.remove(image, hold);
-    printout.result(Map.of("imageId", image, "holdId", hold));
-    printout.line("removed hold %s of image %s".formatted(hold, image));
+    holdClient.remove(image, hold);
+    commandOutput.result(Map.of("imageId", image, "holdId", hold));
+    commandOutput.line("removed hold %s of image %s".formatted(hold, image));
   }
 }

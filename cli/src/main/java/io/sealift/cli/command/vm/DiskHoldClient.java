@@ -22,7 +22,7 @@ record DiskHoldClient(ApiClient client) {
   HoldAdded add(VmDiskFile disk) throws IOException, InterruptedException {
     return client.call(
         ImageHoldApi.ADD_HOLD.of(disk.content().imageId()),
-        new NewHold(disk.content().diskId().toString(), host(), disk.place().toString()));
+        new NewHold(disk.content().diskId().toString(), host(), disk.realPath().toString()));
   }
 
   /**
@@ -30,8 +30,8 @@ record DiskHoldClient(ApiClient client) {
    * A matching hold may also belong to a copy of the file, or to an earlier file at that path.
    * Empty if the image is not found.
    */
-  Optional<List<ImageHold>> of(VmDiskFile disk) throws IOException, InterruptedException {
-    String place = placeOf(disk);
+  Optional<List<ImageHold>> findHolds(VmDiskFile disk) throws IOException, InterruptedException {
+    String location = locationOf(disk);
     try {
       return Optional.of(
           client
@@ -39,7 +39,7 @@ record DiskHoldClient(ApiClient client) {
               .holds()
               .orElse(List.of())
               .stream()
-              .filter(hold -> hasId(disk, hold) || placeOf(hold).equals(place))
+              .filter(hold -> hasId(disk, hold) || locationOf(hold).equals(location))
               .toList());
     } catch (RestFailure e) {
       if (e.isNotFound()) {
@@ -49,20 +49,20 @@ record DiskHoldClient(ApiClient client) {
     }
   }
 
-  static boolean isOf(VmDiskFile disk, ImageHold hold) throws IOException {
-    return hasId(disk, hold) && placeOf(hold).equals(placeOf(disk));
+  static boolean isHoldOf(VmDiskFile disk, ImageHold hold) throws IOException {
+    return hasId(disk, hold) && locationOf(hold).equals(locationOf(disk));
   }
 
   private static boolean hasId(VmDiskFile disk, ImageHold hold) {
     return hold.diskId().equals(disk.content().diskId().toString());
   }
 
-  static String placeOf(ImageHold hold) {
+  static String locationOf(ImageHold hold) {
     return hold.host() + ":" + hold.path();
   }
 
-  private static String placeOf(VmDiskFile disk) throws IOException {
-    return host() + ":" + disk.place();
+  private static String locationOf(VmDiskFile disk) throws IOException {
+    return host() + ":" + disk.realPath();
   }
 
   void remove(String imageId, String holdId) throws IOException, InterruptedException {

@@ -48,8 +48,8 @@ public final class DiskHoldCommand extends ClientCommand {
     if (socket != null) {
       disk = relink(client, disk, socket);
     }
-    printout.result(new DiskHoldClient(client).add(disk));
-    printout.line("%s holds image %s".formatted(file, disk.content().imageId()));
+    commandOutput.result(new DiskHoldClient(client).add(disk));
+    commandOutput.line("%s holds image %s".formatted(file, disk.content().imageId()));
   }
 
   /**
@@ -59,28 +59,28 @@ public final class DiskHoldCommand extends ClientCommand {
   private VmDiskFile relink(ApiClient client, VmDiskFile disk, Path socket)
       throws IOException, InterruptedException, CommandFailure {
     ImageJson image =
-        ReadableImageLookup.image(
+        ReadableImageLookup.find(
                 client, disk.content().image(), Optional.of(disk.content().region()))
             .image();
-    int number =
+    int diskIndex =
         image.disks().stream()
-            .map(each -> Optional.of(each.digest()))
+            .map(imageDisk -> Optional.of(imageDisk.digest()))
             .toList()
             .indexOf(disk.content().digest());
-    if (number < 0) {
+    if (diskIndex < 0) {
       throw CommandFailure.refused(
           "%s now has other bytes than those that %s was created from; nothing was changed"
               .formatted(disk.content().image(), disk.path()));
     }
-    new Qcow2FileWriter(disk.path(), disk.passphrase(hostSites(client)))
-        .relink(BackingFile.at(socket, image, number).export());
+    new Qcow2FileWriter(disk.path(), disk.passphrase(siteRouter(client)))
+        .relink(BackingFile.at(socket, image, diskIndex).export());
     VmDiskFile moved = disk.moveTo(image);
     if (!moved.content().imageId().equals(disk.content().imageId())) {
-      DiskHoldClient holds = new DiskHoldClient(client);
-      holds.add(moved);
-      for (ImageHold hold : holds.of(disk).orElse(List.of())) {
-        if (DiskHoldClient.isOf(disk, hold)) {
-          holds.remove(disk.content().imageId().value(), hold.holdId());
+      DiskHoldClient holdClient = new DiskHoldClient(client);
+      holdClient.add(moved);
+      for (ImageHold hold : holdClient.findHolds(disk).orElse(List.of())) {
+        if (DiskHoldClient.isHoldOf(disk, hold)) {
+          holdClient.remove(disk.content().imageId().value(), hold.holdId());
         }
       }
     }

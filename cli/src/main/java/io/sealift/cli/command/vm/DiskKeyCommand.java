@@ -27,14 +27,14 @@ public final class DiskKeyCommand extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String passphrase =
         VmDiskFile.read(file)
-            .passphrase(hostSites(client))
+            .passphrase(siteRouter(client))
             .orElseThrow(
                 () ->
                     CommandFailure.refused(
                         file + " was created with --plain, and has no passphrase"));
-    SecretOutput.protect(notes());
-    printout.result(Map.of("passphrase", passphrase));
-    if (!printout.asJson()) {
+    SecretOutput.protect(messages());
+    commandOutput.result(Map.of("passphrase", passphrase));
+    if (!commandOutput.asJson()) {
       // Print no newline, because QEMU and libvirt would take it as part of the passphrase.
       spec().commandLine().getOut().append(TextSanitizer.printable(passphrase)).flush();
     }

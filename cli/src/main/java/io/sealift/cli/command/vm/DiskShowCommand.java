@@ -32,7 +32,7 @@ public final class DiskShowCommand extends ClientCommand {
     }
     ImageId image = disks.get(0).content().imageId();
     disks.removeIf(disk -> !disk.content().imageId().equals(image));
-    new VmDiskPrinter(spec(), printout)
+    new VmDiskPrinter(spec(), commandOutput)
         .print(
             disks,
             disk ->

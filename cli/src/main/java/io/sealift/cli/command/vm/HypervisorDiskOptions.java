@@ -57,8 +57,8 @@ record HypervisorDiskOptions(
   }
 
   /** Returns QEMU's options for the disk, with the node name {@code diskN}. */
-  String qemu(int number) {
-    String node = "disk" + number;
+  String qemu(int diskIndex) {
+    String node = "disk" + diskIndex;
     String blockdev =
         "driver=qcow2,node-name=%s,file.driver=file,file.filename=%s%s"
             .formatted(

@@ -36,9 +36,9 @@ final class RemoteDiskCopier implements FileDisk.SparseFile {
             sizeBytes(),
             () -> progress.report(Math.min(total, readBytes.get()), total));
       } catch (IOException e) {
-        FailureException reason = failure.get();
-        if (reason != null && reason.code() != FailureCode.CANCELLED) {
-          throw reason;
+        FailureException readFailure = failure.get();
+        if (readFailure != null && readFailure.code() != FailureCode.CANCELLED) {
+          throw readFailure;
         }
         throw e;
       }
@@ -60,9 +60,9 @@ final class RemoteDiskCopier implements FileDisk.SparseFile {
   }
 
   @Override
-  public void read(long position, byte[] into, int offset, int length) throws FailureException {
+  public void read(long position, byte[] buffer, int offset, int length) throws FailureException {
     try {
-      disk.read(position, into, offset, length);
+      disk.read(position, buffer, offset, length);
       readBytes.addAndGet(length);
     } catch (FailureException e) {
       failure.compareAndSet(null, e);

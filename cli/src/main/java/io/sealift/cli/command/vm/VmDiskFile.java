@@ -57,12 +57,13 @@ record VmDiskFile(Path path, KeyFile content) {
       Optional<DiskKey> wrapped) {}
 
   /**
-   * Returns the path of a VM's disk {@code number}: {@code NAME.qcow2} for the system disk (0),
+   * Returns the path of a VM's disk {@code diskIndex}: {@code NAME.qcow2} for the system disk (0),
    * then {@code NAME-disk1.qcow2}, and so on.
    */
-  static Path pathOf(Path system, int number) {
+  static Path pathOf(Path systemDisk, int diskIndex) {
     return Path.of(
-        ImageNames.diskName(system.toString().replaceFirst("\\.qcow2$", ""), number) + ".qcow2");
+        ImageNames.diskName(systemDisk.toString().replaceFirst("\\.qcow2$", ""), diskIndex)
+            + ".qcow2");
   }
 
   static Path keyFileOf(Path disk) {
@@ -80,7 +81,7 @@ record VmDiskFile(Path path, KeyFile content) {
               .formatted(file),
           e);
     } catch (MessageFormatException e) {
-      Optional<NewerReleaseException> newer = NewerReleaseException.in(e);
+      Optional<NewerReleaseException> newer = NewerReleaseException.findIn(e);
       if (newer.isPresent()) {
         throw UpgradeNeededException.toRead(file, newer.get());
       }
@@ -116,13 +117,13 @@ record VmDiskFile(Path path, KeyFile content) {
             content.wrapped());
     Path file = keyFileOf(path);
     // Keep unknown fields: a newer Sealift may need them to open the disk.
-    AtomicFile.writePrivate(file, UnknownFieldPreserver.keep(Files.readAllBytes(file), moved));
+    AtomicFile.writePrivate(file, UnknownFieldPreserver.merge(Files.readAllBytes(file), moved));
     return new VmDiskFile(path, moved);
   }
 
   /** Returns the disk's absolute path, with the symlinks in its directory resolved. */
-  Path place() throws IOException {
-    return Directories.of(path).toRealPath().resolve(path.getFileName());
+  Path realPath() throws IOException {
+    return Directories.parentOf(path).toRealPath().resolve(path.getFileName());
   }
 
   /**

@@ -14,7 +14,7 @@ import java.util.function.Function;
 import picocli.CommandLine;
 
 /** Prints the disks of one VM, and the options that give them to libvirt or QEMU. */
-record VmDiskPrinter(CommandLine.Model.CommandSpec spec, CommandOutput printout) {
+record VmDiskPrinter(CommandLine.Model.CommandSpec spec, CommandOutput commandOutput) {
   private record Result(
       ImageId imageId,
       List<Listed> disks,
@@ -31,44 +31,47 @@ record VmDiskPrinter(CommandLine.Model.CommandSpec spec, CommandOutput printout)
    */
   void print(List<VmDiskFile> disks, Function<VmDiskFile, String> title)
       throws IOException, CommandFailure {
-    List<Listed> listed = new ArrayList<>();
+    List<Listed> listedDisks = new ArrayList<>();
     List<String> secrets = new ArrayList<>();
     StringJoiner virtInstall = new StringJoiner(" ");
     StringJoiner qemu = new StringJoiner(" ");
     for (VmDiskFile disk : disks) {
       UUID id = disk.content().diskId();
-      Path place = disk.place();
+      Path realPath = disk.realPath();
       HypervisorDiskOptions options =
           new HypervisorDiskOptions(
-              place, id, disk.isLinked(), disk.content().wrapped().map(any -> keyCommand(place)));
+              realPath,
+              id,
+              disk.isLinked(),
+              disk.content().wrapped().map(unused -> keyCommand(realPath)));
       secrets.addAll(options.libvirtSecret());
       virtInstall.add(options.virtInstall());
       qemu.add(options.qemu(disks.indexOf(disk)));
-      listed.add(new Listed(place, id));
-      printout.line(
+      listedDisks.add(new Listed(realPath, id));
+      commandOutput.line(
           "%s: %s%s"
               .formatted(
                   title.apply(disk),
                   options.keyCommand().isEmpty() ? "not encrypted" : "encrypted",
                   options.isLinked() ? ", linked" : ""));
     }
-    printout.result(
+    commandOutput.result(
         new Result(
             disks.get(0).content().imageId(),
-            listed,
+            listedDisks,
             secrets,
             virtInstall.toString(),
             qemu.toString()));
-    section("Give the passphrase to libvirt:", secrets);
-    section("Options for virt-install --import:", List.of(virtInstall.toString()));
-    section("Options for QEMU, in bash:", List.of(qemu.toString()));
+    printSection("Give the passphrase to libvirt:", secrets);
+    printSection("Options for virt-install --import:", List.of(virtInstall.toString()));
+    printSection("Options for QEMU, in bash:", List.of(qemu.toString()));
   }
 
-  private void section(String heading, List<String> lines) {
+  private void printSection(String heading, List<String> lines) {
     if (!lines.isEmpty()) {
-      printout.line("");
-      printout.line(heading);
-      lines.forEach(line -> printout.line("  " + line));
+      commandOutput.line("");
+      commandOutput.line(heading);
+      lines.forEach(line -> commandOutput.line("  " + line));
     }
   }
 

@@ -38,7 +38,7 @@ class LoginPrinterTest extends WithCoordinator {
       CertificateAuthority.create("sealift-ca-1", Instant.EPOCH, Duration.ofDays(1)).chain();
   private final LoginString whole = new LoginString(NORTH, key, AUTHORITY);
   private final List<String> said = new ArrayList<>();
-  private final UserMessages notes = new UserMessages(said::add, said::add);
+  private final UserMessages messages = new UserMessages(said::add, said::add);
 
   @TempDir Path home;
 
@@ -80,7 +80,7 @@ class LoginPrinterTest extends WithCoordinator {
     Map<String, String> host = Map.of("HOME", home.toString());
     SavedContexts.of(host).save("north", given);
 
-    assertThat(given.trusted()).isEqualTo(AUTHORITY);
+    assertThat(given.trustedCertificates()).isEqualTo(AUTHORITY);
     assertThat(found(host)).isEqualTo(given);
     assertThat(found(given.variables())).as("a timer's variables").isEqualTo(given);
   }
@@ -124,8 +124,8 @@ class LoginPrinterTest extends WithCoordinator {
     var local = new ClientSettings(URI.create("https://localhost:8080/"), key);
     var proxied = new ClientSettings(URI.create("https://proxy.example/"), key);
 
-    assertThat(LoginPrinter.choose(made, local, notes)).isEqualTo(whole);
-    assertThat(LoginPrinter.choose(made, proxied, notes))
+    assertThat(LoginPrinter.buildLogin(made, local, messages)).isEqualTo(whole);
+    assertThat(LoginPrinter.buildLogin(made, proxied, messages))
         .isEqualTo(new LoginString("https://proxy.example/", key, List.of()));
   }
 

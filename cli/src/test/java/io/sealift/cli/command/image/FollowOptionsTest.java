@@ -25,17 +25,17 @@ final class FollowOptionsTest {
 
   private static ImageFollowConfig parse(List<String> words) throws Exception {
     return CommandLine.populateCommand(new FollowOptions(), words.toArray(String[]::new))
-        .entry("web", Map.of());
+        .toConfig("web", Map.of());
   }
 
   @Test
   void aFileOfKeysIsFoundFromWhereTheUserTypes(@TempDir Path directory) throws Exception {
     Path keys = Files.createFile(directory.resolve("key.pub"));
 
-    ImageFollowConfig entry =
+    ImageFollowConfig config =
         entry("--set=sshkeys=" + Path.of("").toAbsolutePath().relativize(keys));
 
-    assertThat(entry.settings()).containsEntry("sshkeys", keys.toString());
+    assertThat(config.settings()).containsEntry("sshkeys", keys.toString());
   }
 
   @ParameterizedTest
@@ -66,7 +66,7 @@ final class FollowOptionsTest {
     FollowOptions typed =
         CommandLine.populateCommand(new FollowOptions(), "--disk-reserve=1MiB", "--set=cores=");
 
-    assertThat(typed.over(saved))
+    assertThat(typed.applyTo(saved))
         .isEqualTo(entry("--keep=4", "--bus=sata", "--set=memory=4096", "--disk-reserve=1MiB"));
   }
 }

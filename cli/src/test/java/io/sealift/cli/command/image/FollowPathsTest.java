@@ -29,7 +29,7 @@ class FollowPathsTest {
 
   @Test
   void withoutAnyHomeTheWorkingDirectoryIsNoCache() {
-    assertThatThrownBy(() -> new FollowPaths(Map.of(), "?").work(ENTRY))
+    assertThatThrownBy(() -> new FollowPaths(Map.of(), "?").workDirectory(ENTRY))
         .isInstanceOf(CommandFailure.class)
         .hasMessageContaining("set HOME or XDG_CACHE_HOME");
   }
@@ -42,7 +42,7 @@ class FollowPathsTest {
   })
   void aVariableOrTheUserEntryNamesTheCache(String name, String value, String userHome, Path cache)
       throws CommandFailure {
-    assertThat(new FollowPaths(Map.of(name, value), userHome).work(ENTRY))
+    assertThat(new FollowPaths(Map.of(name, value), userHome).workDirectory(ENTRY))
         .isEqualTo(cache.resolve("sealift/follow").resolve(ENTRY.id()));
   }
 }

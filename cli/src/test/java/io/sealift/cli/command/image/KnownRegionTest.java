@@ -71,14 +71,14 @@ final class KnownRegionTest extends WithCoordinator {
     json("image replicate web --to all");
     useKeyOfWest();
     List<String> lines = new ArrayList<>();
-    UserMessages notes =
+    UserMessages messages =
         UserMessages.to(
             line -> {
               lines.add(line);
               engine.recover("west");
             });
 
-    new FollowedImageLookup(client(), "web").await(new RegionId("west"), notes);
+    new FollowedImageLookup(client(), "web").await(new RegionId("west"), messages);
 
     assertThat(lines.get(0)).startsWith("waiting for web to arrive in west");
     assertThat(json("image show web").get("status").asText()).isEqualTo("AVAILABLE");

@@ -24,7 +24,7 @@ class ImageVersionTableTest extends WithCoordinator {
 
   @Command
   private static final class Listing {
-    @Mixin private CommandOutput printout = new CommandOutput();
+    @Mixin private CommandOutput commandOutput = new CommandOutput();
   }
 
   @Override
@@ -46,10 +46,10 @@ class ImageVersionTableTest extends WithCoordinator {
     StringWriter out = new StringWriter();
     new CommandLine(listing).setOut(new PrintWriter(out));
 
-    listing.printout.fitTo(() -> columns);
+    listing.commandOutput.fitTo(() -> columns);
 
     new ImageVersionTable(List.of(named), Optional.empty())
-        .print(listing.printout, named.versions().get(0).createdAt());
+        .print(listing.commandOutput, named.versions().get(0).createdAt());
 
     return out.toString().lines().toList();
   }

@@ -20,9 +20,9 @@ class DiskCreationTransactionTest {
     try (FileSystem zip =
         FileSystems.newFileSystem(directory.resolve("a.zip"), Map.of("create", "true"))) {
       Path disk = zip.getPath("/vm.qcow2");
-      Files.writeString(DiskCreationTransaction.unfinished(disk), "first");
+      Files.writeString(DiskCreationTransaction.tempFileOf(disk), "first");
       DiskCreationTransaction.giveFinalName(disk);
-      Files.writeString(DiskCreationTransaction.unfinished(disk), "second");
+      Files.writeString(DiskCreationTransaction.tempFileOf(disk), "second");
 
       assertThatThrownBy(() -> DiskCreationTransaction.giveFinalName(disk))
           .isInstanceOf(FileAlreadyExistsException.class);

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /** {@code CreateImage}: creates an image from one snapshot, or from a snapshot for each disk. */
-record CreateImageAction(EcsActionContext services) {
+record CreateImageAction(EcsActionContext context) {
   private static final String SECURE_BOOT = "SecureBootOptions.SecureBootSupport";
   private static final String SYSTEM_DEVICE = "/dev/xvda";
   private static final Pattern SIZE = Pattern.compile("[1-9][0-9]{0,4}");
@@ -57,22 +57,22 @@ record CreateImageAction(EcsActionContext services) {
   }
 
   private CompletionStage<ResponseFields> create(RpcCall call) {
-    RpcParameters given = call.parameters();
+    RpcParameters parameters = call.parameters();
     CreateImageRequest request =
         new CreateImageRequest(
-            given.required("RegionId"),
-            snapshots(call),
-            given.text("ImageName"),
-            given.text("Description"),
-            given.text("ResourceGroupId"),
-            EcsActionContext.tags(given),
-            traits(given),
-            services.token(given));
+            parameters.required("RegionId"),
+            snapshotIds(call),
+            parameters.text("ImageName"),
+            parameters.text("Description"),
+            parameters.text("ResourceGroupId"),
+            EcsActionContext.tags(parameters),
+            traits(parameters),
+            context.clientToken(parameters));
     if (call.isDryRun()) {
-      throw services.dryRun(
+      throw context.dryRun(
           state ->
               CreateImageValidator.create(
-                  state, services.policy(), call.account(), request, call.now()));
+                  state, context.policy(), call.account(), request, call.now()));
     }
     return call.send(new CreateImage(request), id -> new ResponseFields().put("ImageId", id));
   }
@@ -81,20 +81,21 @@ record CreateImageAction(EcsActionContext services) {
    * Returns the snapshot ids that the request names: the system disk's first, then those of the
    * data disks, ordered by device name.
    */
-  private List<String> snapshots(RpcCall call) {
-    RpcParameters given = call.parameters();
-    List<RpcParameters> mappings = given.objects("DiskDeviceMapping");
+  private List<String> snapshotIds(RpcCall call) {
+    RpcParameters parameters = call.parameters();
+    List<RpcParameters> mappings = parameters.objects("DiskDeviceMapping");
     if (mappings.isEmpty()) {
       return List.of(
-          given
+          parameters
               .text("SnapshotId")
               .orElseThrow(
                   () -> RpcException.missing("SnapshotId or InstanceId or DiskDeviceMapping")));
     }
-    List<String> system = new ArrayList<>();
-    List<String> data = new ArrayList<>();
+    List<String> snapshotIds = new ArrayList<>();
+    List<String> dataSnapshotIds = new ArrayList<>();
     Map<String, String> dataByDevice = new TreeMap<>();
-    List<String> devices = mappings.stream().flatMap(each -> each.text("Device").stream()).toList();
+    List<String> devices =
+        mappings.stream().flatMap(mapping -> mapping.text("Device").stream()).toList();
     for (RpcParameters mapping : mappings) {
       String device = mapping.text("Device").orElse("");
       if (!device.isEmpty()
@@ -102,8 +103,8 @@ record CreateImageAction(EcsActionContext services) {
         throw new RpcException(
             400, "InvalidDevice.Malformed", "The specified device is not valid.");
       }
-      boolean isFirst =
-          devices.contains(SYSTEM_DEVICE) ? device.equals(SYSTEM_DEVICE) : system.isEmpty();
+      boolean defaultsToSystem =
+          devices.contains(SYSTEM_DEVICE) ? device.equals(SYSTEM_DEVICE) : snapshotIds.isEmpty();
       String type =
           mapping
               .oneOf(
@@ -112,26 +113,26 @@ record CreateImageAction(EcsActionContext services) {
                       400, "InvalidDiskType.ValueNotSupported", "DiskType is system or data."),
                   "system",
                   "data")
-              .orElse(isFirst ? "system" : "data");
+              .orElse(defaultsToSystem ? "system" : "data");
       Optional<String> size = mapping.text("Size");
       if (size.isPresent() && !SIZE.matcher(size.get()).matches()) {
-        throw noSize();
+        throw invalidSize();
       }
       String snapshotId = mapping.required("SnapshotId");
       size.ifPresent(gibibytes -> requireSize(call, snapshotId, gibibytes));
       if (type.equals("system")) {
-        system.add(snapshotId);
+        snapshotIds.add(snapshotId);
       } else if (device.isEmpty()) {
-        data.add(snapshotId);
+        dataSnapshotIds.add(snapshotId);
       } else {
         dataByDevice.put(device, snapshotId);
       }
     }
-    if (system.size() != 1) {
+    if (snapshotIds.size() != 1) {
       throw new RpcException(
           403, "InvalidSystemSnapshot.Missing", "An image has exactly one system disk.");
     }
-    if (given.text("SnapshotId").filter(id -> !system.contains(id)).isPresent()) {
+    if (parameters.text("SnapshotId").filter(id -> !snapshotIds.contains(id)).isPresent()) {
       throw new RpcException(
           400,
           "InvalidParameter",
@@ -139,45 +140,47 @@ record CreateImageAction(EcsActionContext services) {
     }
     // Insert each data disk that has a device name at its index (/dev/xvdb is first). Disks without
     // a device name take the remaining places.
-    dataByDevice.forEach((device, id) -> data.add(Math.min(dataIndex(device), data.size()), id));
-    system.addAll(data);
-    return system;
+    dataByDevice.forEach(
+        (device, id) ->
+            dataSnapshotIds.add(Math.min(dataDiskIndex(device), dataSnapshotIds.size()), id));
+    snapshotIds.addAll(dataSnapshotIds);
+    return snapshotIds;
   }
 
-  private static int dataIndex(String device) {
+  private static int dataDiskIndex(String device) {
     return Math.max(0, device.charAt(device.length() - 1) - 'b');
   }
 
   // Refuses a requested disk size that differs from the snapshot's size. An unknown snapshot passes
   // here, because the engine refuses it later.
   private void requireSize(RpcCall call, String snapshotId, String gibibytes) {
-    Optional<String> own =
-        services
+    Optional<String> actualSize =
+        context
             .read(state -> state.snapshot(snapshotId))
             .filter(snapshot -> snapshot.account().equals(call.account()))
             .map(snapshot -> ImageResponseMapper.gibibytes(snapshot.geometry().sizeBytes()))
             .map(String::valueOf);
-    if (own.isPresent() && !own.get().equals(gibibytes)) {
-      throw noSize();
+    if (actualSize.isPresent() && !actualSize.get().equals(gibibytes)) {
+      throw invalidSize();
     }
   }
 
-  private static RpcException noSize() {
+  private static RpcException invalidSize() {
     return new RpcException(
         400, "InvalidSize.ValueNotSupported", "The specified Size is not that of the snapshot.");
   }
 
-  private static Traits traits(RpcParameters given) {
+  private static Traits traits(RpcParameters parameters) {
     return new Traits(
-        given.text("ImageFamily"),
-        given.text("Platform"),
-        Traits.osTypeOf(given.text("Platform")),
-        given.oneOf(
+        parameters.text("ImageFamily"),
+        parameters.text("Platform"),
+        Traits.osTypeOf(parameters.text("Platform")),
+        parameters.oneOf(
             "Architecture",
             new RpcException(
                 400, "InvalidArchitecture.Malformed", "The specified Architecture is not valid."),
             Traits.ARCHITECTURES.toArray(String[]::new)),
-        given
+        parameters
             .oneOf(
                 "BootMode",
                 new RpcException(
@@ -185,10 +188,10 @@ record CreateImageAction(EcsActionContext services) {
                 "BIOS",
                 "UEFI",
                 "UEFI-Preferred")
-            .or(() -> Traits.defaultBootMode(given.text("Architecture"))),
+            .or(() -> Traits.defaultBootMode(parameters.text("Architecture"))),
         Optional.empty(),
         Optional.empty(),
-        given.oneOf(
+        parameters.oneOf(
             "Features.ImdsSupport",
             new RpcException(
                 400,
@@ -196,8 +199,9 @@ record CreateImageAction(EcsActionContext services) {
                 "The specified Features.ImdsSupport is not valid."),
             "v1",
             "v2"),
-        given.text("ImageVersion"),
-        given.oneOf(SECURE_BOOT, RpcException.invalid(SECURE_BOOT), "supported", "unsupported"),
+        parameters.text("ImageVersion"),
+        parameters.oneOf(
+            SECURE_BOOT, RpcException.invalid(SECURE_BOOT), "supported", "unsupported"),
         Optional.empty());
   }
 }

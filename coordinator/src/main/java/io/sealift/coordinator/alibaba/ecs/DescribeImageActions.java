@@ -15,7 +15,7 @@ import io.sealift.protocol.api.ImageStatus;
 import java.util.List;
 
 /** Implements the ECS actions {@code DescribeImages} and {@code DescribeImageFromFamily}. */
-record DescribeImageActions(EcsActionContext services) {
+record DescribeImageActions(EcsActionContext context) {
   void addTo(RpcActionRegistrar actions) {
     actions
         .read("DescribeImages", this::describe)
@@ -56,40 +56,43 @@ record DescribeImageActions(EcsActionContext services) {
   }
 
   private ResponseFields describe(RpcCall call) {
-    RegionId region = services.region(call.parameters());
+    RegionId region = context.region(call.parameters());
     ImageFilter filter = ImageFilter.of(call.parameters(), region, call.account());
     if (call.isDryRun()) {
       throw EcsActionContext.dryRunPassed();
     }
-    return services.read(state -> page(state, call, region, filter));
+    return context.read(state -> page(state, call, region, filter));
   }
 
   private ResponseFields page(
       ClusterState state, RpcCall call, RegionId region, ImageFilter filter) {
-    List<Image> found = filter.images(state);
-    List<Image> all =
-        call.identity().scope().map(scope -> scope.select(call.account(), found)).orElse(found);
-    String scope = EcsActionContext.listOf("images", call.account(), region);
+    List<Image> matching = filter.images(state);
+    List<Image> inScope =
+        call.identity()
+            .scope()
+            .map(scope -> scope.select(call.account(), matching))
+            .orElse(matching);
+    String scope = EcsActionContext.pagingScope("images", call.account(), region);
     Paging.Page<Image> page =
-        Paging.byTokenOrNumber(call.parameters(), scope, all, DescribeImageActions::place);
+        Paging.byTokenOrNumber(call.parameters(), scope, inScope, DescribeImageActions::pageToken);
     page.head().put("RegionId", region.value());
-    return page.list("Images", "Image", fields(state, call)::of);
+    return page.list("Images", "Image", mapper(state, call)::of);
   }
 
-  private static PageToken place(Image image) {
+  private static PageToken pageToken(Image image) {
     return new PageToken(image.createdAt(), image.imageId().value());
   }
 
-  private ImageResponseMapper fields(ClusterState state, RpcCall call) {
-    return new ImageResponseMapper(state, services.progress(), call.account(), call.now());
+  private ImageResponseMapper mapper(ClusterState state, RpcCall call) {
+    return new ImageResponseMapper(state, context.progress(), call.account(), call.now());
   }
 
   private ResponseFields fromFamily(RpcCall call) {
-    RegionId region = services.region(call.parameters());
+    RegionId region = context.region(call.parameters());
     String name = call.required("ImageFamily");
     return name.contains("/")
         ? new ResponseFields()
-        : services.read(state -> latest(state, call, region, name));
+        : context.read(state -> latest(state, call, region, name));
   }
 
   private ResponseFields latest(ClusterState state, RpcCall call, RegionId region, String name) {
@@ -97,7 +100,7 @@ record DescribeImageActions(EcsActionContext services) {
         .latestIn(region)
         .filter(call.identity()::covers)
         .filter(image -> ImageStatusResolver.of(state, image) == ImageStatus.AVAILABLE)
-        .map(image -> fields(state, call).of(image).put("ImageFamily", name))
+        .map(image -> mapper(state, call).of(image).put("ImageFamily", name))
         .map(image -> new ResponseFields().put("Image", image))
         .orElseGet(ResponseFields::new);
   }

@@ -21,18 +21,18 @@ import java.util.function.Function;
 
 /** The dependencies and helper methods that the handlers of the Alibaba Cloud ECS API share. */
 public record EcsActionContext(
-    ClusterStateReplica view,
+    ClusterStateReplica replica,
     ProgressAggregator progress,
     LiveAgents agents,
     CatalogPolicy policy,
     IdSource ids) {
   private static final int MAX_TAGS = 20;
-  private static final String NO_OSS =
+  private static final String NO_OSS_MESSAGE =
       "ImportImage and ExportImage are not supported, because Sealift has no OSS. Use the commands"
           + " \"sealift image import\" and \"sealift image export\".";
 
-  public void addTo(RpcActionRegistry all) {
-    RpcActionRegistrar actions = new RpcActionRegistrar(all, AlibabaProduct.ECS);
+  public void addTo(RpcActionRegistry registry) {
+    RpcActionRegistrar actions = new RpcActionRegistrar(registry, AlibabaProduct.ECS);
     new RegionActions(this).addTo(actions);
 
     new DescribeImageActions(this).addTo(actions);
@@ -40,12 +40,12 @@ public record EcsActionContext(
     new ImageActions(this).addTo(actions);
     new SnapshotActions(this).addTo(actions);
     new TagActions(this).addTo(actions);
-    all.refuse(AlibabaProduct.ECS, "ImportImage", NO_OSS);
-    all.refuse(AlibabaProduct.ECS, "ExportImage", NO_OSS);
+    registry.refuse(AlibabaProduct.ECS, "ImportImage", NO_OSS_MESSAGE);
+    registry.refuse(AlibabaProduct.ECS, "ExportImage", NO_OSS_MESSAGE);
   }
 
-  public <T> T read(Function<ClusterState, T> question) {
-    return view.read(question);
+  public <T> T read(Function<ClusterState, T> query) {
+    return replica.read(query);
   }
 
   /**
@@ -55,17 +55,17 @@ public record EcsActionContext(
    * @param check validates the request against the cluster state, and throws if it is invalid
    */
   RpcException dryRun(Consumer<ClusterState> check) {
-    view.visit(check);
+    replica.visit(check);
     return dryRunPassed();
   }
 
   /** Returns the request's idempotency token, or a new one for a request that names none. */
-  public String token(RpcParameters given) {
-    return given.text("ClientToken").orElseGet(() -> "rpc-" + ids.next());
+  public String clientToken(RpcParameters parameters) {
+    return parameters.text("ClientToken").orElseGet(() -> "rpc-" + ids.next());
   }
 
-  TargetCopy target(String jobId) {
-    return view.read(state -> state.targets(state.job(jobId).orElseThrow()).get(0));
+  TargetCopy firstTarget(String jobId) {
+    return replica.read(state -> state.targets(state.job(jobId).orElseThrow()).get(0));
   }
 
   static RpcException dryRunPassed() {
@@ -93,28 +93,31 @@ public record EcsActionContext(
             status, "InvalidRegionId.NotFound", "The specified RegionId does not exist."));
   }
 
-  /** Returns the region that the request names. Throws {@code unknown} if it does not exist. */
-  RegionId region(RpcParameters parameters, RpcException unknown) {
+  /**
+   * Returns the region that the request names. Throws {@code unknownRegionError} if it does not
+   * exist.
+   */
+  RegionId region(RpcParameters parameters, RpcException unknownRegionError) {
     String text = parameters.required("RegionId");
-    return view.regions().stream()
+    return replica.regions().stream()
         .filter(region -> region.value().equals(text))
         .findFirst()
-        .orElseThrow(() -> unknown);
+        .orElseThrow(() -> unknownRegionError);
   }
 
   /**
    * Returns an identifier for a paged listing, so that its page tokens cannot be used with another
    * listing.
    */
-  static String listOf(String what, AccountId account, RegionId region) {
-    return String.join("/", what, account.value(), region.value());
+  static String pagingScope(String resourceKind, AccountId account, RegionId region) {
+    return String.join("/", resourceKind, account.value(), region.value());
   }
 
   static Map<String, String> tags(RpcParameters parameters) {
     return tags(parameters, new RpcException(403, "QuotaExceed.Tags", "The quota of tags is 20."));
   }
 
-  static Map<String, String> tags(RpcParameters parameters, RpcException tooMany) {
+  static Map<String, String> tags(RpcParameters parameters, RpcException tooManyTagsError) {
     Map<String, String> tags = new LinkedHashMap<>();
     int count = 0;
     for (RpcParameters tag : parameters.objects("Tag")) {
@@ -126,26 +129,26 @@ public record EcsActionContext(
       }
     }
     if (count > MAX_TAGS) {
-      throw tooMany;
+      throw tooManyTagsError;
     }
     return tags;
   }
 
   /** Returns the tags that a search requires. An empty value matches every value. */
-  static Map<String, String> wantedTags(RpcParameters parameters) {
-    Map<String, String> wanted =
+  static Map<String, String> requiredTags(RpcParameters parameters) {
+    Map<String, String> requiredTags =
         tags(
             parameters,
             new RpcException(400, "InvalidTagCount", "The specified tags are more than 20."));
-    if (wanted.containsKey("")) {
+    if (requiredTags.containsKey("")) {
       throw new RpcException(
           400, "InvalidTag.Mismatch", "The specified Tag.n.Key and Tag.n.Value are not match.");
     }
-    return wanted;
+    return requiredTags;
   }
 
-  static boolean hasTags(Map<String, String> tags, Map<String, String> wanted) {
-    return wanted.entrySet().stream()
+  static boolean hasTags(Map<String, String> tags, Map<String, String> requiredTags) {
+    return requiredTags.entrySet().stream()
         .allMatch(
             tag ->
                 tag.getValue().isEmpty()

@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Copies, deletes, changes and shares images, and cancels copies. */
-record ImageActions(EcsActionContext services) {
+record ImageActions(EcsActionContext context) {
   void addTo(RpcActionRegistrar actions) {
     actions
         .change("CopyImage", this::copy)
@@ -84,7 +84,7 @@ record ImageActions(EcsActionContext services) {
   }
 
   private CompletionStage<ResponseFields> delete(RpcCall call) {
-    Optional<String> region = Optional.of(services.region(call.parameters()).value());
+    Optional<String> region = Optional.of(context.region(call.parameters()).value());
     DeleteImage command =
         new DeleteImage(
             region,
@@ -92,35 +92,35 @@ record ImageActions(EcsActionContext services) {
             SnapshotRetention.KEEP,
             call.parameters().flag("Force"));
     if (call.isDryRun()) {
-      throw services.dryRun(
+      throw context.dryRun(
           state -> DeletionValidator.requireDeletableImage(state, call.account(), command));
     }
     return call.send(command);
   }
 
   private CompletionStage<ResponseFields> modify(RpcCall call) {
-    RpcParameters given = call.parameters();
+    RpcParameters parameters = call.parameters();
     ImageChange change =
         new ImageChange(
-            services.region(given).value(),
-            given.required("ImageId"),
-            given.text("ImageName"),
-            given.text("Description"),
-            given.text("Status"),
-            given.text("ImageFamily"),
-            given.text("BootMode"),
-            given.text("LicenseType"),
-            given.text("Features.NvmeSupport"),
-            given.text("Features.ImdsSupport"));
+            context.region(parameters).value(),
+            parameters.required("ImageId"),
+            parameters.text("ImageName"),
+            parameters.text("Description"),
+            parameters.text("Status"),
+            parameters.text("ImageFamily"),
+            parameters.text("BootMode"),
+            parameters.text("LicenseType"),
+            parameters.text("Features.NvmeSupport"),
+            parameters.text("Features.ImdsSupport"));
     if (call.isDryRun()) {
-      throw services.dryRun(state -> ImageChangeValidator.modify(state, call.account(), change));
+      throw context.dryRun(state -> ImageChangeValidator.modify(state, call.account(), change));
     }
     return call.send(new ModifyImage(change));
   }
 
   private CompletionStage<ResponseFields> share(RpcCall call) {
-    RpcParameters given = call.parameters();
-    if (given.flag("IsPublic").orElse(false)) {
+    RpcParameters parameters = call.parameters();
+    if (parameters.flag("IsPublic").orElse(false)) {
       throw new RpcException(
           403,
           "CurrentRegion.NotSupportPublicImage",
@@ -128,26 +128,26 @@ record ImageActions(EcsActionContext services) {
     }
     ShareImage command =
         new ShareImage(
-            services.region(given).value(),
-            given.required("ImageId"),
-            given.list("AddAccount"),
-            given.list("RemoveAccount"));
+            context.region(parameters).value(),
+            parameters.required("ImageId"),
+            parameters.list("AddAccount"),
+            parameters.list("RemoveAccount"));
     if (call.isDryRun()) {
-      throw services.dryRun(
+      throw context.dryRun(
           state ->
-              ImageChangeValidator.checkShare(state, services.policy(), call.account(), command));
+              ImageChangeValidator.checkShare(state, context.policy(), call.account(), command));
     }
     return call.send(command);
   }
 
   private ResponseFields shares(RpcCall call) {
-    RegionId region = services.region(call.parameters());
+    RegionId region = context.region(call.parameters());
     String id = call.required("ImageId");
     if (call.isDryRun()) {
       throw EcsActionContext.dryRunPassed();
     }
     List<Share> shares =
-        services
+        context
             .read(
                 state ->
                     state
@@ -161,41 +161,42 @@ record ImageActions(EcsActionContext services) {
                         404, "InvalidImageId.NotFound", "The specified ImageId does not exist."));
     Paging.Page<Share> page = Paging.byNumber(call.parameters(), shares);
     page.head().put("RegionId", region.value()).put("ImageId", id);
-    return page.list("Accounts", "Account", ImageActions::fields)
+    return page.list("Accounts", "Account", ImageActions::shareFields)
         .list("ShareGroups", "ShareGroup", Stream.of());
   }
 
-  private static ResponseFields fields(Share share) {
+  private static ResponseFields shareFields(Share share) {
     return new ResponseFields()
         .put("AliyunId", share.account().value())
         .put("SharedTime", share.since());
   }
 
   private CompletionStage<ResponseFields> copy(RpcCall call) {
-    RpcParameters given = call.parameters();
+    RpcParameters parameters = call.parameters();
     CopyTargetRequest target =
         new CopyTargetRequest(
-            given.required("DestinationRegionId"),
-            given.flag("Encrypted"),
-            given.text("KMSKeyId"),
-            given.text("DestinationImageName"),
-            given.text("DestinationDescription"),
-            given.text("ResourceGroupId"),
-            Optional.of(EcsActionContext.tags(given)),
+            parameters.required("DestinationRegionId"),
+            parameters.flag("Encrypted"),
+            parameters.text("KMSKeyId"),
+            parameters.text("DestinationImageName"),
+            parameters.text("DestinationDescription"),
+            parameters.text("ResourceGroupId"),
+            Optional.of(EcsActionContext.tags(parameters)),
             Optional.empty(),
-            given.text("BaseImageId"));
+            parameters.text("BaseImageId"));
     CopyRequest request =
-        CopyRequest.of(services.token(given), given.required("RegionId"), List.of(target))
-            .imageId(given.text("ImageId"))
-            .transfer(given.text("Transfer"))
+        CopyRequest.of(
+                context.clientToken(parameters), parameters.required("RegionId"), List.of(target))
+            .imageId(parameters.text("ImageId"))
+            .transfer(parameters.text("Transfer"))
             .build();
     Set<CopyOption> options = CopyOption.ECS;
     if (call.isDryRun()) {
-      throw services.dryRun(
+      throw context.dryRun(
           state -> {
             CopyKeyRestrictions.requireCommand(
                 state, call.identity().accessKeyId(), new SubmitCopy(request, options));
-            new CopyRequestValidator(state, services.policy(), 1, call.account())
+            new CopyRequestValidator(state, context.policy(), 1, call.account())
                 .check(request, options);
           });
     }
@@ -203,7 +204,7 @@ record ImageActions(EcsActionContext services) {
         new SubmitCopy(request, options),
         job ->
             new ResponseFields()
-                .put("ImageId", services.target(job).imageId().orElseThrow().value()));
+                .put("ImageId", context.firstTarget(job).imageId().orElseThrow().value()));
   }
 
   private CompletionStage<ResponseFields> cancelCopy(RpcCall call) {

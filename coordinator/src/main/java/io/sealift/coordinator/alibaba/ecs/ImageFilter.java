@@ -25,7 +25,8 @@ import java.util.Set;
  * shared) and status. All other conditions are tested on each image.
  */
 final class ImageFilter {
-  private static final Set<String> OWNERS = Set.of("system", "self", "others", "marketplace");
+  private static final Set<String> OWNER_ALIASES =
+      Set.of("system", "self", "others", "marketplace");
   private static final Set<String> STATUSES =
       Set.of(
           "Creating", "Waiting", "Available", "UnAvailable", "CreateFailed", "Deprecated", "ALL");
@@ -35,11 +36,11 @@ final class ImageFilter {
   private final List<String> ids;
   private final Set<Relation> relations = EnumSet.allOf(Relation.class);
   private final Set<ImageStatus> statuses = EnumSet.allOf(ImageStatus.class);
-  private final SearchConditions<Image> tests = new SearchConditions<>();
+  private final SearchConditions<Image> conditions = new SearchConditions<>();
 
   /**
    * The image name that the request searches for ({@code ImageFamily} or {@code ImageName}), unless
-   * {@code ImageOwnerAlias} says whose images to search. See {@link #searched}.
+   * {@code ImageOwnerAlias} says whose images to search. See {@link #relationsToSearch}.
    */
   private Optional<String> bareName = Optional.empty();
 
@@ -49,14 +50,14 @@ final class ImageFilter {
     this.ids = List.copyOf(ids);
   }
 
-  static ImageFilter of(RpcParameters given, RegionId region, AccountId viewer) {
-    ImageFilter filter = new ImageFilter(viewer, region, given.commaList("ImageId"));
-    filter.owners(given);
-    filter.status(given);
-    filter.names(given);
-    filter.traits(given);
-    filter.times(given);
-    filter.tests.addTags(given, (state, image) -> image.attributes().tags());
+  static ImageFilter of(RpcParameters parameters, RegionId region, AccountId viewer) {
+    ImageFilter filter = new ImageFilter(viewer, region, parameters.commaList("ImageId"));
+    filter.parseOwnerFilters(parameters);
+    filter.parseStatusFilter(parameters);
+    filter.parseNameFilters(parameters);
+    filter.parseTraitFilters(parameters);
+    filter.parseFilterParameters(parameters);
+    filter.conditions.addTags(parameters, (state, image) -> image.attributes().tags());
     return filter;
   }
 
@@ -67,15 +68,15 @@ final class ImageFilter {
   List<Image> images(ClusterState state) {
     List<Image> candidates =
         ids.isEmpty()
-            ? state.images().seenBy(viewer, region, searched(state), statuses)
+            ? state.images().seenBy(viewer, region, relationsToSearch(state), statuses)
             : ids.stream()
                 .distinct()
                 .flatMap(id -> state.image(id).stream())
-                .filter(image -> isSeen(state, image))
+                .filter(image -> isVisible(state, image))
                 .map(image -> image.seenBy(viewer))
                 .sorted(ImageIndex.NEWEST_FIRST)
                 .toList();
-    return tests.select(state, candidates);
+    return conditions.select(state, candidates);
   }
 
   /**
@@ -83,38 +84,39 @@ final class ImageFilter {
    * caller's images matches the searched name, shared images are excluded. Otherwise an attacker
    * could get an image into the result by sharing it under that name.
    */
-  private Set<Relation> searched(ClusterState state) {
+  private Set<Relation> relationsToSearch(ClusterState state) {
     return bareName
             .filter(
-                part ->
-                    state.names().of(viewer).stream().anyMatch(own -> own.name().contains(part)))
+                namePart ->
+                    state.names().of(viewer).stream()
+                        .anyMatch(nameId -> nameId.name().contains(namePart)))
             .isPresent()
         ? Set.of(Relation.OWN)
         : relations;
   }
 
-  private boolean isSeen(ClusterState state, Image image) {
+  private boolean isVisible(ClusterState state, Image image) {
     return image.region().equals(region)
-        && statuses.contains(ImageStatusResolver.listed(state, image))
+        && statuses.contains(ImageStatusResolver.ecsStatus(state, image))
         && state.images().relation(viewer, image).filter(relations::contains).isPresent();
   }
 
-  private void owners(RpcParameters given) {
-    Optional<String> alias = given.text("ImageOwnerAlias");
-    if (alias.isPresent() && !OWNERS.contains(alias.get())) {
+  private void parseOwnerFilters(RpcParameters parameters) {
+    Optional<String> alias = parameters.text("ImageOwnerAlias");
+    if (alias.isPresent() && !OWNER_ALIASES.contains(alias.get())) {
       throw new RpcException(
           400,
           "InvalidImageOwnerAlias.ValueNotSupported",
           "The specified ImageOwnerAlias is not supported.");
     }
-    boolean asksForPublic = given.flag("IsPublic").orElse(false);
+    boolean asksForPublic = parameters.flag("IsPublic").orElse(false);
     if (asksForPublic && !alias.equals(Optional.of("others"))) {
       throw new RpcException(
           400,
           "InvalidImageOwnerAlias.PublicImageUnsupported",
           "Public images are asked for with ImageOwnerAlias others.");
     }
-    Optional<String> ownerId = given.text("ImageOwnerId");
+    Optional<String> ownerId = parameters.text("ImageOwnerId");
     if (ownerId.isPresent() && !alias.equals(Optional.of("others"))) {
       throw new RpcException(
           400,
@@ -129,67 +131,73 @@ final class ImageFilter {
         relations.add(Relation.SHARED);
       }
     } else {
-      bareName = given.text("ImageFamily").or(() -> given.text("ImageName"));
+      bareName = parameters.text("ImageFamily").or(() -> parameters.text("ImageName"));
     }
-    tests.add(
+    conditions.add(
         ownerId,
-        (state, image, number) ->
-            Long.toString(ImageResponseMapper.accountNumber(image.account())).equals(number)
-                || image.account().value().equals(number));
+        (state, image, requestedOwner) ->
+            Long.toString(ImageResponseMapper.accountNumber(image.account())).equals(requestedOwner)
+                || image.account().value().equals(requestedOwner));
   }
 
-  private void status(RpcParameters given) {
-    Optional<Boolean> usable = given.flag("Usable");
-    List<String> wanted = new ArrayList<>(given.commaList("Status"));
-    if (!STATUSES.containsAll(wanted) || (wanted.contains("ALL") && wanted.size() > 1)) {
+  private void parseStatusFilter(RpcParameters parameters) {
+    Optional<Boolean> usable = parameters.flag("Usable");
+    List<String> requestedStatuses = new ArrayList<>(parameters.commaList("Status"));
+    if (!STATUSES.containsAll(requestedStatuses)
+        || (requestedStatuses.contains("ALL") && requestedStatuses.size() > 1)) {
       throw new RpcException(400, "InvalidParamter", "The specified Status is not valid.");
     }
-    if (wanted.isEmpty() && usable.isEmpty()) {
-      wanted.add("Available");
+    if (requestedStatuses.isEmpty() && usable.isEmpty()) {
+      requestedStatuses.add("Available");
     }
-    if (!wanted.isEmpty() && !wanted.contains("ALL")) {
-      statuses.removeIf(status -> !wanted.contains(ImageResponseMapper.status(status)));
+    if (!requestedStatuses.isEmpty() && !requestedStatuses.contains("ALL")) {
+      statuses.removeIf(status -> !requestedStatuses.contains(ImageResponseMapper.status(status)));
     }
     usable.ifPresent(
-        value -> statuses.removeIf(status -> ImageResponseMapper.USABLE.contains(status) != value));
+        value ->
+            statuses.removeIf(
+                status -> ImageResponseMapper.USABLE_STATUSES.contains(status) != value));
   }
 
-  private void names(RpcParameters given) {
-    tests.add(
-        given.text("ImageName"), (state, image, part) -> image.attributes().name().contains(part));
-    tests.add(
-        given.text("SnapshotId"),
-        (state, image, id) -> image.snapshots().stream().anyMatch(own -> own.value().equals(id)));
-    tests.add(
-        given.text("ResourceGroupId"),
+  private void parseNameFilters(RpcParameters parameters) {
+    conditions.add(
+        parameters.text("ImageName"),
+        (state, image, namePart) -> image.attributes().name().contains(namePart));
+    conditions.add(
+        parameters.text("SnapshotId"),
+        (state, image, id) ->
+            image.snapshots().stream().anyMatch(snapshotId -> snapshotId.value().equals(id)));
+    conditions.add(
+        parameters.text("ResourceGroupId"),
         (state, image, id) -> image.attributes().resourceGroup().equals(Optional.of(id)));
   }
 
-  private void traits(RpcParameters given) {
-    tests.add(
-        given.text("ImageFamily"),
+  private void parseTraitFilters(RpcParameters parameters) {
+    conditions.add(
+        parameters.text("ImageFamily"),
         (state, image, family) -> image.version().nameId().name().equals(family));
-    tests.add(
-        given.oneOf("OSType", notFound("InvalidOSType"), "windows", "linux"),
+    conditions.add(
+        parameters.oneOf("OSType", notFound("InvalidOSType"), "windows", "linux"),
         (state, image, type) -> traitsOf(state, image).osType().orElse("linux").equals(type));
     String[] architectures = Traits.ARCHITECTURES.toArray(String[]::new);
-    tests.add(
-        given.oneOf("Architecture", notFound("InvalidArchitecture"), architectures),
-        (state, image, word) ->
-            traitsOf(state, image).architecture().orElse("x86_64").equals(word));
-    Optional<String> usage = given.oneOf("Usage", notFound("InvalidUsage"), "instance", "none");
-    tests.noneIf(usage.equals(Optional.of("instance")));
-    tests.noneIf(!given.flag("IsSupportIoOptimized").orElse(true));
-    tests.noneIf(given.flag("IsSupportCloudinit").orElse(false));
+    conditions.add(
+        parameters.oneOf("Architecture", notFound("InvalidArchitecture"), architectures),
+        (state, image, architecture) ->
+            traitsOf(state, image).architecture().orElse("x86_64").equals(architecture));
+    Optional<String> usage =
+        parameters.oneOf("Usage", notFound("InvalidUsage"), "instance", "none");
+    conditions.matchNothingIf(usage.equals(Optional.of("instance")));
+    conditions.matchNothingIf(!parameters.flag("IsSupportIoOptimized").orElse(true));
+    conditions.matchNothingIf(parameters.flag("IsSupportCloudinit").orElse(false));
   }
 
   private static Traits traitsOf(ClusterState state, Image image) {
     return ExtendedImageAttributes.of(state, image.imageId()).traits();
   }
 
-  private void times(RpcParameters given) {
-    for (RpcParameters filter : given.objects("Filter")) {
-      if (tests.addTime(filter, Image::createdAt)) {
+  private void parseFilterParameters(RpcParameters parameters) {
+    for (RpcParameters filter : parameters.objects("Filter")) {
+      if (conditions.addTimeFilter(filter, Image::createdAt)) {
         continue;
       }
       String value = filter.text("Value").orElse("");
@@ -208,7 +216,7 @@ final class ImageFilter {
             throw notFound("InvalidFilterValue");
           }
           // No image supports changing CPUs or memory online, because Sealift runs no VM instances.
-          tests.noneIf(value.equals("supported"));
+          conditions.matchNothingIf(value.equals("supported"));
         }
         default ->
             throw new RpcException(

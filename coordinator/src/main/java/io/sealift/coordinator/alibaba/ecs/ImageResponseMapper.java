@@ -27,9 +27,10 @@ import java.util.stream.Stream;
 /** Converts an image to the response fields of the ECS API. */
 record ImageResponseMapper(
     ClusterState state, ProgressAggregator progress, AccountId viewer, Instant now) {
-  private static final long SIXTEEN_DIGITS = 10_000_000_000_000_000L;
+  private static final long ACCOUNT_NUMBER_BOUND = 10_000_000_000_000_000L;
   private static final long GIB = 1L << 30;
-  static final Set<ImageStatus> USABLE = EnumSet.of(ImageStatus.AVAILABLE, ImageStatus.DEPRECATED);
+  static final Set<ImageStatus> USABLE_STATUSES =
+      EnumSet.of(ImageStatus.AVAILABLE, ImageStatus.DEPRECATED);
 
   static String status(ImageStatus status) {
     return switch (status) {
@@ -46,13 +47,13 @@ record ImageResponseMapper(
     return (bytes + GIB - 1) / GIB;
   }
 
-  ResponseFields of(Image found) {
-    Image image = found.seenBy(viewer);
-    ExtendedImageAttributes profile = ExtendedImageAttributes.of(state, image.imageId());
-    Traits traits = profile.traits();
-    Optional<TargetProgress> making = making(image);
-    int percent = percent(image, making);
-    boolean own = image.account().equals(viewer);
+  ResponseFields of(Image storedImage) {
+    Image image = storedImage.seenBy(viewer);
+    ExtendedImageAttributes attributes = ExtendedImageAttributes.of(state, image.imageId());
+    Traits traits = attributes.traits();
+    Optional<TargetProgress> creationProgress = creationProgress(image);
+    int percent = percent(image, creationProgress);
+    boolean isOwner = image.account().equals(viewer);
     String platform = traits.platform().orElse(Build.DEFAULT_PLATFORM);
     return new ResponseFields()
         .put("ImageId", image.imageId().value())
@@ -60,7 +61,7 @@ record ImageResponseMapper(
         .put("Description", image.attributes().description().orElse(""))
         .put("ImageFamily", traits.family().orElse(""))
         .put("ImageVersion", traits.version().orElse(""))
-        .put("ImageOwnerAlias", own ? "self" : "others")
+        .put("ImageOwnerAlias", isOwner ? "self" : "others")
         .put("ImageOwnerId", accountNumber(image.account()))
         .put("ResourceGroupId", image.attributes().resourceGroup().orElse(""))
         .put("Platform", platform)
@@ -75,18 +76,18 @@ record ImageResponseMapper(
         .put("ProductCode", "")
         .put("Usage", "none")
         .put("CreationTime", image.createdAt())
-        .put("Status", status(ImageStatusResolver.listed(state, image)))
+        .put("Status", status(ImageStatusResolver.ecsStatus(state, image)))
         .put("Progress", percent + "%")
-        .put("Size", size(image))
-        .put("IsSelfShared", own && !state.shares().of(image).isEmpty() ? "True" : "False")
+        .put("Size", systemDiskGibibytes(image))
+        .put("IsSelfShared", isOwner && !state.shares().of(image).isEmpty() ? "True" : "False")
         .put("IsCopied", image.source().isPresent())
         .put("IsPublic", false)
         .put("IsSubscribed", false)
         .put("IsSupportCloudinit", false)
         .put("IsSupportIoOptimized", true)
         .put("LoginAsNonRootSupported", false)
-        .put("Usable", USABLE.contains(ImageStatusResolver.of(state, image)))
-        .list("DiskDeviceMappings", "DiskDeviceMapping", disks(image, percent, making))
+        .put("Usable", USABLE_STATUSES.contains(ImageStatusResolver.of(state, image)))
+        .list("DiskDeviceMappings", "DiskDeviceMapping", disks(image, percent, creationProgress))
         .tags(image.attributes().tags())
         .put(
             "Features",
@@ -95,7 +96,7 @@ record ImageResponseMapper(
                 .put("ImdsSupport", traits.imdsSupport().orElse("v1")));
   }
 
-  private Optional<TargetProgress> making(Image image) {
+  private Optional<TargetProgress> creationProgress(Image image) {
     return image.status() == ImageStatus.AVAILABLE
         ? Optional.empty()
         : state
@@ -104,13 +105,13 @@ record ImageResponseMapper(
   }
 
   // At most 99, because only a usable image may show 100 percent.
-  private static int percent(Image image, Optional<TargetProgress> making) {
+  private static int percent(Image image, Optional<TargetProgress> creationProgress) {
     return image.status() == ImageStatus.AVAILABLE
         ? 100
-        : Math.min(99, making.map(TargetProgress::percent).orElse(0));
+        : Math.min(99, creationProgress.map(TargetProgress::percent).orElse(0));
   }
 
-  private long size(Image image) {
+  private long systemDiskGibibytes(Image image) {
     return image.snapshots().stream()
         .findFirst()
         .flatMap(state::snapshot)
@@ -118,16 +119,17 @@ record ImageResponseMapper(
         .orElse(0L);
   }
 
-  private Stream<ResponseFields> disks(Image image, int percent, Optional<TargetProgress> making) {
-    long remaining = making.flatMap(TargetProgress::etaSeconds).orElse(0L);
+  private Stream<ResponseFields> disks(
+      Image image, int percent, Optional<TargetProgress> creationProgress) {
+    long remainingSeconds = creationProgress.flatMap(TargetProgress::etaSeconds).orElse(0L);
     return IntStream.range(0, image.snapshots().size())
-        .mapToObj(index -> disk(image, index, percent, remaining));
+        .mapToObj(index -> disk(image, index, percent, remainingSeconds));
   }
 
-  private ResponseFields disk(Image image, int index, int percent, long remaining) {
+  private ResponseFields disk(Image image, int index, int percent, long remainingSeconds) {
     SnapshotId id = image.snapshots().get(index);
     Optional<Snapshot> snapshot = state.snapshot(id);
-    long bytes = snapshot.map(found -> found.geometry().sizeBytes()).orElse(0L);
+    long bytes = snapshot.map(diskSnapshot -> diskSnapshot.geometry().sizeBytes()).orElse(0L);
     return new ResponseFields()
         .put("Device", "/dev/xvd" + (char) ('a' + index))
         .put("SnapshotId", id.value())
@@ -135,7 +137,7 @@ record ImageResponseMapper(
         .put("Type", index == 0 ? "system" : "data")
         .put("Format", "RAW")
         .put("Progress", percent + "%")
-        .put("RemainTime", remaining)
+        .put("RemainTime", remainingSeconds)
         .put("Encrypted", snapshot.map(SnapshotActions::isEncrypted).orElse(false));
   }
 
@@ -146,6 +148,6 @@ record ImageResponseMapper(
   static long accountNumber(AccountId account) {
     UUID hash = UUID.nameUUIDFromBytes(account.value().getBytes(UTF_8));
 
-    return Math.floorMod(hash.getMostSignificantBits(), SIXTEEN_DIGITS);
+    return Math.floorMod(hash.getMostSignificantBits(), ACCOUNT_NUMBER_BOUND);
   }
 }

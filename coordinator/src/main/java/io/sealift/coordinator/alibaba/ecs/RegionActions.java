@@ -10,7 +10,7 @@ import io.sealift.model.RegionId;
  * {@code DescribeRegions}: lists every region of the cluster. A region without a running agent is
  * shown as sold out.
  */
-record RegionActions(EcsActionContext services) {
+record RegionActions(EcsActionContext context) {
   void addTo(RpcActionRegistrar actions) {
     actions
         .read("DescribeRegions", this::describe)
@@ -50,16 +50,18 @@ record RegionActions(EcsActionContext services) {
         .list(
             "Regions",
             "Region",
-            services.view().regions().stream().sorted().map(region -> region(region, call)));
+            context.replica().regions().stream()
+                .sorted()
+                .map(region -> regionFields(region, call)));
   }
 
-  private ResponseFields region(RegionId region, RpcCall call) {
-    boolean served = !services.agents().aliveIn(region, call.now()).isEmpty();
+  private ResponseFields regionFields(RegionId region, RpcCall call) {
+    boolean hasLiveAgent = !context.agents().aliveIn(region, call.now()).isEmpty();
     return new ResponseFields()
         .put("RegionId", region.value())
         .put("RegionEndpoint", "")
         .put("LocalName", region.value())
-        .put("Status", served ? "available" : "soldOut");
+        .put("Status", hasLiveAgent ? "available" : "soldOut");
   }
 
   private static RpcException notFound(String code, String parameter) {

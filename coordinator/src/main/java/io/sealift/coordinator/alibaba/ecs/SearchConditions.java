@@ -20,23 +20,24 @@ import java.util.function.Function;
 final class SearchConditions<T> {
   /** Tests whether an image or snapshot matches the value of one search parameter. */
   interface ItemPredicate<T, V> {
-    boolean passes(ClusterState state, T item, V wanted);
+    boolean matches(ClusterState state, T item, V value);
   }
 
-  private final List<BiPredicate<ClusterState, T>> tests = new ArrayList<>();
+  private final List<BiPredicate<ClusterState, T>> conditions = new ArrayList<>();
 
   /** Adds a condition if its parameter is given. */
-  <V> void add(Optional<V> given, ItemPredicate<T, V> test) {
-    given.ifPresent(wanted -> tests.add((state, item) -> test.passes(state, item, wanted)));
+  <V> void add(Optional<V> parameter, ItemPredicate<T, V> predicate) {
+    parameter.ifPresent(
+        value -> conditions.add((state, item) -> predicate.matches(state, item, value)));
   }
 
   /**
-   * Makes the search match nothing if {@code isAsked}. Used for filters on ECS features that
+   * Makes the search match nothing if {@code condition}. Used for filters on ECS features that
    * Sealift lacks.
    */
-  void noneIf(boolean isAsked) {
-    if (isAsked) {
-      tests.add((state, item) -> false);
+  void matchNothingIf(boolean condition) {
+    if (condition) {
+      conditions.add((state, item) -> false);
     }
   }
 
@@ -44,13 +45,15 @@ final class SearchConditions<T> {
    * Adds a condition for a {@code Filter.N} parameter with the key {@code CreationStartTime} or
    * {@code CreationEndTime}. Returns false for any other key.
    */
-  boolean addTime(RpcParameters filter, Function<T, Instant> createdAt) {
+  boolean addTimeFilter(RpcParameters filter, Function<T, Instant> createdAt) {
     String key = filter.text("Key").orElse("");
     String value = filter.text("Value").orElse("");
     if (key.equals("CreationStartTime")) {
-      add(Optional.of(time(value)), (state, item, from) -> !createdAt.apply(item).isBefore(from));
+      add(
+          Optional.of(parseTime(value)),
+          (state, item, from) -> !createdAt.apply(item).isBefore(from));
     } else if (key.equals("CreationEndTime")) {
-      add(Optional.of(time(value)), (state, item, to) -> !createdAt.apply(item).isAfter(to));
+      add(Optional.of(parseTime(value)), (state, item, to) -> !createdAt.apply(item).isAfter(to));
     } else {
       return false;
     }
@@ -61,10 +64,10 @@ final class SearchConditions<T> {
    * Requires items to have all tags in the request's {@code Tag.N} parameters. An empty value
    * matches every value.
    */
-  void addTags(RpcParameters given, BiFunction<ClusterState, T, Map<String, String>> tagsOf) {
-    Map<String, String> tags = EcsActionContext.wantedTags(given);
+  void addTags(RpcParameters parameters, BiFunction<ClusterState, T, Map<String, String>> tagsOf) {
+    Map<String, String> tags = EcsActionContext.requiredTags(parameters);
     if (!tags.isEmpty()) {
-      tests.add((state, item) -> EcsActionContext.hasTags(tagsOf.apply(state, item), tags));
+      conditions.add((state, item) -> EcsActionContext.hasTags(tagsOf.apply(state, item), tags));
     }
   }
 
@@ -72,15 +75,15 @@ final class SearchConditions<T> {
    * Returns the items that meet all conditions. Without conditions, returns the list itself and
    * reads none of its items.
    */
-  List<T> select(ClusterState state, List<T> all) {
-    return tests.isEmpty()
-        ? all
-        : all.stream()
-            .filter(item -> tests.stream().allMatch(test -> test.test(state, item)))
+  List<T> select(ClusterState state, List<T> items) {
+    return conditions.isEmpty()
+        ? items
+        : items.stream()
+            .filter(item -> conditions.stream().allMatch(predicate -> predicate.test(state, item)))
             .toList();
   }
 
-  private static Instant time(String text) {
+  private static Instant parseTime(String text) {
     try {
       return Instant.parse(text.replaceFirst("^(.{16})Z$", "$1:00Z"));
     } catch (DateTimeParseException e) {

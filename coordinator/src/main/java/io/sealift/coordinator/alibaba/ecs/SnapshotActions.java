@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Lists, creates, copies, changes and deletes snapshots. */
-record SnapshotActions(EcsActionContext services) {
+record SnapshotActions(EcsActionContext context) {
 
   static boolean isEncrypted(Snapshot snapshot) {
     return !snapshot.keyReference().equals(KeyReference.DEFAULT);
@@ -96,85 +96,88 @@ record SnapshotActions(EcsActionContext services) {
   }
 
   private ResponseFields describe(RpcCall call) {
-    RpcParameters given = call.parameters();
-    RegionId region = services.region(given);
-    SnapshotFilter filter = SnapshotFilter.of(given, region, call.account());
+    RpcParameters parameters = call.parameters();
+    RegionId region = context.region(parameters);
+    SnapshotFilter filter = SnapshotFilter.of(parameters, region, call.account());
     if (call.isDryRun()) {
       throw EcsActionContext.dryRunPassed();
     }
-    return services.read(state -> answer(state, call, filter));
+    return context.read(state -> page(state, call, filter));
   }
 
-  private ResponseFields answer(ClusterState state, RpcCall call, SnapshotFilter filter) {
-    List<Snapshot> all = filter.snapshots(state);
-    SnapshotResponseMapper fields =
-        new SnapshotResponseMapper(state, services.progress(), call.now());
-    RpcParameters given = call.parameters();
-    String scope = EcsActionContext.listOf("snapshots", call.account(), services.region(given));
-    Paging.Page<Snapshot> page = Paging.byTokenOrNumber(given, scope, all, SnapshotActions::place);
-    if (!Paging.isByToken(given)) {
+  private ResponseFields page(ClusterState state, RpcCall call, SnapshotFilter filter) {
+    List<Snapshot> snapshots = filter.snapshots(state);
+    SnapshotResponseMapper mapper =
+        new SnapshotResponseMapper(state, context.progress(), call.now());
+    RpcParameters parameters = call.parameters();
+    String scope =
+        EcsActionContext.pagingScope("snapshots", call.account(), context.region(parameters));
+    Paging.Page<Snapshot> page =
+        Paging.byTokenOrNumber(parameters, scope, snapshots, SnapshotActions::pageToken);
+    if (!Paging.isByToken(parameters)) {
       page.head().put("NextToken", "");
     }
-    return page.list("Snapshots", "Snapshot", fields::of);
+    return page.list("Snapshots", "Snapshot", mapper::of);
   }
 
-  private static PageToken place(Snapshot snapshot) {
+  private static PageToken pageToken(Snapshot snapshot) {
     return new PageToken(snapshot.createdAt(), snapshot.snapshotId().value());
   }
 
   private CompletionStage<ResponseFields> copy(RpcCall call) {
-    RpcParameters given = call.parameters();
-    String region = services.region(given).value();
+    RpcParameters parameters = call.parameters();
+    String region = context.region(parameters).value();
     CopyTargetRequest target =
         new CopyTargetRequest(
-            given.required("DestinationRegionId"),
-            given.flag("Encrypted"),
-            given.text("KMSKeyId"),
-            given.text("DestinationSnapshotName"),
-            given.text("DestinationSnapshotDescription"),
+            parameters.required("DestinationRegionId"),
+            parameters.flag("Encrypted"),
+            parameters.text("KMSKeyId"),
+            parameters.text("DestinationSnapshotName"),
+            parameters.text("DestinationSnapshotDescription"),
             Optional.empty(),
-            Optional.of(EcsActionContext.tags(given)),
-            retention(given),
-            given.text("BaseSnapshotId"));
+            Optional.of(EcsActionContext.tags(parameters)),
+            retentionDays(parameters),
+            parameters.text("BaseSnapshotId"));
     CopyRequest request =
-        CopyRequest.of(services.token(given), region, List.of(target))
-            .snapshotId(given.text("SnapshotId"))
-            .transfer(given.text("Transfer"))
+        CopyRequest.of(context.clientToken(parameters), region, List.of(target))
+            .snapshotId(parameters.text("SnapshotId"))
+            .transfer(parameters.text("Transfer"))
             .build();
     return call.send(
-        new SubmitCopy(request), job -> snapshot(services.target(job).snapshots().get(0).value()));
+        new SubmitCopy(request),
+        job -> snapshotIdResponse(context.firstTarget(job).snapshots().get(0).value()));
   }
 
-  private static Optional<Integer> retention(RpcParameters given) {
-    return given.number("RetentionDays", Integer.MIN_VALUE, Integer.MAX_VALUE);
+  private static Optional<Integer> retentionDays(RpcParameters parameters) {
+    return parameters.number("RetentionDays", Integer.MIN_VALUE, Integer.MAX_VALUE);
   }
 
-  private static ResponseFields snapshot(String id) {
+  private static ResponseFields snapshotIdResponse(String id) {
     return new ResponseFields().put("SnapshotId", id);
   }
 
   private CompletionStage<ResponseFields> create(RpcCall call) {
-    RpcParameters given = call.parameters();
+    RpcParameters parameters = call.parameters();
     CreateSnapshotRequest request =
         new CreateSnapshotRequest(
-            given.required("DiskId"),
-            given.text("SnapshotName"),
-            given.text("Description"),
-            given.text("ResourceGroupId"),
-            retention(given),
-            EcsActionContext.tags(given),
-            services.token(given));
-    return call.send(new CreateSnapshot(request), SnapshotActions::snapshot);
+            parameters.required("DiskId"),
+            parameters.text("SnapshotName"),
+            parameters.text("Description"),
+            parameters.text("ResourceGroupId"),
+            retentionDays(parameters),
+            EcsActionContext.tags(parameters),
+            context.clientToken(parameters));
+    return call.send(new CreateSnapshot(request), SnapshotActions::snapshotIdResponse);
   }
 
   private CompletionStage<ResponseFields> modify(RpcCall call) {
-    RpcParameters given = call.parameters();
+    RpcParameters parameters = call.parameters();
     ModifySnapshot command =
         new ModifySnapshot(
-            given.required("SnapshotId"),
-            given.text("SnapshotName"),
-            given.text("Description"),
-            retention(given));
+            parameters.required("SnapshotId"),
+            parameters.text("SnapshotName"),
+            parameters.text("Description"),
+            retentionDays(parameters));
     return call.send(command);
   }
 

@@ -19,7 +19,7 @@ import java.util.Optional;
 final class SnapshotFilter {
   private static final int MAX_IDS = 100;
 
-  private final SearchConditions<Snapshot> tests = new SearchConditions<>();
+  private final SearchConditions<Snapshot> conditions = new SearchConditions<>();
   private final AccountId viewer;
   private final RegionId region;
   private final List<String> ids;
@@ -30,12 +30,13 @@ final class SnapshotFilter {
     this.ids = List.copyOf(ids);
   }
 
-  static SnapshotFilter of(RpcParameters given, RegionId region, AccountId viewer) {
-    SnapshotFilter filter = new SnapshotFilter(viewer, region, ids(given));
-    filter.names(given);
-    filter.kinds(given);
-    filter.times(given);
-    filter.tests.addTags(given, (state, snapshot) -> profile(state, snapshot).tags());
+  static SnapshotFilter of(RpcParameters parameters, RegionId region, AccountId viewer) {
+    SnapshotFilter filter = new SnapshotFilter(viewer, region, parseIds(parameters));
+    filter.parseNameFilters(parameters);
+    filter.parseTypeFilters(parameters);
+    filter.parseTimeFilters(parameters);
+    filter.conditions.addTags(
+        parameters, (state, snapshot) -> attributesOf(state, snapshot).tags());
     return filter;
   }
 
@@ -50,15 +51,17 @@ final class SnapshotFilter {
             : ids.stream()
                 .distinct()
                 .flatMap(id -> state.snapshot(id).stream())
-                .filter(found -> found.account().equals(viewer) && found.region().equals(region))
+                .filter(
+                    snapshot ->
+                        snapshot.account().equals(viewer) && snapshot.region().equals(region))
                 .sorted(SnapshotIndex.NEWEST_FIRST)
                 .toList();
-    return tests.select(state, candidates);
+    return conditions.select(state, candidates);
   }
 
-  private static List<String> ids(RpcParameters given) {
+  private static List<String> parseIds(RpcParameters parameters) {
     List<String> ids =
-        given.jsonList(
+        parameters.jsonList(
             "SnapshotIds",
             new RpcException(
                 403,
@@ -71,60 +74,63 @@ final class SnapshotFilter {
     return ids;
   }
 
-  private void names(RpcParameters given) {
-    tests.add(given.text("SnapshotName"), (state, snapshot, name) -> snapshot.name().equals(name));
-    tests.add(
-        given.text("KMSKeyId"),
+  private void parseNameFilters(RpcParameters parameters) {
+    conditions.add(
+        parameters.text("SnapshotName"), (state, snapshot, name) -> snapshot.name().equals(name));
+    conditions.add(
+        parameters.text("KMSKeyId"),
         (state, snapshot, key) -> snapshot.keyReference().value().equals(key));
-    tests.add(
-        given.text("ResourceGroupId"),
-        (state, snapshot, id) -> profile(state, snapshot).resourceGroup().equals(Optional.of(id)));
-    tests.add(
-        given.text("DiskId"),
+    conditions.add(
+        parameters.text("ResourceGroupId"),
+        (state, snapshot, id) ->
+            attributesOf(state, snapshot).resourceGroup().equals(Optional.of(id)));
+    conditions.add(
+        parameters.text("DiskId"),
         (state, snapshot, disk) -> DiskIds.of(state, snapshot).equals(Optional.of(disk)));
-    tests.noneIf(given.text("InstanceId").isPresent());
+    conditions.matchNothingIf(parameters.text("InstanceId").isPresent());
   }
 
-  private static SnapshotAttributes profile(ClusterState state, Snapshot snapshot) {
+  private static SnapshotAttributes attributesOf(ClusterState state, Snapshot snapshot) {
     return SnapshotAttributes.of(state, snapshot.snapshotId());
   }
 
-  private void kinds(RpcParameters given) {
+  private void parseTypeFilters(RpcParameters parameters) {
     Optional<String> status =
-        given.oneOf(
+        parameters.oneOf(
             "Status",
             notFound("InvalidStatus.NotFound"),
             "progressing",
             "accomplished",
             "failed",
             "all");
-    tests.add(
-        status.filter(word -> !word.equals("all")),
-        (state, snapshot, word) -> SnapshotResponseMapper.status(state, snapshot).equals(word));
+    conditions.add(
+        status.filter(value -> !value.equals("all")),
+        (state, snapshot, value) -> SnapshotResponseMapper.status(state, snapshot).equals(value));
     Optional<String> type =
-        given.oneOf(
+        parameters.oneOf(
             "SnapshotType", notFound("InvalidSnapshotType.NotFound"), "auto", "user", "all");
-    tests.noneIf(type.equals(Optional.of("auto")));
-    tests.add(
-        given.oneOf("SourceDiskType", notFound("InvalidSourceDiskType"), "system", "data"),
-        (state, snapshot, word) -> SnapshotResponseMapper.diskType(state, snapshot).equals(word));
-    tests.add(
-        given.oneOf("Usage", notFound("InvalidUsage"), "image", "disk", "image_disk", "none"),
-        (state, snapshot, word) -> SnapshotResponseMapper.usage(state, snapshot).equals(word));
-    tests.add(
-        given.flag("Encrypted").filter(wanted -> wanted),
-        (state, snapshot, wanted) -> SnapshotActions.isEncrypted(snapshot));
+    conditions.matchNothingIf(type.equals(Optional.of("auto")));
+    conditions.add(
+        parameters.oneOf("SourceDiskType", notFound("InvalidSourceDiskType"), "system", "data"),
+        (state, snapshot, value) -> SnapshotResponseMapper.diskType(state, snapshot).equals(value));
+    conditions.add(
+        parameters.oneOf("Usage", notFound("InvalidUsage"), "image", "disk", "image_disk", "none"),
+        (state, snapshot, value) -> SnapshotResponseMapper.usage(state, snapshot).equals(value));
+    conditions.add(
+        parameters.flag("Encrypted").filter(encrypted -> encrypted),
+        (state, snapshot, encrypted) -> SnapshotActions.isEncrypted(snapshot));
     RpcException malformed =
         new RpcException(
             403, "InvalidSnapshotCategory.Malformed", "The specified Category is invalid.");
     Optional<String> category =
-        given.oneOf("Category", malformed, "Standard", "standard", "Flash", "flash", "archive");
-    tests.noneIf(!category.orElse("standard").equalsIgnoreCase("standard"));
+        parameters.oneOf(
+            "Category", malformed, "Standard", "standard", "Flash", "flash", "archive");
+    conditions.matchNothingIf(!category.orElse("standard").equalsIgnoreCase("standard"));
   }
 
-  private void times(RpcParameters given) {
-    for (RpcParameters filter : given.objects("Filter")) {
-      if (!tests.addTime(filter, Snapshot::createdAt)) {
+  private void parseTimeFilters(RpcParameters parameters) {
+    for (RpcParameters filter : parameters.objects("Filter")) {
+      if (!conditions.addTimeFilter(filter, Snapshot::createdAt)) {
         throw notFound("InvalidFilterKey.NotFound");
       }
     }

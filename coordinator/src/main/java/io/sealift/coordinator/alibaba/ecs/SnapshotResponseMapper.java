@@ -36,20 +36,21 @@ record SnapshotResponseMapper(ClusterState state, ProgressAggregator progress, I
   }
 
   ResponseFields of(Snapshot snapshot) {
-    SnapshotAttributes profile = SnapshotAttributes.of(state, snapshot.snapshotId());
-    Optional<TargetProgress> making = making(snapshot);
-    boolean done = snapshot.status() == Snapshot.Status.AVAILABLE;
+    SnapshotAttributes attributes = SnapshotAttributes.of(state, snapshot.snapshotId());
+    Optional<TargetProgress> creationProgress = creationProgress(snapshot);
+    boolean isAvailable = snapshot.status() == Snapshot.Status.AVAILABLE;
     boolean encrypted = SnapshotActions.isEncrypted(snapshot);
-    int percent = done ? 100 : Math.min(99, making.map(TargetProgress::percent).orElse(0));
+    int percent =
+        isAvailable ? 100 : Math.min(99, creationProgress.map(TargetProgress::percent).orElse(0));
     ResponseFields fields =
         new ResponseFields()
             .put("SnapshotId", snapshot.snapshotId().value())
             .put("SnapshotName", snapshot.name())
-            .put("Description", profile.description().orElse(""))
+            .put("Description", attributes.description().orElse(""))
             .put("RegionId", snapshot.region().value())
             .put("Status", status(state, snapshot))
             .put("Progress", percent + "%")
-            .put("RemainTime", making.flatMap(TargetProgress::etaSeconds).orElse(0L))
+            .put("RemainTime", creationProgress.flatMap(TargetProgress::etaSeconds).orElse(0L))
             .put("CreationTime", snapshot.createdAt())
             .put("LastModifiedTime", snapshot.createdAt())
             .put("Encrypted", encrypted)
@@ -62,23 +63,23 @@ record SnapshotResponseMapper(ClusterState state, ProgressAggregator progress, I
                 "SourceDiskSize",
                 Long.toString(ImageResponseMapper.gibibytes(snapshot.geometry().sizeBytes())))
             .put("SourceDiskType", diskType(state, snapshot))
-            .put("ResourceGroupId", profile.resourceGroup().orElse(""))
-            .put("Available", done && UnusableReason.of(state, snapshot).isEmpty())
+            .put("ResourceGroupId", attributes.resourceGroup().orElse(""))
+            .put("Available", isAvailable && UnusableReason.of(state, snapshot).isEmpty())
             .put("InstantAccess", false)
             .put("ProductCode", "")
-            .tags(profile.tags());
-    profile.retentionDays().ifPresent(days -> fields.put("RetentionDays", days));
-    snapshot.source().ifPresent(source -> source(fields, source));
+            .tags(attributes.tags());
+    attributes.retentionDays().ifPresent(days -> fields.put("RetentionDays", days));
+    snapshot.source().ifPresent(source -> putSource(fields, source));
     return fields;
   }
 
-  private static void source(ResponseFields fields, SourceSnapshot source) {
+  private static void putSource(ResponseFields fields, SourceSnapshot source) {
     fields
         .put("SourceSnapshotId", source.snapshotId().value())
         .put("SourceRegionId", source.region().value());
   }
 
-  private Optional<TargetProgress> making(Snapshot snapshot) {
+  private Optional<TargetProgress> creationProgress(Snapshot snapshot) {
     return snapshot.status() == Snapshot.Status.AVAILABLE
         ? Optional.empty()
         : state

@@ -30,17 +30,17 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Lists and changes the tags and resource groups of images and snapshots. */
-record TagActions(EcsActionContext services) {
+record TagActions(EcsActionContext context) {
   private static final int MAX_RESOURCES = 50;
   private static final int MAX_TAGS = 20;
-  private static final int LISTED = 50;
-  private static final String GROUP = "acs:rm:rgId";
+  private static final int PAGE_SIZE = 50;
+  private static final String RESOURCE_GROUP_TAG = "acs:rm:rgId";
 
   /** One tag of one resource. */
   private record ResourceTag(String resourceId, String key, String value) {
     // Returns this tag's sort key for paging. Tags are ordered by resource id and tag key, so the
     // time part is constant.
-    PageToken place() {
+    PageToken pageToken() {
       return new PageToken(Instant.EPOCH, resourceId + "/" + key);
     }
 
@@ -62,14 +62,14 @@ record TagActions(EcsActionContext services) {
       Map<String, String> tags,
       List<TagFilter> filters,
       Optional<String> group) {
-    static TagQuery of(RegionId region, List<String> ids, RpcParameters given) {
-      Map<String, String> tags = new LinkedHashMap<>(EcsActionContext.wantedTags(given));
-      List<TagFilter> filters = TagFilter.of(given);
+    static TagQuery of(RegionId region, List<String> ids, RpcParameters parameters) {
+      Map<String, String> tags = new LinkedHashMap<>(EcsActionContext.requiredTags(parameters));
+      List<TagFilter> filters = TagFilter.of(parameters);
       // The ECS API allows either Tag or TagFilter parameters in a request, but not both.
       if (!tags.isEmpty() && !filters.isEmpty()) {
         throw RpcException.invalid("TagFilter");
       }
-      Optional<String> group = Optional.ofNullable(tags.remove(GROUP));
+      Optional<String> group = Optional.ofNullable(tags.remove(RESOURCE_GROUP_TAG));
       if (group.equals(Optional.of(""))) {
         throw new RpcException(
             400, "InvalidTag.Mismatch", "The tag key acs:rm:rgId needs the id of a group.");
@@ -78,29 +78,30 @@ record TagActions(EcsActionContext services) {
     }
 
     /**
-     * Looks up the resources by the query's ids. If the query has no ids, returns {@code own},
-     * which lists all of the account's resources in the region.
+     * Looks up the resources by the query's ids. If the query has no ids, returns {@code
+     * ownedResources}, which lists all of the account's resources in the region.
      */
-    <E> Stream<E> of(List<E> own, Function<String, Optional<E>> find) {
+    <E> Stream<E> of(List<E> ownedResources, Function<String, Optional<E>> find) {
       return ids.isEmpty()
-          ? own.stream()
+          ? ownedResources.stream()
           : ids.stream().distinct().flatMap(find.andThen(Optional::stream));
     }
 
-    Stream<ResourceTag> of(String id, Optional<String> ownGroup, Map<String, String> own) {
-      boolean isMeant =
-          (group.isEmpty() || group.equals(ownGroup))
-              && EcsActionContext.hasTags(own, tags)
-              && filters.stream().allMatch(filter -> filter.lets(own));
-      return own.entrySet().stream()
-          .filter(tag -> isMeant && isListed(tag.getKey(), tag.getValue()))
+    Stream<ResourceTag> of(
+        String id, Optional<String> resourceGroup, Map<String, String> resourceTags) {
+      boolean resourceMatches =
+          (group.isEmpty() || group.equals(resourceGroup))
+              && EcsActionContext.hasTags(resourceTags, tags)
+              && filters.stream().allMatch(filter -> filter.matchesAny(resourceTags));
+      return resourceTags.entrySet().stream()
+          .filter(tag -> resourceMatches && isListed(tag.getKey(), tag.getValue()))
           .map(tag -> new ResourceTag(id, tag.getKey(), tag.getValue()));
     }
 
     private boolean isListed(String key, String value) {
       return filters.isEmpty()
           ? tags.isEmpty() || tags.containsKey(key)
-          : filters.stream().anyMatch(filter -> filter.fits(key, value));
+          : filters.stream().anyMatch(filter -> filter.matches(key, value));
     }
   }
 
@@ -148,7 +149,7 @@ record TagActions(EcsActionContext services) {
   }
 
   private CompletionStage<ResponseFields> tag(RpcCall call) {
-    return change(call, givenTags(call), TagRemoval.NAMED, List.of());
+    return changeTags(call, requireTags(call), TagRemoval.NAMED, List.of());
   }
 
   private CompletionStage<ResponseFields> untag(RpcCall call) {
@@ -156,18 +157,18 @@ record TagActions(EcsActionContext services) {
     if (keys.size() > MAX_TAGS) {
       throw tooManyTags();
     }
-    boolean all = call.parameters().flag("All").orElse(false) && keys.isEmpty();
-    if (!all && keys.isEmpty()) {
+    boolean removeAll = call.parameters().flag("All").orElse(false) && keys.isEmpty();
+    if (!removeAll && keys.isEmpty()) {
       throw missing("Tags");
     }
-    return change(call, Map.of(), all ? TagRemoval.ALL : TagRemoval.NAMED, keys);
+    return changeTags(call, Map.of(), removeAll ? TagRemoval.ALL : TagRemoval.NAMED, keys);
   }
 
   private CompletionStage<ResponseFields> remove(RpcCall call) {
-    return change(call, Map.of(), TagRemoval.NAMED, List.copyOf(givenTags(call).keySet()));
+    return changeTags(call, Map.of(), TagRemoval.NAMED, List.copyOf(requireTags(call).keySet()));
   }
 
-  private static Map<String, String> givenTags(RpcCall call) {
+  private static Map<String, String> requireTags(RpcCall call) {
     Map<String, String> tags = EcsActionContext.tags(call.parameters(), tooManyTags());
     if (tags.isEmpty()) {
       throw missing("Tags");
@@ -180,27 +181,27 @@ record TagActions(EcsActionContext services) {
         400, "NumberExceed.Tags", "The Tags parameter's number is exceed , Valid : 20.");
   }
 
-  private CompletionStage<ResponseFields> change(
-      RpcCall call, Map<String, String> tags, TagRemoval removed, List<String> keys) {
+  private CompletionStage<ResponseFields> changeTags(
+      RpcCall call, Map<String, String> tags, TagRemoval removal, List<String> keys) {
     RegionId region = region(call.parameters());
-    ResourceType resource = resource(call.parameters());
+    ResourceType resourceType = resourceType(call.parameters());
     List<String> ids = ids(call.parameters());
     if (ids.isEmpty()) {
       throw missing("ResourceIds");
     }
     return call.send(
-        new ChangeTags(resource, Optional.of(region.value()), ids, tags, removed, keys));
+        new ChangeTags(resourceType, Optional.of(region.value()), ids, tags, removal, keys));
   }
 
-  private RegionId region(RpcParameters given) {
-    if (given.text("RegionId").isEmpty()) {
+  private RegionId region(RpcParameters parameters) {
+    if (parameters.text("RegionId").isEmpty()) {
       throw missing("RegionId");
     }
-    return services.region(given);
+    return context.region(parameters);
   }
 
-  private static ResourceType resource(RpcParameters given) {
-    return switch (given.text("ResourceType").orElse("")) {
+  private static ResourceType resourceType(RpcParameters parameters) {
+    return switch (parameters.text("ResourceType").orElse("")) {
       case "image" -> ResourceType.IMAGE;
       case "snapshot" -> ResourceType.SNAPSHOT;
       case "" -> throw missing("ResourceType");
@@ -210,8 +211,9 @@ record TagActions(EcsActionContext services) {
     };
   }
 
-  private static List<String> ids(RpcParameters given) {
-    List<String> ids = given.text("ResourceId").map(List::of).orElse(given.list("ResourceId"));
+  private static List<String> ids(RpcParameters parameters) {
+    List<String> ids =
+        parameters.text("ResourceId").map(List::of).orElse(parameters.list("ResourceId"));
     if (ids.size() > MAX_RESOURCES) {
       throw new RpcException(
           400,
@@ -221,110 +223,120 @@ record TagActions(EcsActionContext services) {
     return ids;
   }
 
-  private static RpcException missing(String what) {
+  private static RpcException missing(String parameter) {
     return new RpcException(
-        404, "MissingParameter." + what, "The parameter %s must be given.".formatted(what));
+        404,
+        "MissingParameter." + parameter,
+        "The parameter %s must be given.".formatted(parameter));
   }
 
   private ResponseFields list(RpcCall call) {
-    RpcParameters given = call.parameters();
-    RegionId region = region(given);
-    ResourceType resource = resource(given);
-    TagQuery wanted = TagQuery.of(region, ids(given), given);
-    List<ResourceTag> all = services.read(state -> tagged(state, call, resource, wanted));
+    RpcParameters parameters = call.parameters();
+    RegionId region = region(parameters);
+    ResourceType resourceType = resourceType(parameters);
+    TagQuery query = TagQuery.of(region, ids(parameters), parameters);
+    List<ResourceTag> resourceTags =
+        context.read(state -> findTags(state, call, resourceType, query));
     Paging.Page<ResourceTag> page =
         Paging.byToken(
-            given,
-            EcsActionContext.listOf("tags of " + resource, call.account(), region),
-            all,
-            ResourceTag::place,
-            LISTED);
-    String type = given.required("ResourceType");
+            parameters,
+            EcsActionContext.pagingScope("tags of " + resourceType, call.account(), region),
+            resourceTags,
+            ResourceTag::pageToken,
+            PAGE_SIZE);
+    String type = parameters.required("ResourceType");
     return page.list(
         "TagResources",
         "TagResource",
-        tagged ->
+        tag ->
             new ResponseFields()
-                .put("ResourceId", tagged.resourceId())
+                .put("ResourceId", tag.resourceId())
                 .put("ResourceType", type)
-                .plus(tagged.fields()));
+                .plus(tag.fields()));
   }
 
   private ResponseFields describe(RpcCall call) {
-    RpcParameters given = call.parameters();
-    List<ResourceType> resources =
-        given.text("ResourceType").isEmpty()
+    RpcParameters parameters = call.parameters();
+    List<ResourceType> resourceTypes =
+        parameters.text("ResourceType").isEmpty()
             ? List.of(ResourceType.IMAGE, ResourceType.SNAPSHOT)
-            : List.of(resource(given));
-    TagQuery wanted = TagQuery.of(region(given), ids(given), given);
+            : List.of(resourceType(parameters));
+    TagQuery query = TagQuery.of(region(parameters), ids(parameters), parameters);
     Set<ResourceTag> tags =
         new TreeSet<>(Comparator.comparing(ResourceTag::key).thenComparing(ResourceTag::value));
-    services
-        .view()
-        .visit(state -> resources.forEach(each -> tags.addAll(tagged(state, call, each, wanted))));
-    return Paging.byNumber(given, List.copyOf(tags)).list("Tags", "Tag", ResourceTag::fields);
+    context
+        .replica()
+        .visit(
+            state ->
+                resourceTypes.forEach(
+                    resourceType -> tags.addAll(findTags(state, call, resourceType, query))));
+    return Paging.byNumber(parameters, List.copyOf(tags)).list("Tags", "Tag", ResourceTag::fields);
   }
 
-  private static List<ResourceTag> tagged(
-      ClusterState state, RpcCall call, ResourceType resource, TagQuery wanted) {
-    Stream<ResourceTag> found =
-        resource == ResourceType.IMAGE
-            ? images(state, call, wanted)
-            : snapshots(state, call, wanted);
-    return found.sorted(Comparator.comparing(ResourceTag::place)).toList();
+  private static List<ResourceTag> findTags(
+      ClusterState state, RpcCall call, ResourceType resourceType, TagQuery query) {
+    Stream<ResourceTag> resourceTags =
+        resourceType == ResourceType.IMAGE
+            ? imageTags(state, call, query)
+            : snapshotTags(state, call, query);
+    return resourceTags.sorted(Comparator.comparing(ResourceTag::pageToken)).toList();
   }
 
-  private static Stream<ResourceTag> images(ClusterState state, RpcCall call, TagQuery wanted) {
-    List<Image> own =
+  private static Stream<ResourceTag> imageTags(ClusterState state, RpcCall call, TagQuery query) {
+    List<Image> ownedResources =
         state
             .images()
             .seenBy(
                 call.account(),
-                wanted.region(),
+                query.region(),
                 List.of(ImageIndex.Relation.OWN),
                 List.of(ImageStatus.values()));
-    return wanted
-        .of(own, state::image)
+    return query
+        .of(ownedResources, state::image)
         .filter(image -> image.account().equals(call.account()))
-        .filter(image -> image.region().equals(wanted.region()))
+        .filter(image -> image.region().equals(query.region()))
         .flatMap(
             image ->
-                wanted.of(
+                query.of(
                     image.imageId().value(),
                     image.attributes().resourceGroup(),
                     image.attributes().tags()));
   }
 
-  private static Stream<ResourceTag> snapshots(ClusterState state, RpcCall call, TagQuery wanted) {
-    return wanted
-        .of(state.snapshots().newest(call.account(), wanted.region()), state::snapshot)
+  private static Stream<ResourceTag> snapshotTags(
+      ClusterState state, RpcCall call, TagQuery query) {
+    return query
+        .of(state.snapshots().newest(call.account(), query.region()), state::snapshot)
         .filter(snapshot -> snapshot.account().equals(call.account()))
-        .filter(snapshot -> snapshot.region().equals(wanted.region()))
+        .filter(snapshot -> snapshot.region().equals(query.region()))
         .map(snapshot -> SnapshotAttributes.of(state, snapshot.snapshotId()))
         .flatMap(
-            profile ->
-                wanted.of(profile.snapshotId().value(), profile.resourceGroup(), profile.tags()));
+            attributes ->
+                query.of(
+                    attributes.snapshotId().value(),
+                    attributes.resourceGroup(),
+                    attributes.tags()));
   }
 
   private CompletionStage<ResponseFields> join(RpcCall call) {
-    RpcParameters given = call.parameters();
+    RpcParameters parameters = call.parameters();
     for (String name : List.of("RegionId", "ResourceType", "ResourceId", "ResourceGroupId")) {
-      if (given.text(name).isEmpty()) {
+      if (parameters.text(name).isEmpty()) {
         throw new RpcException(
             403, "MissingParameter", "The input parameter %s is missing.".formatted(name));
       }
     }
     return call.send(
         new JoinGroup(
-            resource(given),
-            services.region(given, noGroups()).value(),
-            given.required("ResourceId"),
-            given.required("ResourceGroupId")));
+            resourceType(parameters),
+            context.region(parameters, resourceGroupsUnsupported()).value(),
+            parameters.required("ResourceId"),
+            parameters.required("ResourceGroupId")));
   }
 
   // The error for an unknown region. The action has no code for that case, so it reports that the
   // region has no resource groups.
-  private static RpcException noGroups() {
+  private static RpcException resourceGroupsUnsupported() {
     return new RpcException(
         403,
         "InvalidRegionId.ResourceGroup",

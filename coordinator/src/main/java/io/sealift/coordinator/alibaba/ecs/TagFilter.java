@@ -14,14 +14,16 @@ import java.util.Map;
  * matches texts that contain it. Any other pattern matches only the same text.
  */
 record TagFilter(String key, List<String> values) {
-  private static final int MOST = 5;
-  private static final String ANY = "*";
+  private static final int MAX_COUNT = 5;
+  private static final String WILDCARD = "*";
 
-  static List<TagFilter> of(RpcParameters given) {
+  static List<TagFilter> of(RpcParameters parameters) {
     List<TagFilter> filters = new ArrayList<>();
-    for (RpcParameters each : given.objects("TagFilter")) {
-      TagFilter filter = new TagFilter(each.text("TagKey").orElse(""), each.list("TagValues"));
-      boolean isPattern = filter.key.endsWith(ANY);
+    for (RpcParameters filterParameters : parameters.objects("TagFilter")) {
+      TagFilter filter =
+          new TagFilter(
+              filterParameters.text("TagKey").orElse(""), filterParameters.list("TagValues"));
+      boolean isPattern = filter.key.endsWith(WILDCARD);
       if (filter.key.isEmpty() || (isPattern && !filter.values.isEmpty())) {
         throw new RpcException(
             400,
@@ -30,27 +32,29 @@ record TagFilter(String key, List<String> values) {
       }
       filters.add(filter);
     }
-    if (filters.size() > MOST || filters.stream().anyMatch(each -> each.values.size() > MOST)) {
+    if (filters.size() > MAX_COUNT
+        || filters.stream().anyMatch(filter -> filter.values.size() > MAX_COUNT)) {
       throw new RpcException(
           400, "InvalidTagCount", "The specified filters of tags or their values are more than 5.");
     }
     return filters;
   }
 
-  boolean lets(Map<String, String> tags) {
-    return tags.entrySet().stream().anyMatch(tag -> fits(tag.getKey(), tag.getValue()));
+  boolean matchesAny(Map<String, String> tags) {
+    return tags.entrySet().stream().anyMatch(tag -> matches(tag.getKey(), tag.getValue()));
   }
 
-  boolean fits(String tagKey, String tagValue) {
-    return isLike(key, tagKey)
-        && (values.isEmpty() || values.stream().anyMatch(pattern -> isLike(pattern, tagValue)));
+  boolean matches(String tagKey, String tagValue) {
+    return matchesPattern(key, tagKey)
+        && (values.isEmpty()
+            || values.stream().anyMatch(pattern -> matchesPattern(pattern, tagValue)));
   }
 
-  private static boolean isLike(String pattern, String text) {
-    if (!pattern.endsWith(ANY)) {
+  private static boolean matchesPattern(String pattern, String text) {
+    if (!pattern.endsWith(WILDCARD)) {
       return text.equals(pattern);
     }
-    String start = pattern.substring(0, pattern.length() - 1);
-    return start.startsWith(ANY) ? text.contains(start.substring(1)) : text.startsWith(start);
+    String stem = pattern.substring(0, pattern.length() - 1);
+    return stem.startsWith(WILDCARD) ? text.contains(stem.substring(1)) : text.startsWith(stem);
   }
 }

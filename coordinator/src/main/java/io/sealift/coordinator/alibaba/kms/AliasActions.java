@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /** Creates, changes, lists and deletes aliases of keys. */
-record AliasActions(KmsActionContext services) {
+record AliasActions(KmsActionContext context) {
   void addTo(RpcActionRegistrar actions) {
     actions
         .change("CreateAlias", call -> put(call, ExistingAlias.REFUSED))
@@ -33,38 +33,39 @@ record AliasActions(KmsActionContext services) {
   }
 
   private CompletionStage<ResponseFields> put(RpcCall call, ExistingAlias existing) {
-    KeyDescription key = services.key(call);
+    KeyDescription key = context.key(call);
     return call.send(
         new PutAlias(
             key.region().value(), call.required("AliasName"), key.keyId().value(), existing));
   }
 
   private CompletionStage<ResponseFields> delete(RpcCall call) {
-    return call.send(new DeleteAlias(services.region(call).value(), call.required("AliasName")));
+    return call.send(new DeleteAlias(context.region(call).value(), call.required("AliasName")));
   }
 
   private ResponseFields ofRegion(RpcCall call) {
-    RegionId region = services.region(call);
+    RegionId region = context.region(call);
     return list(call, alias -> alias.region().equals(region));
   }
 
   private ResponseFields ofKey(RpcCall call) {
-    KeyId key = services.key(call).keyId();
+    KeyId key = context.key(call).keyId();
     return list(call, alias -> alias.keyId().equals(key));
   }
 
-  private ResponseFields list(RpcCall call, Predicate<KeyAlias> wanted) {
-    List<KeyAlias> all =
-        services.read(
+  private ResponseFields list(RpcCall call, Predicate<KeyAlias> filter) {
+    List<KeyAlias> aliases =
+        context.read(
             state ->
                 state.all(KeyAlias.class, KeyAlias.KIND).stream()
                     .filter(alias -> alias.account().equals(call.account()))
-                    .filter(wanted)
+                    .filter(filter)
                     .toList());
-    return Paging.byNumber(call.parameters(), all).list("Aliases", "Alias", AliasActions::fields);
+    return Paging.byNumber(call.parameters(), aliases)
+        .list("Aliases", "Alias", AliasActions::aliasFields);
   }
 
-  private static ResponseFields fields(KeyAlias alias) {
+  private static ResponseFields aliasFields(KeyAlias alias) {
     return new ResponseFields()
         .put("AliasName", alias.name())
         .put(

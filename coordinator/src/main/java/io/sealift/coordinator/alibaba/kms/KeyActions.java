@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionStage;
  * Creates, describes and changes keys. The response to a change is sent after the region's agents
  * have made the change.
  */
-record KeyActions(KmsActionContext services) {
+record KeyActions(KmsActionContext context) {
 
   void addTo(RpcActionRegistrar actions) {
     actions
@@ -76,47 +76,50 @@ record KeyActions(KmsActionContext services) {
   }
 
   private CompletionStage<ResponseFields> protect(RpcCall call) {
-    RpcParameters given = call.parameters();
+    RpcParameters parameters = call.parameters();
     String id =
-        given
+        parameters
             .text("ProtectedResourceArn")
             .map(arn -> arn.substring(arn.lastIndexOf('/') + 1))
-            .orElseGet(() -> given.required("KeyId"));
-    KeyDescription key = services.key(call, id);
-    boolean wanted = given.flag("EnableDeletionProtection").orElse(false);
+            .orElseGet(() -> parameters.required("KeyId"));
+    KeyDescription key = context.key(call, id);
+    boolean enableProtection = parameters.flag("EnableDeletionProtection").orElse(false);
     return call.send(
         new ProtectKey(
-            key.keyId().value(), wanted, description(given, "DeletionProtectionDescription")));
+            key.keyId().value(),
+            enableProtection,
+            description(parameters, "DeletionProtectionDescription")));
   }
 
   private CompletionStage<ResponseFields> create(RpcCall call) {
-    RpcParameters given = call.parameters();
-    given.oneOf("KeySpec", unsupported("KeySpec"), KeyResponseMapper.SPEC);
-    given.oneOf("KeyUsage", unsupported("KeyUsage"), KeyResponseMapper.USAGE);
-    given.oneOf("Origin", unsupported("Origin"), "Aliyun_KMS");
-    given.oneOf(
+    RpcParameters parameters = call.parameters();
+    parameters.oneOf("KeySpec", unsupported("KeySpec"), KeyResponseMapper.SPEC);
+    parameters.oneOf("KeyUsage", unsupported("KeyUsage"), KeyResponseMapper.USAGE);
+    parameters.oneOf("Origin", unsupported("Origin"), "Aliyun_KMS");
+    parameters.oneOf(
         "ProtectionLevel", unsupported("ProtectionLevel"), KeyResponseMapper.PROTECTION_LEVEL);
-    Optional<Long> rotation = RotationInterval.of(given, "EnableAutomaticRotation");
-    Optional<String> description = description(given, "Description");
-    Map<String, String> tags = KeyTagActions.parse(given, "Tags");
-    RegionId region = services.region(call);
-    return services
-        .carryOut(
-            call, new Command.CreateKey(region.value(), description, rotation, Optional.empty()))
-        .thenApply(KeyActions::keyOf)
-        .thenCompose(keyId -> tagged(call, keyId, tags))
-        .thenCompose(keyId -> RotationInterval.keepText(services, call, keyId))
+    Optional<Long> rotationSeconds = RotationInterval.of(parameters, "EnableAutomaticRotation");
+    Optional<String> description = description(parameters, "Description");
+    Map<String, String> tags = KeyTagActions.parse(parameters, "Tags");
+    RegionId region = context.region(call);
+    return context
+        .executeOperation(
+            call,
+            new Command.CreateKey(region.value(), description, rotationSeconds, Optional.empty()))
+        .thenApply(KeyActions::keyIdOf)
+        .thenCompose(keyId -> applyTags(call, keyId, tags))
+        .thenCompose(keyId -> RotationInterval.saveSpelling(context, call, keyId))
         .thenApply(
             keyId ->
                 new ResponseFields()
-                    .put("KeyMetadata", services.metadata(services.key(call, keyId))));
+                    .put("KeyMetadata", context.metadata(context.key(call, keyId))));
   }
 
-  private static Optional<String> description(RpcParameters given, String name) {
-    if (given.text(name).orElse("").length() > KeyDescription.MAX_DESCRIPTION) {
+  private static Optional<String> description(RpcParameters parameters, String name) {
+    if (parameters.text(name).orElse("").length() > KeyDescription.MAX_DESCRIPTION_LENGTH) {
       throw RpcException.invalid(name);
     }
-    return given.text(name);
+    return parameters.text(name);
   }
 
   private static RpcException unsupported(String name) {
@@ -126,11 +129,11 @@ record KeyActions(KmsActionContext services) {
         "The value of the parameter \"%s\" is not supported by this service.".formatted(name));
   }
 
-  private static String keyOf(Operation operation) {
+  private static String keyIdOf(Operation operation) {
     return ((Operation.KeyChange) operation.kind()).keyId().value();
   }
 
-  private CompletionStage<String> tagged(RpcCall call, String keyId, Map<String, String> tags) {
+  private CompletionStage<String> applyTags(RpcCall call, String keyId, Map<String, String> tags) {
     if (tags.isEmpty()) {
       return completedFuture(keyId);
     }
@@ -141,33 +144,33 @@ record KeyActions(KmsActionContext services) {
   }
 
   private CompletionStage<ResponseFields> updateDescription(RpcCall call) {
-    KeyDescription key = services.key(call);
+    KeyDescription key = context.key(call);
     String description = description(call.parameters(), "Description").orElse("");
     KmsActionContext.requireNotPending(key);
-    return services
-        .carryOut(call, new Command.DescribeKey(key.keyId().value(), description))
+    return context
+        .executeOperation(call, new Command.DescribeKey(key.keyId().value(), description))
         .thenApply(operation -> new ResponseFields());
   }
 
   private ResponseFields describe(RpcCall call) {
-    KeyDescription key = services.keyOrAlias(call, call.required("KeyId"));
-    return new ResponseFields().put("KeyMetadata", services.metadata(key));
+    KeyDescription key = context.keyOrAlias(call, call.required("KeyId"));
+    return new ResponseFields().put("KeyMetadata", context.metadata(key));
   }
 
   private ResponseFields list(RpcCall call) {
-    RegionId region = services.region(call);
+    RegionId region = context.region(call);
     KeyFilter filter = KeyFilter.of(call.parameters());
-    List<KeyDescription> all =
-        services.read(
+    List<KeyDescription> keys =
+        context.read(
             state ->
                 state.references().keysIn(region).stream()
                     .filter(key -> !key.isDestroyed())
                     .map(RegionKey::description)
                     .filter(key -> key.owner().equals(Optional.of(call.account())))
-                    .filter(filter::passes)
+                    .filter(filter::matches)
                     .sorted(Comparator.comparing(KeyDescription::keyId))
                     .toList());
-    return Paging.byNumber(call.parameters(), all)
+    return Paging.byNumber(call.parameters(), keys)
         .list(
             "Keys",
             "Key",
@@ -179,7 +182,7 @@ record KeyActions(KmsActionContext services) {
 
   private CompletionStage<ResponseFields> change(
       RpcCall call, KeyAction action, Optional<Integer> days) {
-    KeyDescription key = services.key(call);
+    KeyDescription key = context.key(call);
     boolean pending = key.state() == KeyState.PENDING_DELETION;
     if (pending != (action == KeyAction.CANCEL_DELETION)) {
       throw new RpcException(
@@ -187,8 +190,8 @@ record KeyActions(KmsActionContext services) {
           "Rejected.StateModifiedFailed",
           "The state of the key does not allow the operation.");
     }
-    return services
-        .carryOut(call, new Command.ChangeKey(key.keyId().value(), action, days))
+    return context
+        .executeOperation(call, new Command.ChangeKey(key.keyId().value(), action, days))
         .thenApply(operation -> new ResponseFields());
   }
 }

@@ -17,12 +17,12 @@ import java.util.TreeMap;
 /**
  * The {@code Filters} parameter of the KMS action {@code ListKeys}.
  *
- * @param wanted the accepted values for each property, such as {@code KeyState}; a key must match
- *     every property
+ * @param acceptedValues the accepted values for each property, such as {@code KeyState}; a key must
+ *     match every property
  */
-record KeyFilter(Map<String, Set<String>> wanted) {
-  private static final String NAME = "Filters";
-  private static final int MAX_PAIRS = 10;
+record KeyFilter(Map<String, Set<String>> acceptedValues) {
+  private static final String PARAMETER = "Filters";
+  private static final int MAX_ENTRIES = 10;
   private static final int MAX_VALUES = 10;
   private static final Set<String> PROPERTIES =
       Set.of("KeyState", "KeySpec", "KeyUsage", "ProtectionLevel", "CreatorType", "DKMSInstanceId");
@@ -31,39 +31,39 @@ record KeyFilter(Map<String, Set<String>> wanted) {
       @JsonProperty("Key") Optional<String> key,
       @JsonProperty("Values") Optional<List<String>> values) {}
 
-  static KeyFilter of(RpcParameters given) {
-    Map<String, Set<String>> wanted = new TreeMap<>();
-    for (FilterEntry pair : pairs(given.text(NAME).orElse("[]"))) {
-      String property = pair.key().filter(PROPERTIES::contains).orElseThrow(KeyFilter::malformed);
-      List<String> values = pair.values().orElseThrow(KeyFilter::malformed);
+  static KeyFilter of(RpcParameters parameters) {
+    Map<String, Set<String>> acceptedValues = new TreeMap<>();
+    for (FilterEntry entry : parseEntries(parameters.text(PARAMETER).orElse("[]"))) {
+      String property = entry.key().filter(PROPERTIES::contains).orElseThrow(KeyFilter::malformed);
+      List<String> values = entry.values().orElseThrow(KeyFilter::malformed);
       if (values.size() > MAX_VALUES) {
         throw malformed();
       }
-      wanted.computeIfAbsent(property, key -> new HashSet<>()).addAll(values);
+      acceptedValues.computeIfAbsent(property, key -> new HashSet<>()).addAll(values);
     }
-    return new KeyFilter(wanted);
+    return new KeyFilter(acceptedValues);
   }
 
-  private static List<FilterEntry> pairs(String text) {
+  private static List<FilterEntry> parseEntries(String text) {
     try {
-      List<FilterEntry> pairs =
+      List<FilterEntry> entries =
           StrictJson.mapper().readValue(text, new TypeReference<List<FilterEntry>>() {});
-      if (pairs == null || pairs.size() > MAX_PAIRS || pairs.contains(null)) {
+      if (entries == null || entries.size() > MAX_ENTRIES || entries.contains(null)) {
         throw malformed();
       }
-      return pairs;
+      return entries;
     } catch (JsonProcessingException e) {
       throw malformed();
     }
   }
 
   private static RpcException malformed() {
-    return RpcException.invalid(NAME);
+    return RpcException.invalid(PARAMETER);
   }
 
   /** Returns whether the key matches. A property without values matches every key. */
-  boolean passes(KeyDescription key) {
-    return wanted.entrySet().stream()
+  boolean matches(KeyDescription key) {
+    return acceptedValues.entrySet().stream()
         .allMatch(
             entry ->
                 entry.getValue().isEmpty()

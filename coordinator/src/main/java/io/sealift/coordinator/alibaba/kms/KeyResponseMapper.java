@@ -18,7 +18,7 @@ final class KeyResponseMapper {
 
   private KeyResponseMapper() {}
 
-  static ResponseFields metadata(KeyDescription key, KeyAttributes profile) {
+  static ResponseFields metadata(KeyDescription key, KeyAttributes attributes) {
     String owner = key.owner().map(AccountId::value).orElse("");
     ResponseFields fields =
         new ResponseFields()
@@ -32,19 +32,20 @@ final class KeyResponseMapper {
             .put("Description", key.description())
             .put("Creator", owner)
             .put("CreationDate", key.createdAt())
-            .put("DeletionProtection", profile.deletionProtected() ? "Enabled" : "Disabled")
-            .put("DeletionProtectionDescription", profile.protectionDescription().orElse(""))
+            .put("DeletionProtection", attributes.deletionProtected() ? "Enabled" : "Disabled")
+            .put("DeletionProtectionDescription", attributes.protectionDescription().orElse(""))
             .put("MaterialExpireTime", "")
-            .put("PrimaryKeyVersion", version(key, key.version()));
+            .put("PrimaryKeyVersion", versionId(key, key.version()));
     KeyRotation rotation = key.rotation().orElse(KeyRotation.NONE);
     fields.put("AutomaticRotation", rotation.nextAt().isPresent() ? "Enabled" : "Disabled");
     rotation
         .intervalSeconds()
         .ifPresent(
-            seconds -> fields.put("RotationInterval", RotationInterval.text(seconds, profile)));
+            seconds ->
+                fields.put("RotationInterval", RotationInterval.format(seconds, attributes)));
     rotation.nextAt().ifPresent(at -> fields.put("NextRotationDate", at));
     if (!rotation.madeAt().isEmpty()) {
-      fields.put("LastRotationDate", madeAt(key, key.version()));
+      fields.put("LastRotationDate", versionCreatedAt(key, key.version()));
     }
     return key.deletionAt().map(at -> fields.put("DeleteDate", at)).orElse(fields);
   }
@@ -58,12 +59,12 @@ final class KeyResponseMapper {
    * Returns the KMS API's id for a key version: a UUID that is derived from the key id and the
    * version number, and so never changes.
    */
-  static String version(KeyDescription key, int version) {
+  static String versionId(KeyDescription key, int version) {
     String text = key.keyId() + "/" + version;
     return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
-  static Instant madeAt(KeyDescription key, int version) {
+  static Instant versionCreatedAt(KeyDescription key, int version) {
     return version == 1
         ? key.createdAt()
         : key.rotation().orElse(KeyRotation.NONE).madeAt().get(version - 2);

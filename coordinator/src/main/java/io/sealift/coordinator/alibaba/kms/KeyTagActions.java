@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Lists and changes the tags of keys. */
-record KeyTagActions(KmsActionContext services) {
+record KeyTagActions(KmsActionContext context) {
   private static final int MAX_TAGS = 20;
 
   void addTo(RpcActionRegistrar actions) {
@@ -44,34 +44,34 @@ record KeyTagActions(KmsActionContext services) {
   }
 
   private Map<String, String> tags(RpcCall call, String id) {
-    KeyDescription key = services.key(call, id);
-    return services.read(state -> KeyAttributes.of(state, key.keyId()).tags());
+    KeyDescription key = context.key(call, id);
+    return context.read(state -> KeyAttributes.of(state, key.keyId()).tags());
   }
 
-  private static List<String> tagKeys(RpcParameters given) {
-    List<String> keys = given.jsonList("TagKeys", RpcException.invalid("TagKeys"));
+  private static List<String> tagKeys(RpcParameters parameters) {
+    List<String> keys = parameters.jsonList("TagKeys", RpcException.invalid("TagKeys"));
     if (keys.size() > MAX_TAGS) {
       throw RpcException.invalid("TagKeys");
     }
     return keys;
   }
 
-  static Map<String, String> parse(RpcParameters given, String name) {
-    Optional<String> text = given.text(name);
+  static Map<String, String> parse(RpcParameters parameters, String name) {
+    Optional<String> text = parameters.text(name);
     Map<String, String> tags = new LinkedHashMap<>();
     if (text.isEmpty()) {
       return tags;
     }
-    JsonNode list;
+    JsonNode array;
     try {
-      list = StrictJson.mapper().readTree(text.get());
+      array = StrictJson.mapper().readTree(text.get());
     } catch (JsonProcessingException e) {
       throw RpcException.invalid(name);
     }
-    if (!list.isArray() || list.size() > MAX_TAGS) {
+    if (!array.isArray() || array.size() > MAX_TAGS) {
       throw RpcException.invalid(name);
     }
-    for (JsonNode tag : list) {
+    for (JsonNode tag : array) {
       if (!tag.path("TagKey").isTextual()
           || !tag.path("TagValue").isTextual()
           || tag.size() != 2
@@ -85,8 +85,8 @@ record KeyTagActions(KmsActionContext services) {
   }
 
   private CompletionStage<ResponseFields> change(
-      RpcCall call, Map<String, String> tags, List<String> removed) {
-    KeyDescription key = services.key(call);
+      RpcCall call, Map<String, String> tags, List<String> removedKeys) {
+    KeyDescription key = context.key(call);
     return call.send(
         new ChangeTags(
             ResourceType.KEY,
@@ -94,7 +94,7 @@ record KeyTagActions(KmsActionContext services) {
             List.of(key.keyId().value()),
             tags,
             TagRemoval.NAMED,
-            removed));
+            removedKeys));
   }
 
   private ResponseFields list(RpcCall call) {

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 /**
  * Creates and lists versions of keys. The newest version encrypts, and every version can decrypt.
  */
-record KeyVersionActions(KmsActionContext services) {
+record KeyVersionActions(KmsActionContext context) {
   void addTo(RpcActionRegistrar actions) {
     actions.change("CreateKeyVersion", this::create).required("KeyId");
     actions.read("DescribeKeyVersion", this::describe).required("KeyId", "KeyVersionId");
@@ -32,28 +32,29 @@ record KeyVersionActions(KmsActionContext services) {
   }
 
   private CompletionStage<ResponseFields> create(RpcCall call) {
-    KeyDescription key = services.key(call);
+    KeyDescription key = context.key(call);
     KmsActionContext.requireEnabled(key);
     if (key.version() >= KeyRotation.MAX_VERSIONS) {
       throw new RpcException(
           400, "Rejected.LimitExceeded", "The key has as many versions as it may have.");
     }
-    return services
-        .carryOut(
+    return context
+        .executeOperation(
             call, new Command.ChangeKey(key.keyId().value(), KeyAction.ROTATE, Optional.empty()))
         .thenApply(
             operation -> {
-              KeyDescription rotated = services.key(call, key.keyId().value());
-              return new ResponseFields().put("KeyVersion", fields(rotated, rotated.version()));
+              KeyDescription rotated = context.key(call, key.keyId().value());
+              return new ResponseFields()
+                  .put("KeyVersion", versionFields(rotated, rotated.version()));
             });
   }
 
   private ResponseFields describe(RpcCall call) {
-    KeyDescription key = services.key(call);
-    String wanted = call.required("KeyVersionId");
+    KeyDescription key = context.key(call);
+    String versionId = call.required("KeyVersionId");
     int version =
         IntStream.rangeClosed(1, key.version())
-            .filter(number -> KeyResponseMapper.version(key, number).equals(wanted))
+            .filter(number -> KeyResponseMapper.versionId(key, number).equals(versionId))
             .findFirst()
             .orElseThrow(
                 () ->
@@ -61,30 +62,30 @@ record KeyVersionActions(KmsActionContext services) {
                         404,
                         "Forbidden.KeyVersionNotFound",
                         "The specified KeyVersion is not found."));
-    return new ResponseFields().put("KeyVersion", fields(key, version));
+    return new ResponseFields().put("KeyVersion", versionFields(key, version));
   }
 
   private ResponseFields list(RpcCall call) {
-    KeyDescription key = services.key(call);
-    List<Integer> all = IntStream.rangeClosed(1, key.version()).boxed().toList();
-    return Paging.byNumber(call.parameters(), all)
-        .list("KeyVersions", "KeyVersion", version -> fields(key, version));
+    KeyDescription key = context.key(call);
+    List<Integer> versions = IntStream.rangeClosed(1, key.version()).boxed().toList();
+    return Paging.byNumber(call.parameters(), versions)
+        .list("KeyVersions", "KeyVersion", version -> versionFields(key, version));
   }
 
   private CompletionStage<ResponseFields> updatePolicy(RpcCall call) {
-    KeyDescription key = services.key(call);
+    KeyDescription key = context.key(call);
     Optional<Long> interval = RotationInterval.of(call.parameters(), "EnableAutomaticRotation");
     KmsActionContext.requireEnabled(key);
-    return services
-        .carryOut(call, new Command.SetKeyRotation(key.keyId().value(), interval))
-        .thenCompose(operation -> RotationInterval.keepText(services, call, key.keyId().value()))
+    return context
+        .executeOperation(call, new Command.SetKeyRotation(key.keyId().value(), interval))
+        .thenCompose(operation -> RotationInterval.saveSpelling(context, call, key.keyId().value()))
         .thenApply(keyId -> new ResponseFields());
   }
 
-  private static ResponseFields fields(KeyDescription key, int version) {
+  private static ResponseFields versionFields(KeyDescription key, int version) {
     return new ResponseFields()
         .put("KeyId", key.keyId().value())
-        .put("KeyVersionId", KeyResponseMapper.version(key, version))
-        .put("CreationDate", KeyResponseMapper.madeAt(key, version));
+        .put("KeyVersionId", KeyResponseMapper.versionId(key, version))
+        .put("CreationDate", KeyResponseMapper.versionCreatedAt(key, version));
   }
 }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param defaultRegion the region of requests that name none
  */
 public record KmsActionContext(
-    ClusterStateReplica view, CompletionWaiter operations, Optional<RegionId> defaultRegion) {
+    ClusterStateReplica replica, CompletionWaiter waiter, Optional<RegionId> defaultRegion) {
 
   /** The KMS actions that encrypt or decrypt a caller's data. Sealift refuses them all. */
   private static final List<String> DATA_ACTIONS =
@@ -47,21 +47,21 @@ public record KmsActionContext(
           "GenerateAndExportDataKey",
           "ExportDataKey");
 
-  private static final String ONLY_IMAGES =
+  private static final String ONLY_IMAGES_MESSAGE =
       "Sealift's keys encrypt only images. For other data, use a general KMS, such as Vault.";
 
-  public void addTo(RpcActionRegistry all) {
-    RpcActionRegistrar actions = new RpcActionRegistrar(all, AlibabaProduct.KMS);
+  public void addTo(RpcActionRegistry registry) {
+    RpcActionRegistrar actions = new RpcActionRegistrar(registry, AlibabaProduct.KMS);
 
     new KeyActions(this).addTo(actions);
     new KeyVersionActions(this).addTo(actions);
     new AliasActions(this).addTo(actions);
     new KeyTagActions(this).addTo(actions);
-    DATA_ACTIONS.forEach(name -> all.refuse(AlibabaProduct.KMS, name, ONLY_IMAGES));
+    DATA_ACTIONS.forEach(name -> registry.refuse(AlibabaProduct.KMS, name, ONLY_IMAGES_MESSAGE));
   }
 
-  <T> T read(Function<ClusterState, T> question) {
-    return view.read(question);
+  <T> T read(Function<ClusterState, T> query) {
+    return replica.read(query);
   }
 
   private static final String HOST_PREFIX = "kms.";
@@ -72,18 +72,22 @@ public record KmsActionContext(
    * only region.
    */
   RegionId region(RpcCall call) {
-    return namedRegion(call)
+    return requestedRegion(call)
         .or(() -> defaultRegion)
-        .or(() -> view.regions().stream().filter(only -> view.regions().size() == 1).findFirst())
+        .or(
+            () ->
+                replica.regions().stream()
+                    .filter(region -> replica.regions().size() == 1)
+                    .findFirst())
         .orElseThrow(() -> RpcException.missing("RegionId"));
   }
 
-  private Optional<RegionId> namedRegion(RpcCall call) {
-    Optional<String> named = call.parameters().text("RegionId");
-    if (named.isEmpty()) {
+  private Optional<RegionId> requestedRegion(RpcCall call) {
+    Optional<String> regionParameter = call.parameters().text("RegionId");
+    if (regionParameter.isEmpty()) {
       return regionOfHost(call.host());
     }
-    Optional<RegionId> region = region(named.get());
+    Optional<RegionId> region = region(regionParameter.get());
     if (region.isEmpty()) {
       throw new RpcException(
           404, "InvalidRegionId.NotFound", "The specified RegionId does not exist.");
@@ -101,7 +105,7 @@ public record KmsActionContext(
   }
 
   private Optional<RegionId> region(String name) {
-    return view.regions().stream().filter(region -> region.value().equals(name)).findFirst();
+    return replica.regions().stream().filter(region -> region.value().equals(name)).findFirst();
   }
 
   /**
@@ -109,10 +113,11 @@ public record KmsActionContext(
    * found, as in a regional service.
    */
   KeyDescription key(RpcCall call, String id) {
-    Optional<RegionId> region = namedRegion(call);
-    return view.read(state -> new AccountScopedLookup(state, call.account()).key(id))
+    Optional<RegionId> region = requestedRegion(call);
+    return replica
+        .read(state -> new AccountScopedLookup(state, call.account()).key(id))
         .filter(key -> region.isEmpty() || region.get().equals(key.region()))
-        .orElseThrow(KmsActionContext::noKey);
+        .orElseThrow(KmsActionContext::keyNotFound);
   }
 
   /** Returns the key that the parameter {@code KeyId} names. */
@@ -126,7 +131,8 @@ public record KmsActionContext(
       return key(call, idOrAlias);
     }
     String aliasKey = KeyAlias.key(region(call), call.account(), idOrAlias);
-    return view.read(
+    return replica
+        .read(
             state ->
                 state
                     .find(KeyAlias.class, aliasKey)
@@ -142,10 +148,10 @@ public record KmsActionContext(
 
   ResponseFields metadata(KeyDescription key) {
     return KeyResponseMapper.metadata(
-        key, view.read(state -> KeyAttributes.of(state, key.keyId())));
+        key, replica.read(state -> KeyAttributes.of(state, key.keyId())));
   }
 
-  static RpcException noKey() {
+  static RpcException keyNotFound() {
     return new RpcException(404, "Forbidden.KeyNotFound", "The specified Key is not found.");
   }
 
@@ -164,24 +170,27 @@ public record KmsActionContext(
 
   static RpcException rejected(String code, KeyState state) {
     return new RpcException(
-        409, code, "The request was rejected because the key is %s.".formatted(state.words()));
+        409,
+        code,
+        "The request was rejected because the key is %s.".formatted(state.description()));
   }
 
   /**
    * Sends a key command to the engine, and completes once the region's agents have carried out the
    * resulting operation. Fails with status 503 after a timeout, and 409 if the operation fails.
    */
-  CompletionStage<Operation> carryOut(RpcCall call, Command command) {
+  CompletionStage<Operation> executeOperation(RpcCall call, Command command) {
     return call.send(command, CopyJobId::new)
-        .thenCompose(id -> operations.ended(id).handle(KmsActionContext::ended));
+        .thenCompose(id -> waiter.ended(id).handle(KmsActionContext::requireSuccess));
   }
 
-  private static Operation ended(@Nullable Operation operation, @Nullable Throwable problem) {
+  private static Operation requireSuccess(
+      @Nullable Operation operation, @Nullable Throwable failure) {
     if (operation == null) {
-      throw RequestPipeline.unwrap(problem) instanceof TimeoutException
+      throw RequestPipeline.unwrap(failure) instanceof TimeoutException
           ? new RpcException(
               503, "ServiceUnavailableTemporary", "The region's agents have not answered yet.")
-          : new CompletionException(problem);
+          : new CompletionException(failure);
     }
     if (operation.state() == OperationState.FAILED) {
       throw new RpcException(409, "Rejected.StateModifiedFailed", operation.failure().orElse(""));

@@ -18,28 +18,27 @@ import java.util.regex.Pattern;
  * {@code 365d}.
  */
 final class RotationInterval {
-  private static final Pattern FORM = Pattern.compile("([1-9][0-9]{0,8})([dhms])");
-  private static final String INTERVAL = "RotationInterval";
+  private static final Pattern PATTERN = Pattern.compile("([1-9][0-9]{0,8})([dhms])");
+  private static final String PARAMETER = "RotationInterval";
 
   private RotationInterval() {}
 
   /**
    * Returns the interval in seconds, or empty if automatic rotation is off.
    *
-   * @param flag the parameter that turns automatic rotation on
+   * @param flagName the parameter that turns automatic rotation on
    */
-  static Optional<Long> of(RpcParameters given, String flag) {
-    Optional<String> text = given.text(INTERVAL);
-    if (!given.flag(flag).orElse(false)) {
+  static Optional<Long> of(RpcParameters parameters, String flagName) {
+    Optional<String> text = parameters.text(PARAMETER);
+    if (!parameters.flag(flagName).orElse(false)) {
       if (text.isPresent()) {
-        throw RpcException.invalid(INTERVAL);
+        throw RpcException.invalid(PARAMETER);
       }
       return Optional.empty();
     }
-    long seconds = seconds(given.required(INTERVAL));
-    if (seconds < KeyRotation.LEAST_INTERVAL_SECONDS
-        || seconds > KeyRotation.MOST_INTERVAL_SECONDS) {
-      throw RpcException.invalid(INTERVAL);
+    long seconds = parseSeconds(parameters.required(PARAMETER));
+    if (seconds < KeyRotation.MIN_INTERVAL_SECONDS || seconds > KeyRotation.MAX_INTERVAL_SECONDS) {
+      throw RpcException.invalid(PARAMETER);
     }
     return Optional.of(seconds);
   }
@@ -49,8 +48,11 @@ final class RotationInterval {
    * would report another spelling as a change. Without a matching saved spelling, uses seconds:
    * {@code 31536000s}.
    */
-  static String text(long seconds, KeyAttributes profile) {
-    return profile.intervalText().filter(text -> seconds(text) == seconds).orElse(seconds + "s");
+  static String format(long seconds, KeyAttributes attributes) {
+    return attributes
+        .intervalText()
+        .filter(text -> parseSeconds(text) == seconds)
+        .orElse(seconds + "s");
   }
 
   /**
@@ -58,26 +60,27 @@ final class RotationInterval {
    * that later responses repeat it. Does nothing if responses already use that spelling. Returns
    * the key's id.
    */
-  static CompletionStage<String> keepText(KmsActionContext services, RpcCall call, String keyId) {
-    KeyAttributes profile = services.read(state -> KeyAttributes.of(state, new KeyId(keyId)));
-    Optional<String> other =
+  static CompletionStage<String> saveSpelling(
+      KmsActionContext context, RpcCall call, String keyId) {
+    KeyAttributes attributes = context.read(state -> KeyAttributes.of(state, new KeyId(keyId)));
+    Optional<String> newSpelling =
         call.parameters()
-            .text(INTERVAL)
-            .filter(given -> !given.equals(text(seconds(given), profile)));
-    return other.isEmpty()
+            .text(PARAMETER)
+            .filter(spelling -> !spelling.equals(format(parseSeconds(spelling), attributes)));
+    return newSpelling.isEmpty()
         ? CompletableFuture.completedFuture(keyId)
-        : call.send(new CatalogCommand.KeepIntervalText(keyId, other.get()), done -> keyId);
+        : call.send(new CatalogCommand.KeepIntervalText(keyId, newSpelling.get()), done -> keyId);
   }
 
-  private static long seconds(String text) {
-    Matcher form = FORM.matcher(text);
-    if (!form.matches()) {
-      throw RpcException.invalid(INTERVAL);
+  private static long parseSeconds(String text) {
+    Matcher matcher = PATTERN.matcher(text);
+    if (!matcher.matches()) {
+      throw RpcException.invalid(PARAMETER);
     }
-    return Long.parseLong(form.group(1)) * unit(form.group(2));
+    return Long.parseLong(matcher.group(1)) * secondsPerUnit(matcher.group(2));
   }
 
-  private static long unit(String letter) {
+  private static long secondsPerUnit(String letter) {
     return switch (letter) {
       case "d" -> 86_400;
       case "h" -> 3_600;

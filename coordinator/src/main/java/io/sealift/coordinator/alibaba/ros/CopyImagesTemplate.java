@@ -23,11 +23,11 @@ import java.util.Set;
  * Alibaba Cloud's Resource Orchestration Service (ROS) that Sealift supports.
  */
 final class CopyImagesTemplate {
-  private static final String ID = "copy-images";
+  private static final String TEMPLATE_ID = "copy-images";
 
   // The limit for all parameter values together, in characters; enough for 64 destinations and 20
   // tags. It is needed because the journal and every coordinator's memory keep the values.
-  private static final int MAX_PARAMETERS = 32_768;
+  private static final int MAX_PARAMETER_CHARACTERS = 32_768;
 
   private static final Set<String> PARAMETERS =
       Set.of(
@@ -43,45 +43,45 @@ final class CopyImagesTemplate {
 
   private CopyImagesTemplate() {}
 
-  static StackRequest request(RpcParameters given, String token) {
-    requireTemplate(given);
-    Map<String, String> parameters = parameters(given);
+  static StackRequest toStackRequest(RpcParameters rpcParameters, String token) {
+    requireTemplate(rpcParameters);
+    Map<String, String> parameters = parameters(rpcParameters);
     List<CopyTargetRequest> targets = targets(parameters);
-    requireNoTurns(given, targets.size());
+    requireFullParallelism(rpcParameters, targets.size());
     return new StackRequest(
-        given.required("StackName"),
-        CopyRequest.of(token, given.required("RegionId"), targets)
+        rpcParameters.required("StackName"),
+        CopyRequest.of(token, rpcParameters.required("RegionId"), targets)
             .imageId(Optional.of(required(parameters, "ImageId")))
             .transfer(optional(parameters, "Transfer"))
             .build(),
-        stackTags(given),
-        given.text("ResourceGroupId"),
-        given.number("TimeoutInMinutes", Integer.MIN_VALUE, Integer.MAX_VALUE),
-        given.flag("DisableRollback").orElse(false) ? OnFailure.KEEP : OnFailure.ROLL_BACK,
+        stackTags(rpcParameters),
+        rpcParameters.text("ResourceGroupId"),
+        rpcParameters.number("TimeoutInMinutes", Integer.MIN_VALUE, Integer.MAX_VALUE),
+        rpcParameters.flag("DisableRollback").orElse(false) ? OnFailure.KEEP : OnFailure.ROLL_BACK,
         parameters,
-        given.text("TemplateBody"));
+        rpcParameters.text("TemplateBody"));
   }
 
-  static UpdateStack update(RpcParameters given) {
-    requireTemplate(given);
+  static UpdateStack toUpdateCommand(RpcParameters parameters) {
+    requireTemplate(parameters);
     return new UpdateStack(
-        given.required("RegionId"),
-        given.required("StackId"),
-        given.number("TimeoutInMinutes", Integer.MIN_VALUE, Integer.MAX_VALUE),
-        given
+        parameters.required("RegionId"),
+        parameters.required("StackId"),
+        parameters.number("TimeoutInMinutes", Integer.MIN_VALUE, Integer.MAX_VALUE),
+        parameters
             .flag("DisableRollback")
             .map(disabled -> disabled ? OnFailure.KEEP : OnFailure.ROLL_BACK),
-        parameters(given),
-        given.text("TemplateBody"));
+        parameters(parameters),
+        parameters.text("TemplateBody"));
   }
 
   /**
    * Refuses a {@code Parallelism} below the number of copies. Sealift cannot honour such a limit,
    * because each region's queue decides when its copy starts.
    */
-  private static void requireNoTurns(RpcParameters given, int copies) {
-    int most = given.number("Parallelism", 0, Integer.MAX_VALUE).orElse(0);
-    if (most != 0 && most < copies) {
+  private static void requireFullParallelism(RpcParameters parameters, int copyCount) {
+    int parallelism = parameters.number("Parallelism", 0, Integer.MAX_VALUE).orElse(0);
+    if (parallelism != 0 && parallelism < copyCount) {
       throw new RpcException(
           400,
           "UnsupportedParameter",
@@ -90,24 +90,24 @@ final class CopyImagesTemplate {
     }
   }
 
-  private static void requireTemplate(RpcParameters given) {
-    Optional<String> id = given.text("TemplateId");
-    Optional<String> body = given.text("TemplateBody");
+  private static void requireTemplate(RpcParameters parameters) {
+    Optional<String> id = parameters.text("TemplateId");
+    Optional<String> body = parameters.text("TemplateBody");
     if (id.isPresent() == body.isPresent()) {
       throw invalid("TemplateBody or TemplateId: one of them must be given");
     }
-    if (id.isPresent() && !id.get().equals(ID)) {
+    if (id.isPresent() && !id.get().equals(TEMPLATE_ID)) {
       throw new RpcException(
           404,
           "TemplateNotFound",
-          "The Template could not be found; the only one is %s.".formatted(ID));
+          "The Template could not be found; the only one is %s.".formatted(TEMPLATE_ID));
     }
     body.ifPresent(TemplateValidator::check);
   }
 
-  private static Map<String, String> parameters(RpcParameters given) {
+  private static Map<String, String> parameters(RpcParameters rpcParameters) {
     Map<String, String> parameters = new LinkedHashMap<>();
-    for (RpcParameters parameter : given.objects("Parameters")) {
+    for (RpcParameters parameter : rpcParameters.objects("Parameters")) {
       String key = parameter.text("ParameterKey").orElse("");
       if (!PARAMETERS.contains(key)) {
         throw new RpcException(
@@ -119,8 +119,9 @@ final class CopyImagesTemplate {
         throw invalid("Parameters: %s is given twice".formatted(key));
       }
     }
-    if (parameters.values().stream().mapToInt(String::length).sum() > MAX_PARAMETERS) {
-      throw invalid("Parameters: must have at most %d characters".formatted(MAX_PARAMETERS));
+    if (parameters.values().stream().mapToInt(String::length).sum() > MAX_PARAMETER_CHARACTERS) {
+      throw invalid(
+          "Parameters: must have at most %d characters".formatted(MAX_PARAMETER_CHARACTERS));
     }
     return parameters;
   }
@@ -140,7 +141,7 @@ final class CopyImagesTemplate {
   }
 
   private static List<CopyTargetRequest> targets(Map<String, String> parameters) {
-    JsonNode list = json("Destinations", required(parameters, "Destinations"));
+    JsonNode destinations = parseJson("Destinations", required(parameters, "Destinations"));
     String name = required(parameters, "DestinationImageName");
     Optional<String> description = optional(parameters, "DestinationDescription");
     // The template passes the text "Null" for a missing resource group.
@@ -148,27 +149,30 @@ final class CopyImagesTemplate {
         optional(parameters, "ResourceGroupId").filter(id -> !id.equals("Null"));
     Map<String, String> tags = tags(parameters);
     List<CopyTargetRequest> targets = new ArrayList<>();
-    if (!list.isArray()) {
+    if (!destinations.isArray()) {
       throw invalid("Destinations: must be a JSON array");
     }
-    for (JsonNode each : list) {
-      if (!each.isObject()
-          || !each.path("DestinationRegionId").isTextual()
-          || !each.propertyStream().map(Map.Entry::getKey).allMatch(DESTINATION_FIELDS::contains)) {
+    for (JsonNode destination : destinations) {
+      if (!destination.isObject()
+          || !destination.path("DestinationRegionId").isTextual()
+          || !destination
+              .propertyStream()
+              .map(Map.Entry::getKey)
+              .allMatch(DESTINATION_FIELDS::contains)) {
         throw invalid(
             "Destinations: each must be an object of " + String.join(", ", DESTINATION_FIELDS));
       }
       targets.add(
           new CopyTargetRequest(
-              each.path("DestinationRegionId").asText(),
-              flag(each.path("Encrypted")),
-              text(each.path("KMSKeyId")),
+              destination.path("DestinationRegionId").asText(),
+              flag(destination.path("Encrypted")),
+              text(destination.path("KMSKeyId")),
               Optional.of(name),
               description,
               group,
               Optional.of(tags),
               Optional.empty(),
-              text(each.path("BaseImageId"))));
+              text(destination.path("BaseImageId"))));
     }
     return targets;
   }
@@ -193,20 +197,20 @@ final class CopyImagesTemplate {
     if (text.isEmpty()) {
       return tags;
     }
-    JsonNode list = json("Tag", text.get());
-    if (!list.isArray()) {
+    JsonNode tagArray = parseJson("Tag", text.get());
+    if (!tagArray.isArray()) {
       throw invalid("Tag: must be a JSON array");
     }
-    for (JsonNode each : list) {
-      if (!each.path("Key").isTextual()
-          || tags.put(each.path("Key").asText(), each.path("Value").asText("")) != null) {
+    for (JsonNode tag : tagArray) {
+      if (!tag.path("Key").isTextual()
+          || tags.put(tag.path("Key").asText(), tag.path("Value").asText("")) != null) {
         throw invalid("Tag: each must be an object with a unique Key and a Value");
       }
     }
     return tags;
   }
 
-  private static JsonNode json(String parameter, String text) {
+  private static JsonNode parseJson(String parameter, String text) {
     try {
       return StrictJson.mapper().readTree(text);
     } catch (JsonProcessingException e) {
@@ -214,9 +218,9 @@ final class CopyImagesTemplate {
     }
   }
 
-  private static Map<String, String> stackTags(RpcParameters given) {
+  private static Map<String, String> stackTags(RpcParameters parameters) {
     Map<String, String> tags = new LinkedHashMap<>();
-    for (RpcParameters tag : given.objects("Tags")) {
+    for (RpcParameters tag : parameters.objects("Tags")) {
       if (tags.put(tag.text("Key").orElse(""), tag.text("Value").orElse("")) != null) {
         throw invalid("Tags: each key must be unique");
       }

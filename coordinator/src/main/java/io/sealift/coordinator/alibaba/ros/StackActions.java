@@ -29,12 +29,12 @@ import java.util.stream.Stream;
  * The API actions that create, show and delete stacks of Alibaba Cloud's Resource Orchestration
  * Service (ROS). In Sealift, a stack is a job that copies one image to several regions.
  */
-public record StackActions(EcsActionContext services) {
+public record StackActions(EcsActionContext context) {
   private static final Comparator<RosStack> NEWEST_FIRST =
       Comparator.comparing(RosStack::createdAt).reversed().thenComparing(RosStack::stackId);
 
-  public void addTo(RpcActionRegistry all) {
-    RpcActionRegistrar actions = new RpcActionRegistrar(all, AlibabaProduct.ROS);
+  public void addTo(RpcActionRegistry registry) {
+    RpcActionRegistrar actions = new RpcActionRegistrar(registry, AlibabaProduct.ROS);
     actions
         .change("CreateStack", this::create)
         .required("RegionId", "StackName")
@@ -63,7 +63,7 @@ public record StackActions(EcsActionContext services) {
             "CreateOption",
             "CreateOptions.N")
         .ignored("DeletionProtection", "a stack can always be deleted", "Disabled");
-    addUpdates(actions);
+    addTerraformActions(actions);
     actions
         .read("GetStack", this::get)
         .required("RegionId", "StackId")
@@ -92,7 +92,7 @@ public record StackActions(EcsActionContext services) {
   }
 
   /** Registers the ROS API's update, policy, template and tag actions, which Terraform calls. */
-  private void addUpdates(RpcActionRegistrar actions) {
+  private void addTerraformActions(RpcActionRegistrar actions) {
     actions
         .change("UpdateStack", this::update)
         .required("RegionId", "StackId")
@@ -116,38 +116,40 @@ public record StackActions(EcsActionContext services) {
   }
 
   private CompletionStage<ResponseFields> create(RpcCall call) {
-    RpcParameters given = call.parameters();
-    CreateStack command = new CreateStack(CopyImagesTemplate.request(given, services.token(given)));
+    RpcParameters parameters = call.parameters();
+    CreateStack command =
+        new CreateStack(
+            CopyImagesTemplate.toStackRequest(parameters, context.clientToken(parameters)));
     return call.send(command, id -> new ResponseFields().put("StackId", id));
   }
 
   private CompletionStage<ResponseFields> update(RpcCall call) {
     return call.send(
-        CopyImagesTemplate.update(call.parameters()),
+        CopyImagesTemplate.toUpdateCommand(call.parameters()),
         id -> new ResponseFields().put("StackId", id));
   }
 
   private ResponseFields template(RpcCall call) {
-    RosStack stack = services.read(state -> stack(state, call));
+    RosStack stack = context.read(state -> requireStack(state, call));
     return new ResponseFields()
         .put("StackId", stack.stackId())
         .put("RegionId", stack.region().value())
-        .put("TemplateBody", stack.template().orElse(TemplateValidator.SHORTEST));
+        .put("TemplateBody", stack.template().orElse(TemplateValidator.MINIMAL_TEMPLATE));
   }
 
   /**
    * Answers {@code GetStackPolicy} with an empty policy, because Sealift does not support policies.
    */
   private ResponseFields policy(RpcCall call) {
-    RosStack unused = services.read(state -> stack(state, call));
+    RosStack unused = context.read(state -> requireStack(state, call));
     return new ResponseFields().put("StackPolicyBody", "");
   }
 
   private Map<String, String> tags(RpcCall call, String stackId) {
-    return services.read(
+    return context.read(
         state ->
             new RosStackValidator(state, call.account())
-                .stack(call.parameters().text("RegionId"), stackId)
+                .requireStack(call.parameters().text("RegionId"), stackId)
                 .tags());
   }
 
@@ -163,58 +165,66 @@ public record StackActions(EcsActionContext services) {
     return call.send(command);
   }
 
-  private static RosStack stack(ClusterState state, RpcCall call) {
+  private static RosStack requireStack(ClusterState state, RpcCall call) {
     return new RosStackValidator(state, call.account())
-        .stack(Optional.of(call.required("RegionId")), call.required("StackId"));
+        .requireStack(Optional.of(call.required("RegionId")), call.required("StackId"));
   }
 
   private ResponseFields get(RpcCall call) {
-    String outputs = word(call, "OutputOption", "Enabled", "Disabled");
-    String progress =
-        word(call, "ShowResourceProgress", "Disabled", "PercentageOnly", "EnabledIfCreateStack");
-    return services.read(state -> shown(state, call, outputs, progress));
+    String outputOption = enumParameter(call, "OutputOption", "Enabled", "Disabled");
+    String progressOption =
+        enumParameter(
+            call, "ShowResourceProgress", "Disabled", "PercentageOnly", "EnabledIfCreateStack");
+    return context.read(state -> stackDetails(state, call, outputOption, progressOption));
   }
 
   /** Returns a parameter that must be one of these words. The first word is the default. */
-  private static String word(RpcCall call, String name, String... words) {
-    return call.parameters().oneOf(name, RpcException.invalid(name), words).orElse(words[0]);
+  private static String enumParameter(RpcCall call, String name, String... allowedValues) {
+    return call.parameters()
+        .oneOf(name, RpcException.invalid(name), allowedValues)
+        .orElse(allowedValues[0]);
   }
 
-  private ResponseFields shown(ClusterState state, RpcCall call, String outputs, String progress) {
-    StackResponseMapper fields = new StackResponseMapper(state);
-    RosStack stack = stack(state, call);
-    ResponseFields shown = fields.whole(stack);
-    if (outputs.equals("Enabled")) {
-      shown.array("Outputs", fields.outputs(stack));
+  private ResponseFields stackDetails(
+      ClusterState state, RpcCall call, String outputOption, String progressOption) {
+    StackResponseMapper mapper = new StackResponseMapper(state);
+    RosStack stack = requireStack(state, call);
+    ResponseFields response = mapper.details(stack);
+    if (outputOption.equals("Enabled")) {
+      response.array("Outputs", mapper.outputs(stack));
     }
-    if (!progress.equals("Disabled")) {
-      StackProgress of =
-          new StackProgress(state, services.progress(), call.now(), fields.targets(stack));
-      shown.put(
-          "ResourceProgress", progress.equals("PercentageOnly") ? of.percentage() : of.counts());
+    if (!progressOption.equals("Disabled")) {
+      StackProgress stackProgress =
+          new StackProgress(state, context.progress(), call.now(), mapper.targets(stack));
+      response.put(
+          "ResourceProgress",
+          progressOption.equals("PercentageOnly")
+              ? stackProgress.percentage()
+              : stackProgress.counts());
     }
-    return shown;
+    return response;
   }
 
   private ResponseFields resources(RpcCall call) {
-    return services.read(state -> new StackResponseMapper(state).resources(stack(state, call)));
+    return context.read(
+        state -> new StackResponseMapper(state).resources(requireStack(state, call)));
   }
 
   private ResponseFields list(RpcCall call) {
-    RpcParameters given = call.parameters();
-    RegionId region = services.region(given);
-    return services.read(state -> page(state, call, region));
+    RpcParameters parameters = call.parameters();
+    RegionId region = context.region(parameters);
+    return context.read(state -> page(state, call, region));
   }
 
   private static ResponseFields page(ClusterState state, RpcCall call, RegionId region) {
-    RpcParameters given = call.parameters();
-    StackResponseMapper fields = new StackResponseMapper(state);
-    Optional<String> id = given.text("StackId");
-    List<String> ids = given.list("StackIds");
-    List<String> names = given.list("StackName");
-    List<String> statuses = given.list("Status");
-    Optional<String> group = given.text("ResourceGroupId");
-    Stream<RosStack> wanted =
+    RpcParameters parameters = call.parameters();
+    StackResponseMapper mapper = new StackResponseMapper(state);
+    Optional<String> id = parameters.text("StackId");
+    List<String> ids = parameters.list("StackIds");
+    List<String> names = parameters.list("StackName");
+    List<String> statuses = parameters.list("Status");
+    Optional<String> group = parameters.text("ResourceGroupId");
+    Stream<RosStack> matchingStacks =
         state.all(RosStack.class, RosStack.KIND).stream()
             .filter(stack -> stack.account().equals(call.account()))
             .filter(stack -> stack.region().equals(region))
@@ -226,9 +236,9 @@ public record StackActions(EcsActionContext services) {
                 stack ->
                     statuses.isEmpty()
                         ? !stack.isDeleted()
-                        : statuses.contains(fields.status(stack)))
+                        : statuses.contains(mapper.status(stack)))
             .sorted(NEWEST_FIRST);
-    Paging.Page<RosStack> page = Paging.byNumber(given, wanted.toList());
-    return page.head().array("Stacks", page.items().stream().map(fields::line));
+    Paging.Page<RosStack> page = Paging.byNumber(parameters, matchingStacks.toList());
+    return page.head().array("Stacks", page.items().stream().map(mapper::summary));
   }
 }

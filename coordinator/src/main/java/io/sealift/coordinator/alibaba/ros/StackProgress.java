@@ -35,7 +35,7 @@ record StackProgress(
         targets.stream().filter(target -> target.state() instanceof TargetState.Waiting).count();
     List<Integer> running =
         IntStream.range(0, targets.size())
-            .filter(index -> !targets.get(index).state().isEnd())
+            .filter(index -> !targets.get(index).state().isTerminal())
             .filter(index -> !(targets.get(index).state() instanceof TargetState.Waiting))
             .boxed()
             .toList();
@@ -54,7 +54,7 @@ record StackProgress(
 
   private ResponseFields detail(int index) {
     return new ResponseFields()
-        .put("ResourceName", StackResponseMapper.name(index))
+        .put("ResourceName", StackResponseMapper.resourceName(index))
         .put("ResourceType", StackResponseMapper.RESOURCE_TYPE)
         .put("ProgressValue", percent(targets.get(index)))
         .put("ProgressTargetValue", 100);

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 record StackResponseMapper(ClusterState state) {
   static final String RESOURCE_TYPE = "ALIYUN::ECS::CopyImage";
-  private static final DateTimeFormatter TIME =
+  private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss").withZone(ZoneOffset.UTC);
 
   String status(RosStack stack) {
@@ -34,8 +34,8 @@ record StackResponseMapper(ClusterState state) {
       return "DELETE_COMPLETE";
     }
     if (stack.rollback().equals(Optional.of(Rollback.DONE))) {
-      boolean left = targets(stack).stream().anyMatch(this::hasImage);
-      return left ? "CREATE_ROLLBACK_FAILED" : "CREATE_ROLLBACK_COMPLETE";
+      boolean hasRemainingImages = targets(stack).stream().anyMatch(this::hasImage);
+      return hasRemainingImages ? "CREATE_ROLLBACK_FAILED" : "CREATE_ROLLBACK_COMPLETE";
     }
     if (stack.rollback().isPresent() && firstFailure(stack).isPresent()) {
       return "CREATE_ROLLBACK_IN_PROGRESS";
@@ -59,10 +59,10 @@ record StackResponseMapper(ClusterState state) {
     return target.image(state).isPresent();
   }
 
-  private String reason(RosStack stack) {
+  private String statusReason(RosStack stack) {
     if (stack.change().isPresent()) {
-      String act = stack.isDeleted() ? "DELETE" : "UPDATE";
-      return "Stack %s completed successfully".formatted(act);
+      String operation = stack.isDeleted() ? "DELETE" : "UPDATE";
+      return "Stack %s completed successfully".formatted(operation);
     }
     return firstFailure(stack)
         .orElse(
@@ -92,20 +92,20 @@ record StackResponseMapper(ClusterState state) {
         : Optional.empty();
   }
 
-  private static String time(Instant instant) {
-    return TIME.format(instant);
+  private static String formatTime(Instant instant) {
+    return TIME_FORMAT.format(instant);
   }
 
-  ResponseFields line(RosStack stack) {
+  ResponseFields summary(RosStack stack) {
     ResponseFields fields =
         new ResponseFields()
             .put("StackId", stack.stackId())
             .put("StackName", stack.name())
             .put("RegionId", stack.region().value())
             .put("Status", status(stack))
-            .put("StatusReason", reason(stack))
-            .put("CreateTime", time(stack.createdAt()))
-            .put("UpdateTime", time(job(stack).finishedAt().orElse(stack.createdAt())))
+            .put("StatusReason", statusReason(stack))
+            .put("CreateTime", formatTime(stack.createdAt()))
+            .put("UpdateTime", formatTime(job(stack).finishedAt().orElse(stack.createdAt())))
             .put("DisableRollback", stack.rollback().isEmpty())
             .put("ResourceGroupId", stack.resourceGroup())
             .array("Tags", ResponseFields.pairs(stack.tags(), "Key", "Value"));
@@ -113,15 +113,15 @@ record StackResponseMapper(ClusterState state) {
     return fields;
   }
 
-  ResponseFields whole(RosStack stack) {
+  ResponseFields details(RosStack stack) {
     Map<String, String> parameters = new TreeMap<>(stack.parameters());
     parameters.put("ALIYUN::Region", stack.region().value());
-    return line(stack)
+    return summary(stack)
         .put("DeletionProtection", "Disabled")
         .array("Parameters", ResponseFields.pairs(parameters, "ParameterKey", "ParameterValue"));
   }
 
-  private String source(RosStack stack) {
+  private String sourceImageId(RosStack stack) {
     return job(stack).sourceImage().map(ImageId::value).orElse("");
   }
 
@@ -140,7 +140,7 @@ record StackResponseMapper(ClusterState state) {
         new ResponseFields()
             .put("OutputKey", "CustomImageId")
             .put("Description", "The source image.")
-            .put("OutputValue", source(stack)),
+            .put("OutputValue", sourceImageId(stack)),
         new ResponseFields()
             .put("OutputKey", "CopyImageIds")
             .put("Description", "The copies.")
@@ -158,26 +158,26 @@ record StackResponseMapper(ClusterState state) {
 
   private ResponseFields resource(RosStack stack, TargetCopy target, int index) {
     return new ResponseFields()
-        .put("LogicalResourceId", name(index))
+        .put("LogicalResourceId", resourceName(index))
         .put("PhysicalResourceId", target.imageId().map(ImageId::value).orElse(""))
         .put("ResourceType", RESOURCE_TYPE)
         .put("Status", status(stack, target))
         .put("StatusReason", failure(target).orElse("state changed"))
-        .put("CreateTime", time(target.createdAt()))
-        .put("UpdateTime", time(job(stack).finishedAt().orElse(target.createdAt())))
+        .put("CreateTime", formatTime(target.createdAt()))
+        .put("UpdateTime", formatTime(job(stack).finishedAt().orElse(target.createdAt())))
         .put("StackId", stack.stackId())
         .put("StackName", stack.name());
   }
 
-  static String name(int index) {
+  static String resourceName(int index) {
     return "CopyImage[%d]".formatted(index);
   }
 
   private String status(RosStack stack, TargetCopy target) {
     if (target.state() instanceof TargetState.Available) {
-      boolean takenBack = stack.rollback().equals(Optional.of(Rollback.DONE)) && !hasImage(target);
-      return takenBack ? "DELETE_COMPLETE" : "CREATE_COMPLETE";
+      boolean rolledBack = stack.rollback().equals(Optional.of(Rollback.DONE)) && !hasImage(target);
+      return rolledBack ? "DELETE_COMPLETE" : "CREATE_COMPLETE";
     }
-    return target.state().isEnd() ? "CREATE_FAILED" : "CREATE_IN_PROGRESS";
+    return target.state().isTerminal() ? "CREATE_FAILED" : "CREATE_IN_PROGRESS";
   }
 }

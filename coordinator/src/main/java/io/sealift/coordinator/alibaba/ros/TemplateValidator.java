@@ -33,13 +33,13 @@ final class TemplateValidator {
    * The minimal template body. {@code GetTemplate} returns it if the client has sent a {@code
    * TemplateId} instead of a body.
    */
-  static final String SHORTEST =
+  static final String MINIMAL_TEMPLATE =
       """
       {"ROSTemplateFormatVersion":"2015-09-01","Resources":{"CopyImage":{"Type":"%s"}}}\
       """
           .formatted(StackResponseMapper.RESOURCE_TYPE);
 
-  private static final String COUNT = "{\"Fn::Length\":{\"Ref\":\"Destinations\"}}";
+  private static final String COUNT_EXPRESSION = "{\"Fn::Length\":{\"Ref\":\"Destinations\"}}";
 
   /**
    * The YAML parser. It has the JSON parser's size and depth limits, because deeply nested input
@@ -79,7 +79,7 @@ final class TemplateValidator {
             .equals(StackResponseMapper.RESOURCE_TYPE)) {
       throw invalid("must have one resource, of the type " + StackResponseMapper.RESOURCE_TYPE);
     }
-    requireOnly(
+    requireOnlyFields(
         template,
         "ROSTemplateFormatVersion",
         "Description",
@@ -87,24 +87,24 @@ final class TemplateValidator {
         "Parameters",
         "Resources",
         "Outputs");
-    requireOnly(template.path("Outputs"), "CustomImageId", "CopyImageIds");
+    requireOnlyFields(template.path("Outputs"), "CustomImageId", "CopyImageIds");
     for (JsonNode parameter : template.path("Parameters")) {
-      requireOnly(parameter, "Type", "Description", "Label", "Default");
+      requireOnlyFields(parameter, "Type", "Description", "Label", "Default");
       if (parameter.hasNonNull("Default") && !parameter.path("Default").asText().equals("Null")) {
-        throw notHonoured("Default");
+        throw unsupportedElement("Default");
       }
     }
-    checkCopy(resources.elements().next());
+    checkCopyResource(resources.elements().next());
   }
 
-  private static void checkCopy(JsonNode copy) {
-    requireOnly(copy, "Type", "Count", "Properties");
-    if (copy.has("Count") && !copy.path("Count").equals(parse(COUNT))) {
-      throw notHonoured("Count");
+  private static void checkCopyResource(JsonNode resource) {
+    requireOnlyFields(resource, "Type", "Count", "Properties");
+    if (resource.has("Count") && !resource.path("Count").equals(parse(COUNT_EXPRESSION))) {
+      throw unsupportedElement("Count");
     }
-    for (Map.Entry<String, JsonNode> property : fields(copy.path("Properties"))) {
-      if (!property.getValue().equals(parse(honouredValue(property.getKey())))) {
-        throw notHonoured(property.getKey());
+    for (Map.Entry<String, JsonNode> property : fields(resource.path("Properties"))) {
+      if (!property.getValue().equals(parse(expectedExpression(property.getKey())))) {
+        throw unsupportedElement(property.getKey());
       }
     }
   }
@@ -113,7 +113,7 @@ final class TemplateValidator {
    * Returns the JSON expression that a template must have for this resource property, such as
    * <code>{"Ref":"ImageId"}</code>. Each expression only passes on a template parameter.
    */
-  private static String honouredValue(String property) {
+  private static String expectedExpression(String property) {
     return switch (property) {
       case "ImageId", "DestinationImageName", "DestinationDescription", "ResourceGroupId", "Tag" ->
           "{\"Ref\":\"%s\"}".formatted(property);
@@ -122,11 +122,11 @@ final class TemplateValidator {
           {"Fn::Jq":["First",".%s",{"Fn::Select":[{"Ref":"ALIYUN::Index"},{"Ref":"Destinations"}]}]}
           """
               .formatted(property);
-      default -> throw notHonoured(property);
+      default -> throw unsupportedElement(property);
     };
   }
 
-  private static void requireOnly(JsonNode object, String... names) {
+  private static void requireOnlyFields(JsonNode object, String... names) {
     for (Map.Entry<String, JsonNode> field : fields(object)) {
       if (!List.of(names).contains(field.getKey())) {
         throw invalid(RpcParameters.printable(field.getKey()) + " is not supported; remove it");
@@ -149,7 +149,7 @@ final class TemplateValidator {
     }
   }
 
-  private static RpcException notHonoured(String name) {
+  private static RpcException unsupportedElement(String name) {
     return invalid(
         "%s would have no effect; remove it, and use the stack's parameters, such as Destinations"
             .formatted(RpcParameters.printable(name)));

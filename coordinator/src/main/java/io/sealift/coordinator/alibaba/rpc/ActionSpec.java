@@ -25,14 +25,14 @@ public final class ActionSpec {
    * The remark in the generated API reference for {@code OwnerId} and similar ignored parameters,
    * which old clients send with every request.
    */
-  static final String LEGACY = "legacy";
+  static final String LEGACY_NOTE = "legacy";
 
   /** The label that marks Sealift-only parameters in the generated API reference. */
-  static final String ADDED = "added";
+  static final String ADDED_NOTE = "added";
 
-  static final int BODY_BYTES = 64 << 10;
+  static final int DEFAULT_MAX_BODY_BYTES = 64 << 10;
 
-  private static final String TOKEN = "ClientToken";
+  private static final String CLIENT_TOKEN = "ClientToken";
   private static final String NOT_SUPPORTED =
       "The parameter \"%s\" is not supported by this service.";
   // Percent-encoding can turn one byte of a form value into three.
@@ -48,29 +48,29 @@ public final class ActionSpec {
   private final AlibabaProduct product;
   private final String name;
   private final Access access;
-  private final Function<RpcCall, CompletionStage<ResponseFields>> run;
+  private final Function<RpcCall, CompletionStage<ResponseFields>> handler;
   private final Map<String, ParameterRule> rules = new LinkedHashMap<>();
 
-  private RpcException forbidden =
+  private RpcException forbiddenError =
       new RpcException(
           403,
           "Forbidden.RAM",
           "User not authorized to operate on the specified resource, or this API doesn't support"
               + " RAM.");
-  private int maxBodyBytes = BODY_BYTES;
+  private int maxBodyBytes = DEFAULT_MAX_BODY_BYTES;
 
   ActionSpec(
       AlibabaProduct product,
       String name,
       Access access,
-      Function<RpcCall, CompletionStage<ResponseFields>> run) {
+      Function<RpcCall, CompletionStage<ResponseFields>> handler) {
     this.product = product;
     this.name = name;
     this.access = access;
-    this.run = run;
-    for (String legacy :
+    this.handler = handler;
+    for (String legacyParameter :
         new String[] {"OwnerId", "OwnerAccount", "ResourceOwnerId", "ResourceOwnerAccount"}) {
-      ignored(legacy, LEGACY);
+      ignored(legacyParameter, LEGACY_NOTE);
     }
     if (product == AlibabaProduct.KMS) {
       honoured("RegionId"); // Optional, because the host name may contain the region instead.
@@ -79,39 +79,39 @@ public final class ActionSpec {
   }
 
   public ActionSpec required(String... names) {
-    for (String each : names) {
-      add(new ParameterRule(each, new Honoured(Optionality.REQUIRED), ""));
+    for (String parameter : names) {
+      add(new ParameterRule(parameter, new Honoured(Optionality.REQUIRED), ""));
     }
     return this;
   }
 
   /** Adds optional parameters that work as Alibaba Cloud documents them. */
   public ActionSpec honoured(String... names) {
-    for (String each : names) {
-      add(new ParameterRule(each, new Honoured(Optionality.OPTIONAL), ""));
+    for (String parameter : names) {
+      add(new ParameterRule(parameter, new Honoured(Optionality.OPTIONAL), ""));
     }
     return this;
   }
 
   /** Declares optional parameters that are Sealift's extensions to Alibaba Cloud's API. */
   public ActionSpec added(String... names) {
-    for (String each : names) {
-      add(new ParameterRule(each, new Honoured(Optionality.OPTIONAL), ADDED));
+    for (String parameter : names) {
+      add(new ParameterRule(parameter, new Honoured(Optionality.OPTIONAL), ADDED_NOTE));
     }
     return this;
   }
 
   /**
-   * Declares a parameter that is accepted but ignored. If {@code words} is not empty, the value
-   * must be one of those words.
+   * Declares a parameter that is accepted but ignored. If {@code allowedValues} is not empty, the
+   * value must be one of those words.
    */
-  public ActionSpec ignored(String parameter, String why, String... words) {
-    return add(new ParameterRule(parameter, new Ignored(Set.of(words)), why));
+  public ActionSpec ignored(String parameter, String reason, String... allowedValues) {
+    return add(new ParameterRule(parameter, new Ignored(Set.of(allowedValues)), reason));
   }
 
   /** Declares a boolean parameter that is validated but ignored. */
-  public ActionSpec ignoredFlag(String parameter, String why) {
-    return ignored(parameter, why, "true", "True", "false", "False");
+  public ActionSpec ignoredFlag(String parameter, String reason) {
+    return ignored(parameter, reason, "true", "True", "false", "False");
   }
 
   public ActionSpec refused(String parameter, int status, String code, String message) {
@@ -120,8 +120,8 @@ public final class ActionSpec {
 
   /** Adds parameters that the action refuses as not supported. */
   public ActionSpec unsupported(String... names) {
-    for (String each : names) {
-      refused(each, 400, "UnsupportedParameter", NOT_SUPPORTED.formatted(each));
+    for (String parameter : names) {
+      refused(parameter, 400, "UnsupportedParameter", NOT_SUPPORTED.formatted(parameter));
     }
     return this;
   }
@@ -131,13 +131,13 @@ public final class ActionSpec {
    * only reads, or if the request has an idempotency token ({@code ClientToken}) that the action
    * supports.
    */
-  ReplayEffect effectOfRepeating(RpcParameters parameters) {
-    @Nullable ParameterRule token = rules.get(TOKEN);
-    boolean isRemembered =
-        token != null
-            && token.treatment() instanceof Honoured
-            && parameters.text(TOKEN).isPresent();
-    return access == Access.LOOK || isRemembered ? ReplayEffect.NONE : ReplayEffect.SOME;
+  ReplayEffect replayEffect(RpcParameters parameters) {
+    @Nullable ParameterRule tokenRule = rules.get(CLIENT_TOKEN);
+    boolean isIdempotent =
+        tokenRule != null
+            && tokenRule.treatment() instanceof Honoured
+            && parameters.text(CLIENT_TOKEN).isPresent();
+    return access == Access.LOOK || isIdempotent ? ReplayEffect.NONE : ReplayEffect.SOME;
   }
 
   /**
@@ -145,18 +145,18 @@ public final class ActionSpec {
    * bytes} bytes.
    */
   public ActionSpec withLongText(int bytes) {
-    maxBodyBytes = BODY_BYTES + ESCAPE_BYTES * bytes;
+    maxBodyBytes = DEFAULT_MAX_BODY_BYTES + ESCAPE_BYTES * bytes;
     return this;
   }
 
   /** Sets the error for callers without permission. Pass Alibaba Cloud's exact code and message. */
   public ActionSpec forbiddenAs(String code, String message) {
-    forbidden = new RpcException(403, code, message);
+    forbiddenError = new RpcException(403, code, message);
     return this;
   }
 
   RpcException forbidden() {
-    return forbidden;
+    return forbiddenError;
   }
 
   /**
@@ -180,39 +180,41 @@ public final class ActionSpec {
    */
   public void check(RpcParameters parameters) {
 
-    for (String given : parameters.names()) {
-      checkGiven(given, parameters);
+    for (String parameterName : parameters.names()) {
+      checkParameter(parameterName, parameters);
     }
     for (ParameterRule rule : rules.values()) {
       if (rule.treatment() instanceof Honoured honoured
-          && honoured.need() == Optionality.REQUIRED
-          && !isGiven(rule.name(), parameters)) {
+          && honoured.optionality() == Optionality.REQUIRED
+          && !isPresent(rule.name(), parameters)) {
         throw RpcException.missing(rule.name());
       }
     }
   }
 
-  private void checkGiven(String given, RpcParameters parameters) {
-    String form = INDEX.matcher(given).replaceAll(".N");
-    @Nullable ParameterRule rule = rules.get(form);
-    if (rule == null && form.equals("RegionId")) {
+  private void checkParameter(String parameterName, RpcParameters parameters) {
+    String normalizedName = INDEX.matcher(parameterName).replaceAll(".N");
+    @Nullable ParameterRule rule = rules.get(normalizedName);
+    if (rule == null && normalizedName.equals("RegionId")) {
       return; // Some clients add RegionId to every request, so always accept it.
     }
     if (rule == null) {
       throw new RpcException(
-          400, "UnsupportedParameter", NOT_SUPPORTED.formatted(RpcParameters.printable(given)));
+          400,
+          "UnsupportedParameter",
+          NOT_SUPPORTED.formatted(RpcParameters.printable(parameterName)));
     }
     // Refuse the parameter only if it has a value, because clients send unset parameters as empty.
-    if (rule.treatment() instanceof Refused refused && parameters.text(given).isPresent()) {
+    if (rule.treatment() instanceof Refused refused && parameters.text(parameterName).isPresent()) {
       throw new RpcException(refused.status(), refused.code(), refused.message());
     }
     if (rule.treatment() instanceof Ignored ignored
-        && !parameters.text(given).map(ignored::takes).orElse(true)) {
-      throw RpcException.invalid(given);
+        && !parameters.text(parameterName).map(ignored::accepts).orElse(true)) {
+      throw RpcException.invalid(parameterName);
     }
   }
 
-  private static boolean isGiven(String name, RpcParameters parameters) {
+  private static boolean isPresent(String name, RpcParameters parameters) {
     return name.contains(".N")
         ? parameters.text(name.replace(".N", ".1")).isPresent()
         : parameters.text(name).isPresent();
@@ -244,6 +246,6 @@ public final class ActionSpec {
    * refuse the request.
    */
   CompletionStage<ResponseFields> run(RpcCall call) {
-    return run.apply(call);
+    return handler.apply(call);
   }
 }

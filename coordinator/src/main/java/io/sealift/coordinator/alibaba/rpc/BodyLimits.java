@@ -14,13 +14,13 @@ import java.util.regex.Pattern;
  * is buffered before its sender is authenticated, so anyone could otherwise exhaust the memory.
  */
 final class BodyLimits {
-  private static final int LONG_BODIES = 16;
+  private static final int MAX_CONCURRENT_LARGE_BODIES = 16;
   // Finds the action in the query string, where clients with the legacy signature send it. Other
   // clients use a header.
   private static final Pattern ACTION = Pattern.compile("(?:^|&)Action=([A-Za-z]{1,64})(?:&|$)");
 
   private final RpcActionRegistry actions;
-  private final Semaphore longBodies = new Semaphore(LONG_BODIES);
+  private final Semaphore largeBodyPermits = new Semaphore(MAX_CONCURRENT_LARGE_BODIES);
 
   BodyLimits(RpcActionRegistry actions) {
     this.actions = actions;
@@ -43,7 +43,7 @@ final class BodyLimits {
   final class RequestLimit {
     private final HttpServerRequest request;
     private final int maxBytes;
-    private boolean isLong;
+    private boolean holdsPermit;
 
     private RequestLimit(HttpServerRequest request, int maxBytes) {
       this.request = request;
@@ -60,13 +60,13 @@ final class BodyLimits {
      * @throws RefusedException if it is too long, or if too many long bodies arrive at the same
      *     time
      */
-    void keep(int bytes) {
+    void checkLength(int bytes) {
       RequestHead.requireLength(bytes, maxBytes);
-      if (bytes > ActionSpec.BODY_BYTES && !isLong) {
-        if (!longBodies.tryAcquire()) {
+      if (bytes > ActionSpec.DEFAULT_MAX_BODY_BYTES && !holdsPermit) {
+        if (!largeBodyPermits.tryAcquire()) {
           throw RefusedException.unavailable("server", "receives too many long requests");
         }
-        isLong = true;
+        holdsPermit = true;
         releaseAtEnd();
       }
     }
@@ -76,9 +76,9 @@ final class BodyLimits {
     private void releaseAtEnd() {
       AtomicBoolean isHeld = new AtomicBoolean(true);
       Handler<Void> release =
-          over -> {
+          event -> {
             if (isHeld.getAndSet(false)) {
-              longBodies.release();
+              largeBodyPermits.release();
             }
           };
       request.response().endHandler(release).closeHandler(release);

@@ -22,20 +22,20 @@ import java.util.Comparator;
 public record PageToken(Instant at, String id) implements Comparable<PageToken> {
   private static final Comparator<PageToken> ORDER =
       Comparator.comparing(PageToken::at).reversed().thenComparing(PageToken::id);
-  private static final int SUM_DIGITS = 16;
+  private static final int CHECKSUM_DIGITS = 16;
 
   // The maximum length of an encoded token. It has room for a resource id plus a tag key of 128
   // three-byte characters.
-  private static final int MAX_TOKEN = 1024;
+  private static final int MAX_TOKEN_LENGTH = 1024;
 
   @Override
   public int compareTo(PageToken other) {
     return ORDER.compare(this, other);
   }
 
-  String token(String scope) {
+  String encode(String scope) {
     String text = at + "/" + id;
-    byte[] token = (sum(scope, text) + text).getBytes(UTF_8);
+    byte[] token = (checksum(scope, text) + text).getBytes(UTF_8);
     return Base64.getUrlEncoder().withoutPadding().encodeToString(token);
   }
 
@@ -43,12 +43,12 @@ public record PageToken(Instant at, String id) implements Comparable<PageToken> 
    * Decodes a client's {@code NextToken}. Refuses a token that is malformed, or was issued for
    * another list than {@code scope}.
    */
-  static PageToken ofToken(String scope, String token) {
-    String whole = decoded(token);
-    if (whole.length() > SUM_DIGITS) {
-      String text = whole.substring(SUM_DIGITS);
+  static PageToken decode(String scope, String token) {
+    String decoded = decodeBase64(token);
+    if (decoded.length() > CHECKSUM_DIGITS) {
+      String text = decoded.substring(CHECKSUM_DIGITS);
       int slash = text.indexOf('/');
-      if (slash > 0 && whole.startsWith(sum(scope, text))) {
+      if (slash > 0 && decoded.startsWith(checksum(scope, text))) {
         try {
           return new PageToken(Instant.parse(text.substring(0, slash)), text.substring(slash + 1));
         } catch (DateTimeException e) {
@@ -59,8 +59,8 @@ public record PageToken(Instant at, String id) implements Comparable<PageToken> 
     throw RpcException.invalid("NextToken");
   }
 
-  private static String decoded(String token) {
-    if (token.length() > MAX_TOKEN) {
+  private static String decodeBase64(String token) {
+    if (token.length() > MAX_TOKEN_LENGTH) {
       throw RpcException.invalid("NextToken");
     }
     try {
@@ -70,7 +70,7 @@ public record PageToken(Instant at, String id) implements Comparable<PageToken> 
     }
   }
 
-  private static String sum(String scope, String text) {
-    return Hashes.sha256Hex((scope + "\n" + text).getBytes(UTF_8)).substring(0, SUM_DIGITS);
+  private static String checksum(String scope, String text) {
+    return Hashes.sha256Hex((scope + "\n" + text).getBytes(UTF_8)).substring(0, CHECKSUM_DIGITS);
   }
 }

@@ -6,8 +6,8 @@ import java.util.function.Function;
 
 /** Splits lists into pages, which clients request by number or by token. */
 public final class Paging {
-  private static final int MAX_PAGE = 1_000_000;
-  private static final int MAX_SIZE = 100;
+  private static final int MAX_PAGE_NUMBER = 1_000_000;
+  private static final int MAX_PAGE_SIZE = 100;
 
   private Paging() {}
 
@@ -18,11 +18,12 @@ public final class Paging {
    */
   public record Page<T>(List<T> items, ResponseFields head) {
     /**
-     * Builds the response for this page. Each item is converted by {@code shown}, and the list is
-     * nested under the two given field names: {@code "names":{"name":[…]}}.
+     * Builds the response for this page. Each item is converted by {@code toFields}, and the list
+     * is nested under the two given field names: {@code "names":{"name":[…]}}.
      */
-    public ResponseFields list(String names, String name, Function<T, ResponseFields> shown) {
-      return head.list(names, name, items.stream().map(shown));
+    public ResponseFields list(
+        String listName, String itemName, Function<T, ResponseFields> toFields) {
+      return head.list(listName, itemName, items.stream().map(toFields));
     }
   }
 
@@ -31,15 +32,15 @@ public final class Paging {
    *
    * @throws RpcException with {@code InvalidParameter} if either is out of range
    */
-  public static <T> Page<T> byNumber(RpcParameters parameters, List<T> all) {
-    int number = parameters.number("PageNumber", 1, MAX_PAGE).orElse(1);
-    int size = parameters.number("PageSize", 1, MAX_SIZE).orElse(10);
-    int from = (int) Math.min(all.size(), (number - 1L) * size);
-    int to = Math.min(all.size(), from + size);
+  public static <T> Page<T> byNumber(RpcParameters parameters, List<T> items) {
+    int number = parameters.number("PageNumber", 1, MAX_PAGE_NUMBER).orElse(1);
+    int size = parameters.number("PageSize", 1, MAX_PAGE_SIZE).orElse(10);
+    int from = (int) Math.min(items.size(), (number - 1L) * size);
+    int to = Math.min(items.size(), from + size);
     return new Page<>(
-        List.copyOf(all.subList(from, to)),
+        List.copyOf(items.subList(from, to)),
         new ResponseFields()
-            .put("TotalCount", all.size())
+            .put("TotalCount", items.size())
             .put("PageNumber", number)
             .put("PageSize", size));
   }
@@ -53,41 +54,45 @@ public final class Paging {
    * or with {@code PageNumber} and {@code PageSize}.
    *
    * @param scope identifies the list; tokens of other lists are refused
-   * @param place returns an item's sort key
+   * @param sortKey returns an item's sort key
    */
   public static <T> Page<T> byTokenOrNumber(
-      RpcParameters parameters, String scope, List<T> all, Function<T, PageToken> place) {
+      RpcParameters parameters, String scope, List<T> items, Function<T, PageToken> sortKey) {
     if (!isByToken(parameters)) {
-      return byNumber(parameters, all);
+      return byNumber(parameters, items);
     }
-    int most = parameters.number("MaxResults", 1, MAX_SIZE).orElse(10);
-    Page<T> page = byToken(parameters, scope, all, place, most);
+    int maxResults = parameters.number("MaxResults", 1, MAX_PAGE_SIZE).orElse(10);
+    Page<T> page = byToken(parameters, scope, items, sortKey, maxResults);
     return new Page<>(
-        page.items(), new ResponseFields().put("TotalCount", all.size()).plus(page.head()));
+        page.items(), new ResponseFields().put("TotalCount", items.size()).plus(page.head()));
   }
 
   /**
-   * Returns at most {@code most} items after {@code NextToken}. This works even if the last item of
-   * the previous page was deleted.
+   * Returns at most {@code maxResults} items after {@code NextToken}. This works even if the last
+   * item of the previous page was deleted.
    *
    * @param scope identifies the list; tokens of other lists are refused
-   * @param all the complete list, sorted by the key that {@code place} returns
+   * @param items the complete list, sorted by the key that {@code sortKey} returns
    * @throws RpcException with {@code InvalidParameter} if the token is not one of this list
    */
   public static <T> Page<T> byToken(
-      RpcParameters parameters, String scope, List<T> all, Function<T, PageToken> place, int most) {
+      RpcParameters parameters,
+      String scope,
+      List<T> items,
+      Function<T, PageToken> sortKey,
+      int maxResults) {
     int from =
         parameters
             .text("NextToken")
-            .map(token -> behind(PageToken.ofToken(scope, token), all, place))
+            .map(token -> indexAfter(PageToken.decode(scope, token), items, sortKey))
             .orElse(0);
-    int to = Math.min(all.size(), from + most);
-    String next = to < all.size() ? place.apply(all.get(to - 1)).token(scope) : "";
+    int to = Math.min(items.size(), from + maxResults);
+    String nextToken = to < items.size() ? sortKey.apply(items.get(to - 1)).encode(scope) : "";
     return new Page<>(
-        List.copyOf(all.subList(from, to)), new ResponseFields().put("NextToken", next));
+        List.copyOf(items.subList(from, to)), new ResponseFields().put("NextToken", nextToken));
   }
 
-  private static <T> int behind(PageToken last, List<T> all, Function<T, PageToken> place) {
-    return SortedLists.firstIn(all, item -> place.apply(item).compareTo(last) > 0);
+  private static <T> int indexAfter(PageToken last, List<T> items, Function<T, PageToken> sortKey) {
+    return SortedLists.firstIndexMatching(items, item -> sortKey.apply(item).compareTo(last) > 0);
   }
 }

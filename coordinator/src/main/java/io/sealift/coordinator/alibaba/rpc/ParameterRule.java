@@ -14,21 +14,21 @@ public record ParameterRule(String name, Treatment treatment, String note) {
   public sealed interface Treatment {}
 
   /** The parameter works as Alibaba Cloud documents it. */
-  public record Honoured(Optionality need) implements Treatment {}
+  public record Honoured(Optionality optionality) implements Treatment {}
 
   /**
    * The parameter is accepted but has no effect, because Alibaba Cloud ignores it too, or because
    * it does not apply to Sealift.
    *
-   * @param words the accepted values; empty if every value is accepted
+   * @param allowedValues the accepted values; empty if every value is accepted
    */
-  public record Ignored(Set<String> words) implements Treatment {
+  public record Ignored(Set<String> allowedValues) implements Treatment {
     public Ignored {
-      words = Set.copyOf(words);
+      allowedValues = Set.copyOf(allowedValues);
     }
 
-    boolean takes(String value) {
-      return words.isEmpty() || words.contains(value);
+    boolean accepts(String value) {
+      return allowedValues.isEmpty() || allowedValues.contains(value);
     }
   }
 

@@ -16,26 +16,27 @@ import java.util.stream.Stream;
  * The actions {@code TagResources}, {@code UntagResources} and {@code ListTagResources}, shared by
  * Alibaba Cloud's KMS and ROS APIs.
  *
- * @param type the value of {@code ResourceType}
+ * @param typeName the value of {@code ResourceType}
  * @param tagsOf returns the tags of a resource; throws if the caller has no such resource
- * @param answer builds the response from the listed tags
+ * @param toResponse builds the response from the listed tags
  */
 public record ResourceTagActions(
-    String type,
-    ResourceType resource,
+    String typeName,
+    ResourceType resourceType,
     BiFunction<RpcCall, String, Map<String, String>> tagsOf,
-    Function<Stream<ResponseFields>, ResponseFields> answer) {
+    Function<Stream<ResponseFields>, ResponseFields> toResponse) {
   private static final int MAX_RESOURCES = 50;
 
   public void addTo(RpcActionRegistrar actions) {
-    common(actions.change("TagResources", this::tag)).honoured("Tag.N.Key", "Tag.N.Value");
-    common(actions.change("UntagResources", this::untag)).honoured("TagKey.N", "All");
-    common(actions.read("ListTagResources", this::list))
+    withCommonParameters(actions.change("TagResources", this::tag))
+        .honoured("Tag.N.Key", "Tag.N.Value");
+    withCommonParameters(actions.change("UntagResources", this::untag)).honoured("TagKey.N", "All");
+    withCommonParameters(actions.read("ListTagResources", this::list))
         .unsupported("Tag.N.Key", "Tag.N.Value")
         .ignored("NextToken", "the list has one page");
   }
 
-  private static ActionSpec common(ActionSpec spec) {
+  private static ActionSpec withCommonParameters(ActionSpec spec) {
     return spec.required("ResourceType", "ResourceId.N").honoured("RegionId");
   }
 
@@ -49,45 +50,45 @@ public record ResourceTagActions(
     if (tags.isEmpty()) {
       throw RpcException.missing("Tag.1.Key");
     }
-    return change(call, tags, TagRemoval.NAMED, List.of());
+    return changeTags(call, tags, TagRemoval.NAMED, List.of());
   }
 
   private CompletionStage<ResponseFields> untag(RpcCall call) {
     List<String> keys = call.parameters().list("TagKey");
-    boolean all = call.parameters().flag("All").orElse(false) && keys.isEmpty();
-    if (keys.isEmpty() && !all) {
+    boolean removeAll = call.parameters().flag("All").orElse(false) && keys.isEmpty();
+    if (keys.isEmpty() && !removeAll) {
       throw RpcException.missing("TagKey.1");
     }
-    return change(call, Map.of(), all ? TagRemoval.ALL : TagRemoval.NAMED, keys);
+    return changeTags(call, Map.of(), removeAll ? TagRemoval.ALL : TagRemoval.NAMED, keys);
   }
 
-  private CompletionStage<ResponseFields> change(
-      RpcCall call, Map<String, String> tags, TagRemoval removed, List<String> keys) {
-    List<String> ids = List.copyOf(resources(call).keySet());
-    return call.send(new ChangeTags(resource, Optional.empty(), ids, tags, removed, keys));
+  private CompletionStage<ResponseFields> changeTags(
+      RpcCall call, Map<String, String> tags, TagRemoval removal, List<String> keys) {
+    List<String> ids = List.copyOf(tagsByResource(call).keySet());
+    return call.send(new ChangeTags(resourceType, Optional.empty(), ids, tags, removal, keys));
   }
 
-  private Map<String, Map<String, String>> resources(RpcCall call) {
-    if (!call.required("ResourceType").equals(type)) {
+  private Map<String, Map<String, String>> tagsByResource(RpcCall call) {
+    if (!call.required("ResourceType").equals(typeName)) {
       throw RpcException.invalid("ResourceType");
     }
     List<String> ids = call.parameters().list("ResourceId");
     if (ids.size() > MAX_RESOURCES) {
       throw RpcException.invalid("ResourceId");
     }
-    Map<String, Map<String, String>> found = new LinkedHashMap<>();
-    ids.forEach(id -> found.put(id, tagsOf.apply(call, id)));
-    return found;
+    Map<String, Map<String, String>> tagsByResource = new LinkedHashMap<>();
+    ids.forEach(id -> tagsByResource.put(id, tagsOf.apply(call, id)));
+    return tagsByResource;
   }
 
   private ResponseFields list(RpcCall call) {
-    return answer.apply(
-        resources(call).entrySet().stream()
-            .flatMap(found -> listed(found.getKey(), found.getValue())));
+    return toResponse.apply(
+        tagsByResource(call).entrySet().stream()
+            .flatMap(entry -> tagFields(entry.getKey(), entry.getValue())));
   }
 
-  private Stream<ResponseFields> listed(String id, Map<String, String> tags) {
+  private Stream<ResponseFields> tagFields(String id, Map<String, String> tags) {
     return ResponseFields.pairs(tags, "TagKey", "TagValue")
-        .map(new ResponseFields().put("ResourceId", id).put("ResourceType", type)::plus);
+        .map(new ResponseFields().put("ResourceId", id).put("ResourceType", typeName)::plus);
   }
 }

@@ -49,8 +49,8 @@ public final class ResponseFields {
   /**
    * Adds a list of objects, nested under the two given field names: {@code "names":{"name":[…]}}.
    */
-  public ResponseFields list(String names, String name, Stream<ResponseFields> items) {
-    ArrayNode list = node.putObject(names).putArray(name);
+  public ResponseFields list(String listName, String itemName, Stream<ResponseFields> items) {
+    ArrayNode list = node.putObject(listName).putArray(itemName);
     items.forEach(item -> list.add(item.node));
     return this;
   }
@@ -59,15 +59,15 @@ public final class ResponseFields {
    * Adds objects as {@code "names":[…]}, the flat list format of newer Alibaba Cloud APIs such as
    * ROS.
    */
-  public ResponseFields array(String names, Stream<ResponseFields> items) {
-    ArrayNode list = node.putArray(names);
+  public ResponseFields array(String listName, Stream<ResponseFields> items) {
+    ArrayNode list = node.putArray(listName);
     items.forEach(item -> list.add(item.node));
     return this;
   }
 
   /** Adds a field with a flat array of strings: {@code "names":[…]}. */
-  public ResponseFields array(String names, Collection<String> items) {
-    ArrayNode list = node.putArray(names);
+  public ResponseFields array(String listName, Collection<String> items) {
+    ArrayNode list = node.putArray(listName);
     items.forEach(list::add);
     return this;
   }
@@ -81,22 +81,26 @@ public final class ResponseFields {
   }
 
   /**
-   * Converts each map entry to a JSON object, sorted by key. {@code key} and {@code value} are the
-   * names of the object's two fields.
+   * Converts each map entry to a JSON object, sorted by key. {@code keyField} and {@code
+   * valueField} are the names of the object's two fields.
    */
   public static Stream<ResponseFields> pairs(
-      Map<String, String> entries, String key, String value) {
+      Map<String, String> entries, String keyField, String valueField) {
     return entries.entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
-        .map(entry -> new ResponseFields().put(key, entry.getKey()).put(value, entry.getValue()));
+        .map(
+            entry ->
+                new ResponseFields()
+                    .put(keyField, entry.getKey())
+                    .put(valueField, entry.getValue()));
   }
 
   /** Returns a copy with the other fields added. */
-  public ResponseFields plus(ResponseFields more) {
-    ResponseFields both = new ResponseFields();
-    both.node.setAll(node);
-    both.node.setAll(more.node);
-    return both;
+  public ResponseFields plus(ResponseFields other) {
+    ResponseFields merged = new ResponseFields();
+    merged.node.setAll(node);
+    merged.node.setAll(other.node);
+    return merged;
   }
 
   ObjectNode node() {

@@ -41,7 +41,7 @@ public final class RpcActionRegistry {
         .filter(spec -> spec.name().equals(name))
         .mapToInt(ActionSpec::maxBodyBytes)
         .max()
-        .orElse(ActionSpec.BODY_BYTES);
+        .orElse(ActionSpec.DEFAULT_MAX_BODY_BYTES);
   }
 
   /** Returns all actions, sorted by API (ECS, KMS, ROS) and name. */

@@ -20,12 +20,13 @@ import java.util.function.Supplier;
  * Authenticates the sender of a request by its Alibaba Cloud signature: ACS3-HMAC-SHA256 in the
  * headers, or the legacy HMAC-SHA1 in the parameters.
  */
-public record RpcAuthenticator(Authenticator authenticator, LegacySignaturePolicy oldSignature) {
+public record RpcAuthenticator(
+    Authenticator authenticator, LegacySignaturePolicy legacySignaturePolicy) {
   /**
    * The protocol parameters that a request with the legacy HMAC-SHA1 signature has in addition to
    * its action's parameters.
    */
-  static final Set<String> COMMON =
+  static final Set<String> PROTOCOL_PARAMETERS =
       Set.of(
           "Action",
           "Version",
@@ -43,15 +44,17 @@ public record RpcAuthenticator(Authenticator authenticator, LegacySignaturePolic
 
   /** Authenticates the sender. Refuses a request that this coordinator has accepted before. */
   AuthenticationResult authenticate(RpcRequest request, Instant now) {
-    return request.isHeaderSigned() ? byHeaders(request, now) : byParameters(request, now);
+    return request.isHeaderSigned()
+        ? authenticateByHeaders(request, now)
+        : authenticateByParameters(request, now);
   }
 
-  private AuthenticationResult byHeaders(RpcRequest request, Instant now) {
+  private AuthenticationResult authenticateByHeaders(RpcRequest request, Instant now) {
     AuthenticationResult authentication =
-        explained(
-            () -> authenticator.authenticate(request.head(), SIGNED_HEADERS, now),
+        withSignatureDiagnostics(
+            () -> authenticator.authenticate(request.request(), SIGNED_HEADERS, now),
             () -> stringToSign(request));
-    if (!authenticator.bodyMatches(request.head(), request.body().getBytes())) {
+    if (!authenticator.bodyMatches(request.request(), request.body().getBytes())) {
       throw new RpcException(
           400, "SignatureDoesNotMatch", "x-acs-content-sha256 is not the SHA-256 of the body.");
     }
@@ -59,24 +62,28 @@ public record RpcAuthenticator(Authenticator authenticator, LegacySignaturePolic
   }
 
   private static String stringToSign(RpcRequest request) {
-    List<String> signed = Acs3Signature.parse(request.header("authorization")).signedHeaders();
-    return Acs3Signature.stringToSign(Acs3Signature.canonicalRequest(request.head(), signed));
+    List<String> signedHeaders =
+        Acs3Signature.parse(request.header("authorization")).signedHeaders();
+    return Acs3Signature.stringToSign(
+        Acs3Signature.canonicalRequest(request.request(), signedHeaders));
   }
 
-  private AuthenticationResult byParameters(RpcRequest request, Instant now) {
-    if (oldSignature == LegacySignaturePolicy.REFUSED) {
+  private AuthenticationResult authenticateByParameters(RpcRequest request, Instant now) {
+    if (legacySignaturePolicy == LegacySignaturePolicy.REFUSED) {
       throw new RpcException(
           400, "IncompleteSignature", "This service takes the signature ACS3-HMAC-SHA256 only.");
     }
-    RpcParameters given = RpcParameters.of(request.pairs());
-    String accessKeyId = given.required("AccessKeyId");
-    String signature = given.required("Signature");
-    String nonce = given.required("SignatureNonce");
-    String timestamp = given.text("Timestamp").orElseThrow(() -> RpcException.missing("TimeStamp"));
-    requireWord(given, "SignatureMethod", "HMAC-SHA1");
-    requireWord(given, "SignatureVersion", "1.0");
+    RpcParameters parameters = RpcParameters.of(request.parameters());
+    String accessKeyId = parameters.required("AccessKeyId");
+    String signature = parameters.required("Signature");
+    String nonce = parameters.required("SignatureNonce");
+    String timestamp =
+        parameters.text("Timestamp").orElseThrow(() -> RpcException.missing("TimeStamp"));
+    requireValue(parameters, "SignatureMethod", "HMAC-SHA1");
+    requireValue(parameters, "SignatureVersion", "1.0");
     // Some clients send these two parameters empty, so only a value is refused.
-    if (given.text("SignatureType").isPresent() || given.text("SecurityToken").isPresent()) {
+    if (parameters.text("SignatureType").isPresent()
+        || parameters.text("SecurityToken").isPresent()) {
       throw new RpcException(
           400, "UnsupportedParameter", "Bearer and security tokens are not supported.");
     }
@@ -87,20 +94,22 @@ public record RpcAuthenticator(Authenticator authenticator, LegacySignaturePolic
                     new RpcException(
                         400,
                         "IllegalTimestamp",
-                        "The input parameter \"Timestamp\" " + SignatureDateParser.FORM + "."));
-    List<Map.Entry<String, String>> pairs = request.pairs();
-    String method = request.head().method();
-    Set<String> strings = new LinkedHashSet<>();
-    strings.add(RpcSignature.stringToSign(method, pairs));
-    strings.add(RpcSignature.stringToSignWithoutEmpty(method, pairs));
-    SignatureInfo signed = new SignatureInfo(accessKeyId, nonce, date);
-    return explained(
-        () -> authenticator.authenticate(signed, strings, signature, now),
-        () -> strings.iterator().next());
+                        "The input parameter \"Timestamp\" "
+                            + SignatureDateParser.FORMAT_HINT
+                            + "."));
+    List<Map.Entry<String, String>> pairs = request.parameters();
+    String method = request.request().method();
+    Set<String> stringsToSign = new LinkedHashSet<>();
+    stringsToSign.add(RpcSignature.stringToSign(method, pairs));
+    stringsToSign.add(RpcSignature.stringToSignWithoutEmpty(method, pairs));
+    SignatureInfo signatureInfo = new SignatureInfo(accessKeyId, nonce, date);
+    return withSignatureDiagnostics(
+        () -> authenticator.authenticate(signatureInfo, stringsToSign, signature, now),
+        () -> stringsToSign.iterator().next());
   }
 
-  private static void requireWord(RpcParameters given, String name, String word) {
-    if (!given.required(name).equals(word)) {
+  private static void requireValue(RpcParameters parameters, String name, String expected) {
+    if (!parameters.required(name).equals(expected)) {
       throw new RpcException(
           400, "InvalidParamater", "The specified parameter \"%s\" is not valid.".formatted(name));
     }
@@ -110,7 +119,7 @@ public record RpcAuthenticator(Authenticator authenticator, LegacySignaturePolic
    * Runs a signature check. If the signature is wrong, adds the server's string to sign to the
    * error, so that clients can compare it with the string that they signed.
    */
-  private static AuthenticationResult explained(
+  private static AuthenticationResult withSignatureDiagnostics(
       Supplier<AuthenticationResult> check, Supplier<String> stringToSign) {
     try {
       return check.get();

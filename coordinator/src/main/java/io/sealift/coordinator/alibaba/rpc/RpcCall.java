@@ -39,11 +39,11 @@ public record RpcCall(
   }
 
   /**
-   * Sends a command to the engine. {@code answer} builds the result from the id of the affected
+   * Sends a command to the engine. {@code toResult} builds the result from the id of the affected
    * object.
    */
-  public <T> CompletionStage<T> send(Command command, Function<String, T> answer) {
-    return commands.send(this, command, answer);
+  public <T> CompletionStage<T> send(Command command, Function<String, T> toResult) {
+    return commands.send(this, command, toResult);
   }
 
   /** Sends a command to the engine, for an action with an empty response. */

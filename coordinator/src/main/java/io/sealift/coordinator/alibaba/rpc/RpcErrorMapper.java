@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RpcErrorMapper {
   private static final String FILE = "documented-errors.txt";
-  private static final String OTHERS = "*";
+  private static final String ANY_ACTION = "*";
   private static final int COLUMNS = 5;
 
   private record Template(int status, String code, String text) {
-    RpcException fill(Refusal refusal) {
+    RpcException toException(Refusal refusal) {
       String message =
           text.isEmpty()
               ? refusal.message()
@@ -28,7 +28,7 @@ public final class RpcErrorMapper {
     }
   }
 
-  private static final Map<String, Template> TABLE = read();
+  private static final Map<String, Template> TABLE = readTable();
 
   private RpcErrorMapper() {}
 
@@ -43,30 +43,30 @@ public final class RpcErrorMapper {
               : "must be yours, available, and in the destination region";
       return of(product, action, Refusal.of(RefusalReason.INVALID, parameter, text));
     }
-    return Stream.of(action, product.name(), OTHERS)
-        .map(actions -> TABLE.get(actions + "/" + refusal.reason()))
-        .flatMap(found -> Optional.ofNullable(found).stream())
+    return Stream.of(action, product.name(), ANY_ACTION)
+        .map(scope -> TABLE.get(scope + "/" + refusal.reason()))
+        .flatMap(template -> Optional.ofNullable(template).stream())
         .findFirst()
-        .orElseGet(() -> general(refusal))
-        .fill(refusal);
+        .orElseGet(() -> fallbackTemplate(refusal))
+        .toException(refusal);
   }
 
-  private static Template general(Refusal refusal) {
-    @Nullable Template general = TABLE.get(OTHERS + "/" + refusal.code());
-    return general == null ? new Template(400, "InvalidParameter", "") : general;
+  private static Template fallbackTemplate(Refusal refusal) {
+    @Nullable Template template = TABLE.get(ANY_ACTION + "/" + refusal.code());
+    return template == null ? new Template(400, "InvalidParameter", "") : template;
   }
 
-  private static Map<String, Template> read() {
+  private static Map<String, Template> readTable() {
     Map<String, Template> table = new HashMap<>();
     for (String line : ClasspathResources.text(RpcErrorMapper.class, FILE).split("\n", -1)) {
       if (!line.isBlank() && !line.startsWith("#")) {
-        add(table, line);
+        addRow(table, line);
       }
     }
     return table;
   }
 
-  private static void add(Map<String, Template> table, String line) {
+  private static void addRow(Map<String, Template> table, String line) {
     String[] columns = line.split("\\|", -1);
     if (columns.length != COLUMNS) {
       throw new IllegalStateException("%s: not %d columns: %s".formatted(FILE, COLUMNS, line));

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * because clients send empty values for parameters that their user left out.
  */
 public final class RpcParameters {
-  private static final int MAX_LISTED = 100;
+  private static final int MAX_LIST_ITEMS = 100;
   private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,18}");
   private final Map<String, String> values;
 
@@ -43,9 +43,9 @@ public final class RpcParameters {
   }
 
   RpcParameters without(Set<String> names) {
-    Map<String, String> rest = new LinkedHashMap<>(values);
-    rest.keySet().removeAll(names);
-    return new RpcParameters(rest);
+    Map<String, String> remaining = new LinkedHashMap<>(values);
+    remaining.keySet().removeAll(names);
+    return new RpcParameters(remaining);
   }
 
   /**
@@ -95,7 +95,7 @@ public final class RpcParameters {
    *
    * @throws RpcException with {@code InvalidParameter} unless it is within the inclusive bounds
    */
-  public Optional<Integer> number(String name, int least, int most) {
+  public Optional<Integer> number(String name, int min, int max) {
     return text(name)
         .map(
             value -> {
@@ -103,54 +103,53 @@ public final class RpcParameters {
                 throw RpcException.invalid(name);
               }
               long number = Long.parseLong(value);
-              if (number < least || number > most) {
+              if (number < min || number > max) {
                 throw RpcException.invalid(name);
               }
               return (int) number;
             });
   }
 
-  /**
-   * Returns a value that must be one of these words. Throws {@code otherwise} for any other value.
-   */
-  public Optional<String> oneOf(String name, RpcException otherwise, String... words) {
+  /** Returns a value that must be one of these words. Throws {@code error} for any other value. */
+  public Optional<String> oneOf(String name, RpcException error, String... allowedValues) {
     Optional<String> value = text(name);
-    if (value.isPresent() && !List.of(words).contains(value.get())) {
-      throw otherwise;
+    if (value.isPresent() && !List.of(allowedValues).contains(value.get())) {
+      throw error;
     }
     return value;
   }
 
   /** Returns the values of {@code Name.1}, {@code Name.2} and so on, ordered by number. */
   public List<String> list(String name) {
-    Pattern form = Pattern.compile(Pattern.quote(name) + "\\.([1-9][0-9]{0,3})");
-    TreeMap<Integer, String> found = new TreeMap<>();
-    values.forEach((key, value) -> number(form, key).ifPresent(n -> found.put(n, value)));
-    return found.values().stream().filter(value -> !value.isEmpty()).toList();
+    Pattern pattern = Pattern.compile(Pattern.quote(name) + "\\.([1-9][0-9]{0,3})");
+    TreeMap<Integer, String> byIndex = new TreeMap<>();
+    values.forEach(
+        (key, value) -> number(pattern, key).ifPresent(index -> byIndex.put(index, value)));
+    return byIndex.values().stream().filter(value -> !value.isEmpty()).toList();
   }
 
   /** Returns the objects {@code Name.1.…}, {@code Name.2.…} and so on, ordered by number. */
   public List<RpcParameters> objects(String name) {
-    Pattern form = Pattern.compile(Pattern.quote(name) + "\\.([1-9][0-9]{0,3})\\.(.+)");
-    TreeMap<Integer, Map<String, String>> found = new TreeMap<>();
+    Pattern pattern = Pattern.compile(Pattern.quote(name) + "\\.([1-9][0-9]{0,3})\\.(.+)");
+    TreeMap<Integer, Map<String, String>> byIndex = new TreeMap<>();
     values.forEach(
         (key, value) -> {
-          Matcher matcher = form.matcher(key);
+          Matcher matcher = pattern.matcher(key);
           if (matcher.matches()) {
-            found
+            byIndex
                 .computeIfAbsent(
                     Integer.parseInt(matcher.group(1)), number -> new LinkedHashMap<>())
                 .put(matcher.group(2), value);
           }
         });
-    return found.values().stream().map(RpcParameters::new).toList();
+    return byIndex.values().stream().map(RpcParameters::new).toList();
   }
 
   /**
-   * Parses a parameter as a JSON array of strings, and throws {@code otherwise} if it is malformed.
-   * The caller must limit the number of elements.
+   * Parses a parameter as a JSON array of strings, and throws {@code error} if it is malformed. The
+   * caller must limit the number of elements.
    */
-  public List<String> jsonList(String name, RpcException otherwise) {
+  public List<String> jsonList(String name, RpcException error) {
     Optional<String> text = text(name);
     if (text.isEmpty()) {
       return List.of();
@@ -158,9 +157,9 @@ public final class RpcParameters {
     try {
       return List.of(
           Optional.ofNullable(StrictJson.mapper().readValue(text.get(), String[].class))
-              .orElseThrow(() -> otherwise));
+              .orElseThrow(() -> error));
     } catch (JsonProcessingException e) {
-      throw otherwise;
+      throw error;
     }
   }
 
@@ -176,14 +175,14 @@ public final class RpcParameters {
         parts.add(part.strip());
       }
     }
-    if (parts.size() > MAX_LISTED) {
+    if (parts.size() > MAX_LIST_ITEMS) {
       throw RpcException.invalid(name);
     }
     return parts;
   }
 
-  private static OptionalInt number(Pattern form, String key) {
-    Matcher matcher = form.matcher(key);
+  private static OptionalInt number(Pattern pattern, String key) {
+    Matcher matcher = pattern.matcher(key);
     return matcher.matches()
         ? OptionalInt.of(Integer.parseInt(matcher.group(1)))
         : OptionalInt.empty();

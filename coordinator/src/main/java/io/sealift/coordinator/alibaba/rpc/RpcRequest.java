@@ -20,11 +20,11 @@ import java.util.regex.Pattern;
  * and the action see the same values.
  *
  * @param host the host name that the client used
- * @param head the data covered by a header-based signature, including the query parameters
+ * @param request the data covered by a header-based signature, including the query parameters
  * @param form the parameters in the body
  */
 record RpcRequest(
-    String host, SignedRequest head, List<Map.Entry<String, String>> form, Buffer body) {
+    String host, SignedRequest request, List<Map.Entry<String, String>> form, Buffer body) {
   private static final Pattern HOST = Pattern.compile("[A-Za-z0-9.:\\[\\]-]{1,255}");
 
   /**
@@ -52,20 +52,20 @@ record RpcRequest(
         body);
   }
 
-  List<Map.Entry<String, String>> pairs() {
-    List<Map.Entry<String, String>> all = new ArrayList<>(head.query());
-    all.addAll(form);
-    return all;
+  List<Map.Entry<String, String>> parameters() {
+    List<Map.Entry<String, String>> parameters = new ArrayList<>(request.query());
+    parameters.addAll(form);
+    return parameters;
   }
 
   /** Returns a header, or an empty text if it is missing or repeated. */
   String header(String name) {
-    return head.headers().getOrDefault(name, "");
+    return request.headers().getOrDefault(name, "");
   }
 
   /** Returns the raw, unvalidated value of a query or form parameter. */
   Optional<String> parameter(String name) {
-    return pairs().stream()
+    return parameters().stream()
         .filter(pair -> pair.getKey().equals(name))
         .map(Map.Entry::getValue)
         .findFirst();
@@ -83,9 +83,9 @@ record RpcRequest(
     return isHeaderSigned() ? header("x-acs-action") : parameter("Action").orElse("");
   }
 
-  String claimedKey() {
+  String claimedKeyId() {
     return isHeaderSigned()
-        ? Authenticator.claimedKey(header("authorization"))
+        ? Authenticator.claimedKeyId(header("authorization"))
         : parameter("AccessKeyId").orElse("");
   }
 
@@ -106,8 +106,9 @@ record RpcRequest(
    * headers, and XML for one with the legacy signature.
    */
   Format format() {
-    Optional<String> wanted = parameter("Format").map(text -> text.toUpperCase(Locale.ROOT));
-    return wanted.map(text -> text.equals("XML")).orElse(!isHeaderSigned())
+    Optional<String> requestedFormat =
+        parameter("Format").map(text -> text.toUpperCase(Locale.ROOT));
+    return requestedFormat.map(text -> text.equals("XML")).orElse(!isHeaderSigned())
         ? Format.XML
         : Format.JSON;
   }

@@ -23,10 +23,10 @@ final class RpcResponses {
 
   static Response success(
       HttpExchange exchange, RpcRequest request, String action, ObjectNode fields) {
-    ObjectNode whole = JsonNodeFactory.instance.objectNode();
-    whole.put("RequestId", exchange.requestId());
-    whole.setAll(fields);
-    return of(200, exchange, request.format(), action + "Response", whole);
+    ObjectNode body = JsonNodeFactory.instance.objectNode();
+    body.put("RequestId", exchange.requestId());
+    body.setAll(fields);
+    return of(200, exchange, request.format(), action + "Response", body);
   }
 
   /**
@@ -36,8 +36,8 @@ final class RpcResponses {
   static ErrorResponse error(
       HttpExchange exchange, RpcRequest request, @Nullable Throwable failure) {
     RpcException error =
-        failure instanceof RpcException documented
-            ? documented
+        failure instanceof RpcException rpcException
+            ? rpcException
             : RpcErrorMapper.of(
                 request.product(), request.action(), RequestPipeline.refusal(exchange, failure));
     ObjectNode body = JsonNodeFactory.instance.objectNode();
@@ -63,29 +63,29 @@ final class RpcResponses {
       return new Response.Json(status, body, headers);
     }
     StringBuilder xml = new StringBuilder("<?xml version='1.0' encoding='UTF-8'?>");
-    element(xml, root, body);
+    appendElement(xml, root, body);
     return new Response.Raw(
         status, "text/xml;charset=utf-8", Buffer.buffer(xml.toString()), headers);
   }
 
   /** Writes an object as nested elements, and a list as repeated elements. */
-  private static void element(StringBuilder xml, String name, JsonNode value) {
+  private static void appendElement(StringBuilder xml, String name, JsonNode value) {
     if (value.isArray()) {
-      value.forEach(item -> element(xml, name, item));
+      value.forEach(item -> appendElement(xml, name, item));
       return;
     }
     xml.append('<').append(name).append('>');
     if (value.isObject()) {
       for (Map.Entry<String, JsonNode> field : value.properties()) {
-        element(xml, field.getKey(), field.getValue());
+        appendElement(xml, field.getKey(), field.getValue());
       }
     } else {
-      escape(xml, value.asText());
+      appendEscaped(xml, value.asText());
     }
     xml.append("</").append(name).append('>');
   }
 
-  private static void escape(StringBuilder xml, String text) {
+  private static void appendEscaped(StringBuilder xml, String text) {
     text.codePoints()
         .forEach(
             c -> {
@@ -93,13 +93,13 @@ final class RpcResponses {
                 case '&' -> xml.append("&amp;");
                 case '<' -> xml.append("&lt;");
                 case '>' -> xml.append("&gt;");
-                default -> xml.appendCodePoint(isXml(c) ? c : '?');
+                default -> xml.appendCodePoint(isValidXmlChar(c) ? c : '?');
               }
             });
   }
 
   // Whether XML 1.0 allows this code point. Others are illegal even when escaped.
-  private static boolean isXml(int c) {
+  private static boolean isValidXmlChar(int c) {
     return c == '\t'
         || c == '\n'
         || c == '\r'

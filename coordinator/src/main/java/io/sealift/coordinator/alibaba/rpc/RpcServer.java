@@ -54,10 +54,10 @@ public final class RpcServer implements Handler<HttpServerRequest> {
       if (!METHODS.contains(httpRequest.method().name())) {
         throw new RefusedException(RefusalReason.METHOD_NOT_ALLOWED, "method", "GET or POST");
       }
-      RequestLimit allowance = limits.of(httpRequest);
-      RequestHead head = RequestHead.of(exchange, BodyFormat.FORM, allowance.maxBytes());
+      RequestLimit bodyLimit = limits.of(httpRequest);
+      RequestHead head = RequestHead.of(exchange, BodyFormat.FORM, bodyLimit.maxBytes());
       pipeline
-          .body(exchange, allowance::keep)
+          .body(exchange, bodyLimit::checkLength)
           .thenApply(body -> RpcRequest.of(exchange, head, body))
           .thenAccept(request -> handle(exchange, request))
           .exceptionally(
@@ -90,30 +90,31 @@ public final class RpcServer implements Handler<HttpServerRequest> {
     if (request.version().isEmpty()) {
       throw RpcException.missing("Version");
     }
-    audit.setClaimedKey(request.claimedKey());
-    AuthenticationResult caller =
+    audit.setClaimedKey(request.claimedKeyId());
+    AuthenticationResult authentication =
         pipeline.authenticate(exchange, audit, now -> authenticator.authenticate(request, now));
     ActionSpec spec = actions.require(request.version(), request.action());
 
-    RpcParameters parameters = RpcParameters.of(request.pairs()).without(RpcAuthenticator.COMMON);
+    RpcParameters parameters =
+        RpcParameters.of(request.parameters()).without(RpcAuthenticator.PROTOCOL_PARAMETERS);
     if (spec.access() != Access.LOOK) {
       audit.markAsChange();
       parameters
           .names()
-          .forEach(name -> parameters.text(name).ifPresent(v -> audit.addIds(name, v)));
+          .forEach(name -> parameters.text(name).ifPresent(value -> audit.addIds(name, value)));
     }
-    requireMay(caller.identity(), spec, audit);
+    requirePermission(authentication.identity(), spec, audit);
     spec.check(parameters);
     RpcCall call =
         new RpcCall(
-            caller.identity(),
+            authentication.identity(),
             exchange.trace(),
             parameters,
             pipeline.services().runtime().instant(),
             request.host(),
             pipeline.services().commands());
     return pipeline
-        .checkReplay(caller, spec.effectOfRepeating(parameters), audit)
+        .checkReplay(authentication, spec.replayEffect(parameters), audit)
         .thenComposeAsync(admitted -> spec.run(call), workers)
         .thenApply(fields -> success(exchange, request, spec.name(), fields.node(), audit));
   }
@@ -128,10 +129,10 @@ public final class RpcServer implements Handler<HttpServerRequest> {
     return RpcResponses.success(exchange, request, action, fields);
   }
 
-  private static void requireMay(
+  private static void requirePermission(
       CallerIdentity identity, ActionSpec spec, RequestAuditRecorder audit) {
     if (spec.access() == Access.CHANGE && !identity.mayChange()) {
-      audit.deny();
+      audit.markAsDenied();
       throw spec.forbidden();
     }
   }

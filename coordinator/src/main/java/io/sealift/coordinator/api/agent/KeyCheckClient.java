@@ -32,7 +32,7 @@ public final class KeyCheckClient {
   // The timeout is short, because a user waits for the result of the dry run that checks the key.
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Duration TICKET_VALIDITY = Duration.ofMinutes(1);
-  private static final int MAX_ANSWER_BYTES = 1 << 20;
+  private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
   private final LiveAgents agents;
   private final TicketSigner tickets;
@@ -51,12 +51,12 @@ public final class KeyCheckClient {
    * seconds.
    */
   public CompletionStage<Optional<FailureCode>> checkKey(
-      RegionId region, KeyTestRequest trial, TraceParent trace) {
+      RegionId region, KeyTestRequest request, TraceParent trace) {
     Optional<AgentRegistered> agent = agents.pickForTransfer(region, clock.instant());
     if (agent.isEmpty()) {
       return CompletableFuture.completedFuture(Optional.of(FailureCode.NO_AGENT));
     }
-    byte[] body = StrictJson.bytes(trial);
+    byte[] body = StrictJson.bytes(request);
     String ticket =
         tickets.sign(
             new TransferTicket.TryKey(
@@ -71,14 +71,14 @@ public final class KeyCheckClient {
             trace.header());
     return clients
         .request(agent.get(), "POST", KeyTestRequest.PATH, headers, TIMEOUT)
-        .fetch(body, MAX_ANSWER_BYTES)
+        .sendAsync(body, MAX_RESPONSE_BYTES)
         .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .handle(
-            (response, problem) ->
-                response == null ? Optional.of(FailureCode.NO_AGENT) : reason(response));
+            (response, failure) ->
+                response == null ? Optional.of(FailureCode.NO_AGENT) : failureCodeOf(response));
   }
 
-  private static Optional<FailureCode> reason(BufferedResponse response) {
+  private static Optional<FailureCode> failureCodeOf(BufferedResponse response) {
     if (response.status() == 200) {
       return Optional.empty();
     }

@@ -11,19 +11,19 @@ import java.util.zip.GZIPOutputStream;
  *
  * @param etag identifies the content, so that browsers need not download the same content again
  */
-record ConsoleFile(String mediaType, String etag, Buffer plain, Buffer zipped) {
+record ConsoleFile(String mediaType, String etag, Buffer uncompressed, Buffer gzipped) {
   static ConsoleFile of(String mediaType, byte[] content) {
     String etag = "\"%.32s\"".formatted(Hashes.sha256Hex(content));
-    return new ConsoleFile(mediaType, etag, Buffer.buffer(content), zip(content));
+    return new ConsoleFile(mediaType, etag, Buffer.buffer(content), gzip(content));
   }
 
-  private static Buffer zip(byte[] content) {
-    ByteArrayOutputStream zipped = new ByteArrayOutputStream();
-    try (GZIPOutputStream out = new GZIPOutputStream(zipped)) {
+  private static Buffer gzip(byte[] content) {
+    ByteArrayOutputStream gzipped = new ByteArrayOutputStream();
+    try (GZIPOutputStream out = new GZIPOutputStream(gzipped)) {
       out.write(content);
     } catch (IOException e) {
       throw new IllegalStateException("memory cannot be written", e);
     }
-    return Buffer.buffer(zipped.toByteArray());
+    return Buffer.buffer(gzipped.toByteArray());
   }
 }

@@ -15,11 +15,11 @@ import java.util.stream.Stream;
  * other files.
  */
 final class ConsoleFiles {
-  static final String PAGE = "index.html";
+  static final String INDEX_PAGE = "index.html";
 
-  static final List<String> OWN =
+  static final List<String> CONSOLE_FILES =
       List.of(
-          PAGE,
+          INDEX_PAGE,
           "icon.svg",
           "style.css",
           "main.js",
@@ -108,10 +108,10 @@ final class ConsoleFiles {
    * The script of a demo page that shows all UI components of the console. Only the class path of
    * tests contains it.
    */
-  private static final String DESIGN = "design.js";
+  private static final String DESIGN_SCRIPT = "design.js";
 
-  private static final String FOLDER = "/io/sealift/coordinator/console/";
-  private static final String MODULE = "<link rel=\"modulepreload\" href=\"%s\">";
+  private static final String RESOURCE_DIRECTORY = "/io/sealift/coordinator/console/";
+  private static final String MODULE_PRELOAD_LINK = "<link rel=\"modulepreload\" href=\"%s\">";
 
   /** The uPlot chart library. It is a classic script, while all other scripts are ES modules. */
   private static final String UPLOT_SCRIPT = "lib/uplot.js";
@@ -144,28 +144,30 @@ final class ConsoleFiles {
   private final Map<String, ConsoleFile> files = new LinkedHashMap<>();
 
   ConsoleFiles() {
-    OWN.forEach(name -> add(name, ofConsole(name)));
-    LIBRARIES.forEach((name, resource) -> add(name, ofLibrary(read(resource))));
-    if (ConsoleFiles.class.getResource(FOLDER + DESIGN) != null) {
-      add(DESIGN, ofConsole(DESIGN));
+    CONSOLE_FILES.forEach(name -> add(name, readConsoleFile(name)));
+    LIBRARIES.forEach((name, resource) -> add(name, rewriteLibrary(read(resource))));
+    if (ConsoleFiles.class.getResource(RESOURCE_DIRECTORY + DESIGN_SCRIPT) != null) {
+      add(DESIGN_SCRIPT, readConsoleFile(DESIGN_SCRIPT));
     }
   }
 
-  private static byte[] ofConsole(String name) {
-    byte[] content = read(FOLDER + name);
-    return name.equals(PAGE) ? withModules(content) : content;
+  private static byte[] readConsoleFile(String name) {
+    byte[] content = read(RESOURCE_DIRECTORY + name);
+    return name.equals(INDEX_PAGE) ? withModulePreloads(content) : content;
   }
 
   // Adds modulepreload links to the HTML page, so that the browser requests all modules at once.
   // Otherwise, it requests a module only after it has
   // read the one that imports it.
-  private static byte[] withModules(byte[] page) {
+  private static byte[] withModulePreloads(byte[] page) {
     String links =
-        Stream.concat(OWN.stream(), LIBRARIES.keySet().stream().sorted())
+        Stream.concat(CONSOLE_FILES.stream(), LIBRARIES.keySet().stream().sorted())
             .filter(name -> name.endsWith(".js") && !name.equals(UPLOT_SCRIPT))
-            .map(MODULE::formatted)
+            .map(MODULE_PRELOAD_LINK::formatted)
             .collect(Collectors.joining("\n    "));
-    return new String(page, UTF_8).replace(MODULE.formatted("main.js"), links).getBytes(UTF_8);
+    return new String(page, UTF_8)
+        .replace(MODULE_PRELOAD_LINK.formatted("main.js"), links)
+        .getBytes(UTF_8);
   }
 
   private void add(String name, byte[] content) {
@@ -179,7 +181,7 @@ final class ConsoleFiles {
   // Rewrites a library's import of "preact" to a relative URL, because browsers cannot resolve
   // package names. An import map could, but it would be an inline script,
   // which the content security policy forbids.
-  private static byte[] ofLibrary(byte[] content) {
+  private static byte[] rewriteLibrary(byte[] content) {
     return new String(content, UTF_8)
         .replace("from\"preact\"", "from\"./preact.js\"")
         .replaceAll("(?m)^//# sourceMappingURL=.*$", "")
@@ -192,7 +194,7 @@ final class ConsoleFiles {
 
   /** Finds a file by name. An empty name means the start page. */
   Optional<ConsoleFile> find(String name) {
-    return Optional.ofNullable(files.get(name.isEmpty() ? PAGE : name));
+    return Optional.ofNullable(files.get(name.isEmpty() ? INDEX_PAGE : name));
   }
 
   Map<String, ConsoleFile> all() {

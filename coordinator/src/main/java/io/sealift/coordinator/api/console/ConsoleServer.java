@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 public final class ConsoleServer {
   private static final String ROOT = "/console";
-  private static final String FOLDER = ROOT + "/";
+  private static final String PATH_PREFIX = ROOT + "/";
 
   private static final String CONTENT_SECURITY_POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
@@ -26,7 +26,7 @@ public final class ConsoleServer {
   private static final ConsoleFiles FILES = new ConsoleFiles();
 
   public static boolean serves(String path) {
-    return path.equals(ROOT) || path.startsWith(FOLDER);
+    return path.equals(ROOT) || path.startsWith(PATH_PREFIX);
   }
 
   /**
@@ -34,25 +34,25 @@ public final class ConsoleServer {
    * discards any request body.
    */
   public void handle(HttpServerRequest request) {
-    ConnectionGuard.GuardedConnection place = ConnectionGuard.connectionOf(request);
-    place.awaitBody();
+    ConnectionGuard.GuardedConnection connection = ConnectionGuard.connectionOf(request);
+    connection.awaitBody();
     request.endHandler(
         ended -> {
-          answer(request);
-          place.responseSent();
+          respond(request);
+          connection.responseSent();
         });
   }
 
-  private void answer(HttpServerRequest request) {
-    HttpServerResponse response = protect(request.response());
+  private void respond(HttpServerRequest request) {
+    HttpServerResponse response = withSecurityHeaders(request.response());
     String method = request.method().name();
     if (!method.equals("GET") && !method.equals("HEAD")) {
       response.setStatusCode(405).putHeader("allow", "GET, HEAD");
     } else if (ROOT.equals(request.path())) {
-      response.setStatusCode(308).putHeader("location", FOLDER);
+      response.setStatusCode(308).putHeader("location", PATH_PREFIX);
     } else {
       Optional<ConsoleFile> file =
-          FILES.find(String.valueOf(request.path()).substring(FOLDER.length()));
+          FILES.find(String.valueOf(request.path()).substring(PATH_PREFIX.length()));
       if (file.isPresent()) {
         send(request, response, file.get());
         return;
@@ -73,18 +73,18 @@ public final class ConsoleServer {
       response.end();
       return;
     }
-    String accepted = request.getHeader("accept-encoding");
-    boolean zip = accepted != null && accepted.contains("gzip");
-    if (zip) {
+    String acceptEncoding = request.getHeader("accept-encoding");
+    boolean useGzip = acceptEncoding != null && acceptEncoding.contains("gzip");
+    if (useGzip) {
       response.putHeader("content-encoding", "gzip");
     }
-    Buffer content = zip ? file.zipped() : file.plain();
+    Buffer content = useGzip ? file.gzipped() : file.uncompressed();
     response.putHeader("content-type", file.mediaType());
     response.putHeader("content-length", String.valueOf(content.length()));
     response.end(request.method().name().equals("HEAD") ? Buffer.buffer() : content);
   }
 
-  private static HttpServerResponse protect(HttpServerResponse response) {
+  private static HttpServerResponse withSecurityHeaders(HttpServerResponse response) {
     return response
         .putHeader("content-security-policy", CONTENT_SECURITY_POLICY)
         .putHeader("x-content-type-options", "nosniff")

@@ -24,7 +24,7 @@ import java.util.List;
  */
 public final class StrictRequestDecoder extends VertxHttpRequestDecoder {
   private boolean isInHead = true;
-  private boolean isBlankOdd;
+  private boolean hasSuspiciousWhitespace;
   private boolean isAfterLineEnd;
 
   StrictRequestDecoder(Http1ServerConfig config) {
@@ -47,38 +47,41 @@ public final class StrictRequestDecoder extends VertxHttpRequestDecoder {
   protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> decoded)
       throws Exception {
     int from = bytes.readerIndex();
-    int before = decoded.size();
+    int firstNewIndex = decoded.size();
     super.decode(context, bytes, decoded);
     if (isInHead) {
-      lookForBlanks(bytes, from, bytes.readerIndex());
-      if (decoded.size() > before && decoded.get(before) instanceof HttpMessage message) {
-        judge(message);
+      scanWhitespace(bytes, from, bytes.readerIndex());
+      if (decoded.size() > firstNewIndex
+          && decoded.get(firstNewIndex) instanceof HttpMessage message) {
+        rejectIfAmbiguous(message);
         isInHead = false;
       }
     }
-    if (decoded.size() > before && decoded.get(decoded.size() - 1) instanceof LastHttpContent) {
+    if (decoded.size() > firstNewIndex
+        && decoded.get(decoded.size() - 1) instanceof LastHttpContent) {
       isInHead = true;
-      isBlankOdd = false;
+      hasSuspiciousWhitespace = false;
       isAfterLineEnd = false;
     }
   }
 
-  private void lookForBlanks(ByteBuf bytes, int from, int to) {
+  private void scanWhitespace(ByteBuf bytes, int from, int to) {
     for (int i = from; i < to; i++) {
-      byte next = bytes.getByte(i);
-      isBlankOdd |= next == '\t' || (isAfterLineEnd && next == ' ');
-      isAfterLineEnd = next == '\n';
+      byte current = bytes.getByte(i);
+      hasSuspiciousWhitespace |= current == '\t' || (isAfterLineEnd && current == ' ');
+      isAfterLineEnd = current == '\n';
     }
   }
 
-  private void judge(HttpMessage message) {
-    if (message.decoderResult().isSuccess() && (isBlankOdd || isOdd(message.headers()))) {
+  private void rejectIfAmbiguous(HttpMessage message) {
+    if (message.decoderResult().isSuccess()
+        && (hasSuspiciousWhitespace || hasAmbiguousHeaders(message.headers()))) {
       message.setDecoderResult(
           DecoderResult.failure(new IllegalArgumentException("the end of the head is not plain")));
     }
   }
 
-  private static boolean isOdd(HttpHeaders headers) {
+  private static boolean hasAmbiguousHeaders(HttpHeaders headers) {
     List<String> encodings = headers.getAll(HttpHeaderNames.TRANSFER_ENCODING);
     return headers.contains("")
         || encodings.size() > 1

@@ -53,14 +53,14 @@ import java.util.stream.Stream;
 
 /** {@code /v1/accounts}, for administrators. A secret is returned only when it is created. */
 public record AccountsResource(
-    ClusterStateReplica view,
+    ClusterStateReplica replica,
     CommandGateway commands,
-    AccessKeyFactory mint,
-    AccessKeyUseTracker lastUses,
+    AccessKeyFactory keyFactory,
+    AccessKeyUseTracker keyUses,
     ClusterCertificates certificates,
-    KafkaAccessProvisioner kafka) {
-  private static final String ACCOUNT = "accountId";
-  private static final String KEY = "accessKeyId";
+    KafkaAccessProvisioner kafkaAccess) {
+  private static final String ACCOUNT_ID = "accountId";
+  private static final String ACCESS_KEY_ID = "accessKeyId";
 
   public void addTo(Routes routes) {
     routes
@@ -76,14 +76,14 @@ public record AccountsResource(
     call.requireAdministrator();
     return Response.ok(
         new AccountsJson(
-            view.read(
+            replica.read(
                 state ->
                     state.all(Account.class, Account.KIND).stream()
-                        .map(account -> json(state, account))
+                        .map(account -> toJson(state, account))
                         .toList())));
   }
 
-  private AccountJson json(ClusterState state, Account account) {
+  private AccountJson toJson(ClusterState state, Account account) {
     return new AccountJson(
         account.accountId(),
         OpenEnum.of(account.role()),
@@ -97,7 +97,7 @@ public record AccountsResource(
                         key.scope().map(AccessScope::json),
                         key.expiresAt(),
                         key.description(),
-                        lastUses.of(state, key.id()),
+                        keyUses.lastUsedAt(state, key.id()),
                         key.kafka()))
             .toList());
   }
@@ -107,29 +107,35 @@ public record AccountsResource(
     call.requireAdministrator();
     AccessKeyRestrictions.requireNoLaterExpiry(call.identity(), Optional.empty());
     NewAccount body = call.body(NewAccount.class);
-    AccessKeyFactory.GeneratedKey minted = mint.createFor(body.accountId());
-    NewAccessKey shown = shown(call, body.accountId(), minted.key(), Optional.empty());
+    AccessKeyFactory.GeneratedKey generated = keyFactory.createFor(body.accountId());
+    NewAccessKey newKey = newKeyResponse(call, body.accountId(), generated.key(), Optional.empty());
     return commands.send(
         call,
         new CreateAccount(
             body.accountId(),
             body.role().orElse(AccountRole.OPERATOR),
-            new NewKey(minted.key().id(), minted.sealedSecret())),
-        account -> Response.ok(shown));
+            new NewKey(generated.key().id(), generated.sealedSecret())),
+        account -> Response.ok(newKey));
   }
 
   /**
    * Builds the response that reveals a new access key's secret. Runs before the key is saved, so
    * that a failure here cannot leave a saved key with an undelivered secret.
    */
-  private NewAccessKey shown(
-      RestCall call, String account, AccessKey key, Optional<KafkaCredentials> producer) {
+  private NewAccessKey newKeyResponse(
+      RestCall call,
+      String account,
+      AccessKey key,
+      Optional<KafkaCredentials> producerCredentials) {
     return new NewAccessKey(
         account,
         key.id(),
         key.secret(),
-        certificates.authority().flatMap(own -> own.login(key, call.now())).map(LoginString::text),
-        producer);
+        certificates
+            .authority()
+            .flatMap(authority -> authority.login(key, call.now()))
+            .map(LoginString::text),
+        producerCredentials);
   }
 
   private CompletionStage<Response> createAccessKey(RestCall call) {
@@ -146,33 +152,33 @@ public record AccountsResource(
         .orElse(List.of())
         .forEach(region -> call.audit().addIds("region", region.value()));
     expiresAt.ifPresent(at -> call.audit().addValue("expires", at));
-    String account = call.id(ACCOUNT, text -> text);
-    AccessKeyFactory.GeneratedKey minted = mint.createFor(account);
-    Optional<Boolean> produces = body.kafka().filter(wanted -> wanted);
-    produces.ifPresent(wanted -> call.audit().addValue("kafka", true));
+    String account = call.id(ACCOUNT_ID, text -> text);
+    AccessKeyFactory.GeneratedKey generated = keyFactory.createFor(account);
+    Optional<Boolean> isProducer = body.kafka().filter(requested -> requested);
+    isProducer.ifPresent(requested -> call.audit().addValue("kafka", true));
     AddAccessKey command =
         new AddAccessKey(
             account,
-            new NewKey(minted.key().id(), minted.sealedSecret()),
+            new NewKey(generated.key().id(), generated.sealedSecret()),
             scope(body),
             expiresAt,
             body.description(),
-            produces);
-    if (produces.isEmpty()) {
-      NewAccessKey shown = shown(call, account, minted.key(), Optional.empty());
-      return commands.send(call, command, key -> Response.ok(shown));
+            isProducer);
+    if (isProducer.isEmpty()) {
+      NewAccessKey newKey = newKeyResponse(call, account, generated.key(), Optional.empty());
+      return commands.send(call, command, key -> Response.ok(newKey));
     }
-    return createProducerKey(call, command, minted.key());
+    return createProducerKey(call, command, generated.key());
   }
 
   private CompletionStage<Response> createProducerKey(
       RestCall call, AddAccessKey command, AccessKey key) {
     // Validate the command first, so that a refused request leaves no topic behind.
     var unused =
-        view.read(state -> new AccountCommandValidator(state, call.account()).addKey(command));
+        replica.read(state -> new AccountCommandValidator(state, call.account()).addKey(command));
     AccountId account = new AccountId(command.accountId());
     String principal = Principals.producer(key.id());
-    AccountKafkaAccess topics =
+    AccountKafkaAccess access =
         new AccountKafkaAccess(
             Set.of(account),
             Map.of(),
@@ -180,35 +186,37 @@ public record AccountsResource(
                 ? Map.of(principal, Topics.jobEvents(account, key.id()))
                 : Map.of());
     KafkaCredentials credentials =
-        certificates.forProducer(account, key.id(), topics.eventTopic(principal, account));
-    NewAccessKey shown = shown(call, account.value(), key, Optional.of(credentials));
-    return kafka
-        .createTopics(topics)
+        certificates.forProducer(account, key.id(), access.eventTopic(principal, account));
+    NewAccessKey newKey = newKeyResponse(call, account.value(), key, Optional.of(credentials));
+    return kafkaAccess
+        .createTopics(access)
         .thenCompose(created -> commands.send(call, command, id -> id))
         // Return the secret even if the ACL update fails, because each coordinator retries it.
-        .thenCompose(id -> kafka.updateAccess().handle((done, failure) -> Response.ok(shown)));
+        .thenCompose(
+            id -> kafkaAccess.updateAccess().handle((done, failure) -> Response.ok(newKey)));
   }
 
   /**
    * Enables, disables or deletes an access key. For a Kafka producer's key, responds only after
    * Kafka's ACLs are updated.
    */
-  private CompletionStage<Response> change(
-      RestCall call, ChangeAccessKey command, Function<String, Response> answer) {
-    boolean produces =
-        view.read(state -> state.account(command.accountId()))
+  private CompletionStage<Response> sendKeyChange(
+      RestCall call, ChangeAccessKey command, Function<String, Response> toResponse) {
+    boolean isProducer =
+        replica
+            .read(state -> state.account(command.accountId()))
             .flatMap(account -> account.accessKey(command.accessKeyId()))
-            .filter(Account.StoredAccessKey::produces)
+            .filter(Account.StoredAccessKey::isKafkaProducer)
             .isPresent();
-    CompletionStage<Response> changed = commands.send(call, command, answer);
-    return produces
-        ? changed.thenCompose(response -> kafka.updateAccess().thenApply(done -> response))
+    CompletionStage<Response> changed = commands.send(call, command, toResponse);
+    return isProducer
+        ? changed.thenCompose(response -> kafkaAccess.updateAccess().thenApply(done -> response))
         : changed;
   }
 
   private static Optional<KeyPermission> permission(AccessKeyRequest body) {
     return body.allow()
-        .or(() -> body.kafka().filter(wanted -> wanted).map(wanted -> KeyPermission.COPY));
+        .or(() -> body.kafka().filter(requested -> requested).map(requested -> KeyPermission.COPY));
   }
 
   private static Optional<AccessScope> scope(AccessKeyRequest body) {
@@ -232,23 +240,23 @@ public record AccountsResource(
 
   private CompletionStage<Response> disableAccessKey(RestCall call) {
     call.requireAdministrator();
-    String account = call.id(ACCOUNT, text -> text);
+    String account = call.id(ACCOUNT_ID, text -> text);
     Optional<String> successor = call.body(DisableRequest.class).successor();
-    String key = call.id(KEY, text -> text);
+    String key = call.id(ACCESS_KEY_ID, text -> text);
     // Count first, because the command removes these records.
     Optional<UndoneRecords> undone =
-        view.read(
+        replica.read(
             state ->
                 successor.isPresent()
                     ? Optional.empty()
                     : DisabledAccessKeyReader.of(state, account, key)
                         .map(DisabledAccessKeyReader::undone));
-    return change(
+    return sendKeyChange(
         call,
         new ChangeAccessKey(account, key, KeyChange.DISABLE, successor),
         id ->
             Response.ok(
-                view.read(
+                replica.read(
                     state ->
                         DisabledAccessKeyReader.of(state, account, key)
                             .orElseThrow()
@@ -259,9 +267,10 @@ public record AccountsResource(
     return call -> {
       call.requireAdministrator();
       call.requireNoBody();
-      return change(
+      return sendKeyChange(
           call,
-          new ChangeAccessKey(call.id(ACCOUNT, text -> text), call.id(KEY, text -> text), change),
+          new ChangeAccessKey(
+              call.id(ACCOUNT_ID, text -> text), call.id(ACCESS_KEY_ID, text -> text), change),
           key -> Response.empty());
     };
   }

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
  * sent. Only for administrators.
  */
 public record BackupsResource(ClusterBackupService backups) {
-  private static final int PIECE_BYTES = 512 << 10;
+  private static final int CHUNK_BYTES = 512 << 10;
 
   public void addTo(Routes routes) {
     routes
@@ -50,9 +50,9 @@ public record BackupsResource(ClusterBackupService backups) {
     call.requireAdministrator();
     call.requireNoBody();
     if (backups.recovery().isEmpty()) {
-      throw noKey();
+      throw noRecoveryKey();
     }
-    backups.request();
+    backups.requestBackup();
     return CompletableFuture.completedFuture(Response.empty());
   }
 
@@ -80,7 +80,7 @@ public record BackupsResource(ClusterBackupService backups) {
     try {
       return Response.ok(
           new BackupPieceJson(
-              Base64.getEncoder().encodeToString(backup.piece(offset, PIECE_BYTES))));
+              Base64.getEncoder().encodeToString(backup.readRange(offset, CHUNK_BYTES))));
     } catch (IOException e) {
       throw RefusedException.conflict("id", "cannot read the backup: " + Directories.reason(e));
     }
@@ -99,17 +99,17 @@ public record BackupsResource(ClusterBackupService backups) {
     }
     call.audit().addValue("recoveryKey", keys.current().fingerprint());
     backups.changeRecovery(
-        present -> {
-          if (present.isPresent()
-              && Collections.indexOfSubList(keys.all(), present.get().keys().all()) != 0) {
+        current -> {
+          if (current.isPresent()
+              && Collections.indexOfSubList(keys.all(), current.get().keys().all()) != 0) {
             throw RefusedException.conflict(
                 "recoveryKeys", "the cluster's present recovery key has not signed the new one");
           }
-          return present
-              .filter(same -> same.keys().equals(keys))
+          return current
+              .filter(file -> file.keys().equals(keys))
               .orElse(new PublicRecoveryKeyFile(keys, body.signer(), Optional.empty()));
         });
-    backups.request();
+    backups.requestBackup();
     return CompletableFuture.completedFuture(Response.empty());
   }
 
@@ -121,8 +121,8 @@ public record BackupsResource(ClusterBackupService backups) {
     call.requireAdministrator();
     String proof = call.body(RecoveryKeyProof.class).proof();
     backups.changeRecovery(
-        present -> {
-          PublicRecoveryKeyFile file = present.orElseThrow(BackupsResource::noKey);
+        current -> {
+          PublicRecoveryKeyFile file = current.orElseThrow(BackupsResource::noRecoveryKey);
           if (!file.keys().current().isProvenBy(proof)) {
             throw RefusedException.invalid("proof", "is not from the cluster's recovery key");
           }
@@ -131,7 +131,7 @@ public record BackupsResource(ClusterBackupService backups) {
     return CompletableFuture.completedFuture(Response.empty());
   }
 
-  private static RefusedException noKey() {
+  private static RefusedException noRecoveryKey() {
     return RefusedException.conflict("recoveryKey", "the cluster has none, so it makes no backups")
         .remedy("to create one", "backup new-key");
   }

@@ -27,14 +27,14 @@ import java.util.concurrent.CompletionStage;
  * The REST endpoints that issue tickets for reading an image's disks from an agent. The caller must
  * own the image or have received a share of it.
  */
-public record DownloadsResource(TransferTicketIssuer offers) {
+public record DownloadsResource(TransferTicketIssuer ticketIssuer) {
   private static final String ID = "imageId";
 
   public void addTo(Routes routes) {
     routes
-        .forViewersToo(TransferApi.DOWNLOAD_IMAGE, this::downloadImage)
-        .forViewersToo(TransferApi.READ_IMAGE, this::readImage)
-        .forViewersToo(TransferApi.REPORT_MISMATCH, this::reportMismatch);
+        .postForViewersToo(TransferApi.DOWNLOAD_IMAGE, this::downloadImage)
+        .postForViewersToo(TransferApi.READ_IMAGE, this::readImage)
+        .postForViewersToo(TransferApi.REPORT_MISMATCH, this::reportMismatch);
   }
 
   /**
@@ -47,16 +47,16 @@ public record DownloadsResource(TransferTicketIssuer offers) {
     TransferTicketIssuer.Downloads disks =
         call.read(
             state -> {
-              Image image = visible(state, call, id);
+              Image image = requireVisible(state, call, id);
               // Skip the usability check if the caller is redirected to another copy, which happens
               // after the caller has reported corrupt data from this one.
-              if (trusted(state, call, image).equals(image)) {
+              if (trustedSource(state, call, image).equals(image)) {
                 ImageUsabilityValidator.require(state, image);
               }
-              return disks(state, call, image, source(state, call, image));
+              return selectDownloads(state, call, image, defaultSource(state, call, image));
             });
     return CompletableFuture.completedFuture(
-        Response.ok(offers.download(call.identity(), disks, call.now())));
+        Response.ok(ticketIssuer.issueDownloadTickets(call.identity(), disks, call.now())));
   }
 
   /**
@@ -70,11 +70,11 @@ public record DownloadsResource(TransferTicketIssuer offers) {
     TransferTicketIssuer.Downloads disks =
         call.read(
             state -> {
-              Image image = current(state, call, id);
-              return disks(state, call, image, source(state, call, image));
+              Image image = currentCopy(state, call, id);
+              return selectDownloads(state, call, image, defaultSource(state, call, image));
             });
     return CompletableFuture.completedFuture(
-        Response.ok(offers.download(call.identity(), disks, call.now())));
+        Response.ok(ticketIssuer.issueDownloadTickets(call.identity(), disks, call.now())));
   }
 
   /**
@@ -85,7 +85,7 @@ public record DownloadsResource(TransferTicketIssuer offers) {
   private CompletionStage<Response> reportMismatch(RestCall call) {
     ImageId id = call.id(ID, ImageId::new);
     SnapshotId disk = call.body(MismatchReport.class).snapshotId();
-    if (!call.read(state -> mayHaveRead(state, call, current(state, call, id), disk))) {
+    if (!call.read(state -> mayHaveRead(state, call, currentCopy(state, call, id), disk))) {
       throw RefusedException.notFound("snapshotId", "there is no " + disk);
     }
     return call.send(
@@ -96,24 +96,24 @@ public record DownloadsResource(TransferTicketIssuer offers) {
   private static boolean mayHaveRead(
       ClusterState state, RestCall call, Image image, SnapshotId disk) {
     return state.imagesOf(disk).anyMatch(other -> other.isFinished() && mayRead(state, call, other))
-        || source(state, call, image).snapshots().contains(disk);
+        || defaultSource(state, call, image).snapshots().contains(disk);
   }
 
-  private Image trusted(ClusterState state, RestCall call, Image usual) {
-    return ReadSourceSelector.trusted(
+  private Image trustedSource(ClusterState state, RestCall call, Image defaultSource) {
+    return ReadSourceSelector.selectTrustedCopy(
         state,
-        usual,
+        defaultSource,
         DigestMismatch.Reporter.ofKey(call.account(), call.identity().accessKeyId()),
         other -> mayRead(state, call, other),
-        region -> offers.agents().pickForTransfer(region, call.now()).isPresent(),
-        region -> offers.agents().links().isOpen(region, call.now()));
+        region -> ticketIssuer.agents().pickForTransfer(region, call.now()).isPresent(),
+        region -> ticketIssuer.agents().links().isOpen(region, call.now()));
   }
 
-  private static Optional<String> notice(Image image, Image usual, Image source) {
-    if (!source.equals(usual)) {
+  private static Optional<String> sourceNotice(Image image, Image defaultSource, Image source) {
+    if (!source.equals(defaultSource)) {
       return Optional.of(
           "reading from region %s, because region %s has sent wrong bytes"
-              .formatted(source.region(), usual.region()));
+              .formatted(source.region(), defaultSource.region()));
     }
     String text =
         image.isBeingCreated()
@@ -126,15 +126,15 @@ public record DownloadsResource(TransferTicketIssuer offers) {
    * Returns the image with this id or, if that copy failed or was lost, the copy that replaced it.
    * Linked disks keep using the old id.
    */
-  private static Image current(ClusterState state, RestCall call, ImageId id) {
-    Image image = visible(state, call, id);
+  private static Image currentCopy(ClusterState state, RestCall call, ImageId id) {
+    Image image = requireVisible(state, call, id);
     return new ImageVersions(state, image.version().nameId())
         .replacement(image)
         .filter(other -> mayRead(state, call, other))
         .orElse(image);
   }
 
-  static Image visible(ClusterState state, RestCall call, ImageId id) {
+  static Image requireVisible(ClusterState state, RestCall call, ImageId id) {
     return state
         .image(id)
         .filter(image -> mayRead(state, call, image))
@@ -146,26 +146,28 @@ public record DownloadsResource(TransferTicketIssuer offers) {
         && call.identity().covers(image);
   }
 
-  private static Image source(ClusterState state, RestCall call, Image image) {
-    return ReadSourceSelector.of(state, image, other -> mayRead(state, call, other));
+  private static Image defaultSource(ClusterState state, RestCall call, Image image) {
+    return ReadSourceSelector.select(state, image, other -> mayRead(state, call, other));
   }
 
   /**
    * Selects the copy to read, and returns its disks and the access rights on which their tickets
    * depend.
    *
-   * @param usual the default copy, which is used unless the caller has reported it as corrupt
+   * @param defaultSource the default copy, which is used unless the caller has reported it as
+   *     corrupt
    */
-  private TransferTicketIssuer.Downloads disks(
-      ClusterState state, RestCall call, Image image, Image usual) {
-    Image source = trusted(state, call, usual);
+  private TransferTicketIssuer.Downloads selectDownloads(
+      ClusterState state, RestCall call, Image image, Image defaultSource) {
+    Image source = trustedSource(state, call, defaultSource);
     Set<AccessRight> rights = new HashSet<>(state.shares().rights(call.account(), image));
-    rights.addAll(state.shares().rights(image.account(), usual));
-    if (!source.equals(usual)) {
+    rights.addAll(state.shares().rights(image.account(), defaultSource));
+    if (!source.equals(defaultSource)) {
       rights.addAll(state.shares().rights(call.account(), source));
     }
-    for (Image each : List.of(image, usual, source)) {
-      rights.addAll(TransferTicketIssuer.rights(call, each.imageId(), each.keyReference()));
+    for (Image involvedImage : List.of(image, defaultSource, source)) {
+      rights.addAll(
+          TransferTicketIssuer.rights(call, involvedImage.imageId(), involvedImage.keyReference()));
     }
     return new TransferTicketIssuer.Downloads(
         source.region(),
@@ -179,6 +181,6 @@ public record DownloadsResource(TransferTicketIssuer offers) {
                         disk.snapshotId(), disk.geometry(), disk.digest()))
             .toList(),
         rights,
-        notice(image, usual, source));
+        sourceNotice(image, defaultSource, source));
   }
 }

@@ -21,55 +21,55 @@ import java.util.concurrent.CompletionStage;
  * For a dry run of a copy, asks the agents of all target regions in parallel whether the chosen
  * encryption keys work.
  */
-public record DryRunKeyChecks(DryRunKeyChecks.KeyChecker agents) {
+public record DryRunKeyChecks(DryRunKeyChecks.KeyChecker keyChecker) {
   /**
    * Asks one of a region's agents to test an encryption key. The answer is empty if the key works,
    * or else the reason.
    */
   @FunctionalInterface
   public interface KeyChecker {
-    CompletionStage<Optional<FailureCode>> ask(
-        RegionId region, KeyTestRequest trial, TraceParent trace);
+    CompletionStage<Optional<FailureCode>> checkKey(
+        RegionId region, KeyTestRequest request, TraceParent trace);
   }
 
   /**
    * Tests each target's encryption key, and returns the targets with the results added. Skips
    * targets that already have a problem or need no copy.
    */
-  CompletionStage<List<PlannedTarget>> tried(
+  CompletionStage<List<PlannedTarget>> checkKeys(
       AccountId account, TraceParent trace, List<PlannedTarget> targets) {
-    List<CompletableFuture<PlannedTarget>> asked = new ArrayList<>();
+    List<CompletableFuture<PlannedTarget>> checks = new ArrayList<>();
     for (int i = 0; i < targets.size(); i++) {
       PlannedTarget target = targets.get(i);
       String field = "targets[" + i + "].keyId";
-      asked.add(
+      checks.add(
           target.problem().isPresent() || target.present()
               ? completedFuture(target)
-              : tried(account, trace, target, field).toCompletableFuture());
+              : checkKeys(account, trace, target, field).toCompletableFuture());
     }
-    return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-        .thenApply(all -> asked.stream().map(CompletableFuture::join).toList());
+    return CompletableFuture.allOf(checks.toArray(CompletableFuture[]::new))
+        .thenApply(ignored -> checks.stream().map(CompletableFuture::join).toList());
   }
 
-  private CompletionStage<PlannedTarget> tried(
+  private CompletionStage<PlannedTarget> checkKeys(
       AccountId account, TraceParent trace, PlannedTarget target, String field) {
     KeyReference key =
         target.keyId().map(id -> new KeyReference(id.text())).orElse(KeyReference.DEFAULT);
-    return agents
-        .ask(target.region(), new KeyTestRequest(account, key), trace)
-        .thenApply(refusal -> judged(target, field, refusal));
+    return keyChecker
+        .checkKey(target.region(), new KeyTestRequest(account, key), trace)
+        .thenApply(refusal -> withCheckResult(target, field, refusal));
   }
 
-  private static PlannedTarget judged(
+  private static PlannedTarget withCheckResult(
       PlannedTarget target, String field, Optional<FailureCode> refusal) {
     if (refusal.isEmpty()) {
-      return target.checked(KeyCheck.WORKS, Optional.empty());
+      return target.withKeyCheckResult(KeyCheck.WORKS, Optional.empty());
     }
     if (refusal.get() == FailureCode.NO_AGENT || refusal.get() == FailureCode.NEEDS_UPGRADE) {
       // A missing or outdated agent is no error, because the real copy would wait for the agent.
-      return target.checked(KeyCheck.UNANSWERED, Optional.empty());
+      return target.withKeyCheckResult(KeyCheck.UNANSWERED, Optional.empty());
     }
-    return target.checked(
+    return target.withKeyCheckResult(
         KeyCheck.REFUSED,
         Optional.of(
             new TargetProblem(

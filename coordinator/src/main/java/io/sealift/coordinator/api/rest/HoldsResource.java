@@ -23,7 +23,7 @@ public final class HoldsResource {
 
   public void addTo(Routes routes) {
     routes
-        .forViewersToo(ImageHoldApi.ADD_HOLD, this::addHold)
+        .postForViewersToo(ImageHoldApi.ADD_HOLD, this::addHold)
         .deleteForViewersToo(ImageHoldApi.REMOVE_HOLD, this::removeHold);
   }
 
@@ -36,7 +36,11 @@ public final class HoldsResource {
     NewHold body = call.body(NewHold.class);
     return call.send(
         new CatalogCommand.AddHold(
-            id, diskId(body.diskId()), body.host(), body.path(), call.identity().accessKeyId()),
+            id,
+            parseDiskId(body.diskId()),
+            body.host(),
+            body.path(),
+            call.identity().accessKeyId()),
         hold -> Response.ok(new HoldAdded(hold)));
   }
 
@@ -50,7 +54,7 @@ public final class HoldsResource {
         hold -> Response.empty());
   }
 
-  private static UUID diskId(String text) {
+  private static UUID parseDiskId(String text) {
     if (!DISK_ID.matcher(text).matches()) {
       throw RefusedException.invalid("diskId", "must be a UUID in lower case");
     }

@@ -15,11 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The REST endpoints {@code /v1/names/hosts}, for the hosts that follow an image. */
-public record HostReportsResource(RepeatedHostReports repeated) {
+public record HostReportsResource(RepeatedHostReports repeatedReports) {
   public void addTo(Routes routes) {
     routes
-        .forViewersToo(HostReportApi.REPORT_HOST, this::reportHost)
-        .forViewersToo(HostReportApi.REMOVE_HOST, this::removeHost);
+        .postForViewersToo(HostReportApi.REPORT_HOST, this::reportHost)
+        .postForViewersToo(HostReportApi.REMOVE_HOST, this::removeHost);
   }
 
   /** Records which version a host's VM template has, or why the host failed to update it. */
@@ -29,7 +29,7 @@ public record HostReportsResource(RepeatedHostReports repeated) {
     FollowingHost host =
         new FollowingHost(name, call.account(), body, call.now())
             .withAccessKeyId(Optional.of(call.identity().accessKeyId()));
-    if (call.read(state -> repeated.absorb(state, host, call.now()))) {
+    if (call.read(state -> repeatedReports.absorb(state, host, call.now()))) {
       call.audit().markAsHeartbeat();
       return CompletableFuture.completedFuture(Response.empty());
     }
@@ -46,6 +46,7 @@ public record HostReportsResource(RepeatedHostReports repeated) {
   private static ImageNameId requireScope(RestCall call, String image, RegionId region) {
     call.audit().addIds("region", region.value());
     AccessKeyRestrictions.requireRegion(call.identity(), region.value());
-    return call.read(state -> ImageNamesResource.reference(state, call, image).named().id());
+    return call.read(
+        state -> ImageNamesResource.requireReference(state, call, image).versions().id());
   }
 }

@@ -60,7 +60,7 @@ import java.util.stream.Stream;
  * The REST endpoints {@code /v1/names}, {@code /v1/versions} and {@code /v1/lookup}. Image names
  * are passed in the query or the body, because paths allow only a limited character set.
  */
-public record ImageNamesResource(ImageNameReader names) {
+public record ImageNamesResource(ImageNameReader nameReader) {
 
   public void addTo(Routes routes) {
     routes
@@ -81,47 +81,46 @@ public record ImageNamesResource(ImageNameReader names) {
   private Response listNames(RestCall call) {
     ImageNameQuery query = call.query(ImageNameQuery.class);
     call.requireListAccess(query.allAccounts());
-    PageRequest.Slice<NameJson> found =
-        names.names(call::read, call.account(), call.identity().scope(), query, call.now());
-    List<NameJson> shown =
-        found.shown().stream()
+    PageRequest.Slice<NameJson> page =
+        nameReader.names(call::read, call.account(), call.identity().scope(), query, call.now());
+    List<NameJson> visibleNames =
+        page.items().stream()
             .map(
-                named ->
-                    named.mapRemedies(
+                name ->
+                    name.mapRemedies(
                         remedy ->
-                            AccessKeyRestrictions.remedyFor(
-                                call.identity(), named.owner(), remedy)))
+                            AccessKeyRestrictions.remedyFor(call.identity(), name.owner(), remedy)))
             .toList();
-    return Response.ok(new NamesJson(shown, found.total()));
+    return Response.ok(new NamesJson(visibleNames, page.total()));
   }
 
   /** Sets or changes the replication rule of a name. */
   private CompletionStage<Response> replicateName(RestCall call) {
     RuleChange body = call.body(RuleChange.class);
 
-    audit(call, body.name(), ImageNamesResource::newest);
+    auditVersions(call, body.name(), ImageNamesResource::newestVersion);
     if (body.dryRun().orElse(false)) {
-      ReplicationPlan planned =
+      ReplicationPlan plan =
           call.read(
               state ->
                   plan(
                       call,
                       state,
-                      new ReplicationRuleValidator(state, names.policy(), call.account())
+                      new ReplicationRuleValidator(state, nameReader.policy(), call.account())
                           .check(body),
                       List.of()));
-      return CompletableFuture.completedFuture(Response.ok(planned));
+      return CompletableFuture.completedFuture(Response.ok(plan));
     }
     List<Version> before =
         call.read(
             state ->
                 ImageReference.find(state, call.account(), body.name()).stream()
-                    .flatMap(found -> found.named().newestFirst())
+                    .flatMap(reference -> reference.versions().newestFirst())
                     .toList());
     return call.send(
         new ImageVersionCommand.Replicate(body),
         name -> {
-          ReplicationPlan planned =
+          ReplicationPlan plan =
               call.read(
                   state ->
                       plan(
@@ -129,7 +128,7 @@ public record ImageNamesResource(ImageNameReader names) {
                           state,
                           ImageNameRecord.of(state, new ImageNameId(call.account(), name)),
                           before));
-          return Response.ok(planned);
+          return Response.ok(plan);
         });
   }
 
@@ -140,41 +139,45 @@ public record ImageNamesResource(ImageNameReader names) {
    *     released or deleted some of them
    */
   private ReplicationPlan plan(
-      RestCall call, ClusterState state, ImageNameRecord wanted, List<Version> before) {
-    ImageVersions named = new ImageVersions(state, wanted.id());
+      RestCall call, ClusterState state, ImageNameRecord nameRecord, List<Version> before) {
+    ImageVersions versions = new ImageVersions(state, nameRecord.id());
     List<PlannedCopy> copies = new ArrayList<>();
     List<Integer> releases = new ArrayList<>();
     List<Integer> deletions = new ArrayList<>();
     List<PlannedCopy> regionDeletions = new ArrayList<>();
-    wanted
+    nameRecord
         .rule()
         .ifPresent(
             rule -> {
-              List<Version> due = new ReleasableVersions(named, rule).due(call.now());
-              due.forEach(version -> releases.add(version.number()));
-              RetainedVersions kept =
+              List<Version> releasable =
+                  new ReleasableVersions(versions, rule).dueForRelease(call.now());
+              releasable.forEach(version -> releases.add(version.number()));
+              RetainedVersions retained =
                   RetainedVersions.of(
-                      named, rule, version -> named.isReleased(version) || due.contains(version));
-              for (VersionId version : kept.wanted()) {
-                kept.regions(version).stream()
+                      versions,
+                      rule,
+                      version -> versions.isReleased(version) || releasable.contains(version));
+              for (VersionId version : retained.wanted()) {
+                retained.regions(version).stream()
                     .filter(
                         region ->
-                            named
+                            versions
                                 .in(version, region)
                                 .filter(
                                     image ->
                                         image.isFinished() && !ImageVersions.isFailedOrLost(image))
                                 .isEmpty())
-                    .filter(region -> !ReplicationRetryPolicy.isAwaited(state, version, region))
+                    .filter(
+                        region -> !ReplicationRetryPolicy.awaitsManualRetry(state, version, region))
                     .forEach(region -> copies.add(new PlannedCopy(version.number(), region)));
               }
-              for (VersionId version : named.newestFirst().map(Version::id).toList()) {
-                if (kept.isExpired(version)) {
+              for (VersionId version : versions.newestFirst().map(Version::id).toList()) {
+                if (retained.isExpired(version)) {
                   deletions.add(version.number());
                 } else {
-                  named
+                  versions
                       .images(version)
-                      .filter(kept::isExpired)
+                      .filter(retained::isExpired)
                       .forEach(
                           image ->
                               regionDeletions.add(
@@ -182,16 +185,16 @@ public record ImageNamesResource(ImageNameReader names) {
                 }
               }
             });
-    for (Version old : before) {
-      Optional<Version> now = named.find(old.number());
-      if (now.isEmpty()) {
-        deletions.add(old.number());
-      } else if (!old.has(Version.Status.RELEASED) && named.isReleased(now.get())) {
-        releases.add(old.number());
+    for (Version previous : before) {
+      Optional<Version> current = versions.find(previous.number());
+      if (current.isEmpty()) {
+        deletions.add(previous.number());
+      } else if (!previous.has(Version.Status.RELEASED) && versions.isReleased(current.get())) {
+        releases.add(previous.number());
       }
     }
     return new ReplicationPlan(
-        names.json(named, wanted.rule(), Integer.MAX_VALUE, call.now()),
+        nameReader.json(versions, nameRecord.rule(), Integer.MAX_VALUE, call.now()),
         copies,
         releases,
         deletions,
@@ -204,7 +207,7 @@ public record ImageNamesResource(ImageNameReader names) {
    */
   private CompletionStage<Response> stopReplication(RestCall call) {
     String name = call.body(NameChoice.class).name();
-    audit(call, name, ImageNamesResource::newest);
+    auditVersions(call, name, ImageNamesResource::newestVersion);
     return call.send(
         new ImageVersionCommand.StopReplication(name),
         stopped -> Response.ok(named(call, stopped)));
@@ -216,12 +219,12 @@ public record ImageNamesResource(ImageNameReader names) {
       if (body.force().orElse(false)) {
         call.audit().addValue("force", "on");
       }
-      audit(call, body.image(), ImageNamesResource::named);
+      auditVersions(call, body.image(), ImageNamesResource::named);
       return call.send(
           new ImageVersionCommand.ChangeVersion(body.image(), action, body.force().orElse(false)),
           version -> {
             // Audit the version that the engine chose, because "latest" may have changed since.
-            audit(call, version, ImageNamesResource::named);
+            auditVersions(call, version, ImageNamesResource::named);
             return Response.ok(named(call, version.substring(0, version.lastIndexOf(':'))));
           });
     };
@@ -233,8 +236,8 @@ public record ImageNamesResource(ImageNameReader names) {
    */
   private CompletionStage<Response> signVersion(RestCall call) {
     VersionSignature body = call.body(VersionSignature.class);
-    audit(call, body.image(), ImageNamesResource::named);
-    var unused = call.read(state -> reference(state, call, body.image()));
+    auditVersions(call, body.image(), ImageNamesResource::named);
+    var unused = call.read(state -> requireReference(state, call, body.image()));
     return call.send(
         new ImageVersionCommand.SignVersion(body.image(), body.signature()),
         name -> Response.empty());
@@ -243,8 +246,8 @@ public record ImageNamesResource(ImageNameReader names) {
   private NameJson named(RestCall call, String name) {
     return call.read(
         state -> {
-          ImageVersions named = new ImageVersions(state, new ImageNameId(call.account(), name));
-          return names.json(named, named.rule(), Integer.MAX_VALUE, call.now());
+          ImageVersions versions = new ImageVersions(state, new ImageNameId(call.account(), name));
+          return nameReader.json(versions, versions.rule(), Integer.MAX_VALUE, call.now());
         });
   }
 
@@ -252,19 +255,20 @@ public record ImageNamesResource(ImageNameReader names) {
    * Resolves an image reference such as {@code web:7}, and adds the matching versions and images to
    * the audit record.
    */
-  static void audit(RestCall call, String text, Function<ImageReference, Stream<Version>> chosen) {
+  static void auditVersions(
+      RestCall call, String text, Function<ImageReference, Stream<Version>> versionSelector) {
     Map<Integer, List<String>> images = new HashMap<>();
     call.services()
-        .view()
+        .replica()
         .visit(
             state -> {
-              Optional<ImageReference> found = ImageReference.find(state, call.account(), text);
-              for (Version version : found.stream().flatMap(chosen).toList()) {
+              Optional<ImageReference> reference = ImageReference.find(state, call.account(), text);
+              for (Version version : reference.stream().flatMap(versionSelector).toList()) {
                 images.put(
                     version.number(),
-                    found
+                    reference
                         .get()
-                        .named()
+                        .versions()
                         .images(version.id())
                         .map(image -> image.imageId().value())
                         .toList());
@@ -277,20 +281,22 @@ public record ImageNamesResource(ImageNameReader names) {
    * Returns the newest version of an image name. The audit log, which must not contain names,
    * records that version's image ids instead.
    */
-  private static Stream<Version> newest(ImageReference reference) {
-    return reference.named().newestFirst().limit(1);
+  private static Stream<Version> newestVersion(ImageReference reference) {
+    return reference.versions().newestFirst().limit(1);
   }
 
   private static Stream<Version> named(ImageReference reference) {
-    return reference.number().isEmpty() ? reference.named().latest().stream() : all(reference);
+    return reference.number().isEmpty()
+        ? reference.versions().latest().stream()
+        : selectedOrAllVersions(reference);
   }
 
   /**
    * Returns the version that the reference selects, or all versions if it is only an image name.
    */
-  private static Stream<Version> all(ImageReference reference) {
+  private static Stream<Version> selectedOrAllVersions(ImageReference reference) {
     return reference
-        .named()
+        .versions()
         .newestFirst()
         .filter(version -> reference.number().orElse(version.number()) == version.number());
   }
@@ -300,7 +306,7 @@ public record ImageNamesResource(ImageNameReader names) {
    */
   private CompletionStage<Response> deleteVersions(RestCall call) {
     VersionDeletion body = call.body(VersionDeletion.class);
-    audit(call, body.image(), ImageNamesResource::all);
+    auditVersions(call, body.image(), ImageNamesResource::selectedOrAllVersions);
     return call.send(
         new ImageVersionCommand.DeleteVersions(
             body.image(),
@@ -320,37 +326,39 @@ public record ImageNamesResource(ImageNameReader names) {
         query
             .region()
             .map(
-                named ->
+                requestedRegion ->
                     RequestFieldValidator.region(
-                        "region", named, call.read(ClusterState::regions)));
+                        "region", requestedRegion, call.read(ClusterState::regions)));
     CallerIdentity caller = call.identity();
-    region.ifPresent(named -> AccessKeyRestrictions.requireRegion(caller, named.value()));
+    region.ifPresent(
+        requestedRegion -> AccessKeyRestrictions.requireRegion(caller, requestedRegion.value()));
     ImageFound found =
-        call.read(state -> found(call, reference(state, call, text), caller, region));
+        call.read(state -> resolveImage(call, requireReference(state, call, text), caller, region));
     return Response.ok(found);
   }
 
-  static ImageReference reference(ClusterState state, RestCall call, String text) {
+  static ImageReference requireReference(ClusterState state, RestCall call, String text) {
     CallerIdentity caller = call.identity();
     return ImageReference.find(state, call.account(), text)
         .filter(
-            found ->
+            reference ->
                 caller
                         .scope()
-                        .map(scope -> new ImageNameScopeFilter(scope).shows(found.named()))
+                        .map(scope -> new ImageNameScopeFilter(scope).shows(reference.versions()))
                         .orElse(true)
-                    && found.image().map(caller::covers).orElse(true))
-        .map(found -> found.within(caller::covers))
+                    && reference.image().map(caller::covers).orElse(true))
+        .map(reference -> reference.within(caller::covers))
         .orElseThrow(() -> AccountScopedLookup.noImage(text));
   }
 
-  private ImageFound found(
+  private ImageFound resolveImage(
       RestCall call, ImageReference reference, CallerIdentity caller, Optional<RegionId> region) {
     Instant now = call.now();
-    CatalogReader catalog = names.catalog();
-    ImageVersions named = reference.named();
-    Function<Image, ImageJson> shown =
-        image -> catalog.image(named.state(), named.viewer(), image.imageId(), now).orElseThrow();
+    CatalogReader catalog = nameReader.catalog();
+    ImageVersions versions = reference.versions();
+    Function<Image, ImageJson> toJson =
+        image ->
+            catalog.image(versions.state(), versions.viewer(), image.imageId(), now).orElseThrow();
     Image image =
         region
             .map(reference::in)
@@ -359,16 +367,16 @@ public record ImageNamesResource(ImageNameReader names) {
                     caller
                         .scope()
                         .map(AccessScope::regions)
-                        .filter(some -> !some.isEmpty())
+                        .filter(regions -> !regions.isEmpty())
                         .map(reference::inAnyOf))
             .orElseGet(
                 () ->
                     reference.anywhere(
-                        each -> catalog.agents().isAlive(each, now),
-                        each -> catalog.agents().links().ofSource(each, now)));
+                        candidate -> catalog.agents().isAlive(candidate, now),
+                        candidate -> catalog.agents().links().ofSource(candidate, now)));
     return new ImageFound(
-        shown.apply(image),
-        named.images(image.version()).filter(caller::covers).map(shown).toList(),
+        toJson.apply(image),
+        versions.images(image.version()).filter(caller::covers).map(toJson).toList(),
         reference.notice(image));
   }
 }

@@ -59,7 +59,7 @@ public record ImagesResource(CatalogReader catalog) {
     Instant now = call.now();
     PageRequest.Slice<ImageJson> images =
         catalog.images(call::read, call.account(), call.identity().scope(), query, now);
-    return Response.ok(new ImagesJson(images.shown(), images.total()));
+    return Response.ok(new ImagesJson(images.items(), images.total()));
   }
 
   /** Creates an image from snapshots. It is available at once. */
@@ -94,12 +94,12 @@ public record ImagesResource(CatalogReader catalog) {
   private CompletionStage<Response> deleteImage(RestCall call) {
     ImageId id = call.id(ID, ImageId::new);
     ImageDeletion query = call.query(ImageDeletion.class);
-    boolean keep = query.keepSnapshots().orElse(false);
+    boolean keepSnapshots = query.keepSnapshots().orElse(false);
     return call.send(
         new DeleteImage(
             Optional.empty(),
             id.value(),
-            keep ? SnapshotRetention.KEEP : SnapshotRetention.DELETE,
+            keepSnapshots ? SnapshotRetention.KEEP : SnapshotRetention.DELETE,
             query.force()),
         subject -> Response.empty());
   }

@@ -42,14 +42,14 @@ import java.util.stream.IntStream;
  * The REST endpoints under {@code /v1/imports}, which start and complete imports and issue their
  * upload tickets.
  */
-public record ImportsResource(TransferTicketIssuer offers) {
+public record ImportsResource(TransferTicketIssuer ticketIssuer) {
   private static final String ID = "jobId";
 
   /**
    * The body limit of the request that completes an import. It is large, because the request lists
    * the data segments of every disk. A disk of 32 TiB has 32,768 segments.
    */
-  private static final int MAX_COMPLETE_BYTES = 1 << 20;
+  private static final int MAX_COMPLETE_BODY_BYTES = 1 << 20;
 
   private static final Refusal NO_UPLOADS =
       Refusal.of(
@@ -63,7 +63,7 @@ public record ImportsResource(TransferTicketIssuer offers) {
         .post(TransferApi.CREATE_IMPORT, this::createImport)
         .post(TransferApi.CHECK_IMPORT, this::checkImport)
         .post(TransferApi.UPLOAD_IMPORT, this::uploadImport)
-        .post(TransferApi.COMPLETE_IMPORT, MAX_COMPLETE_BYTES, this::completeImport)
+        .post(TransferApi.COMPLETE_IMPORT, MAX_COMPLETE_BODY_BYTES, this::completeImport)
         .refuse("/v1/uploads/*", NO_UPLOADS);
   }
 
@@ -75,12 +75,12 @@ public record ImportsResource(TransferTicketIssuer offers) {
   private CompletionStage<Response> createImport(RestCall call) {
     ImportRequest request = call.body(ImportRequest.class);
     call.services()
-        .view()
+        .replica()
         .visit(state -> AccessKeyRestrictions.requireImport(state, call.identity(), request));
     Command submit = new SubmitImport(request, Optional.of(call.identity().accessKeyId()));
     return call.services()
         .commands()
-        .decide(call, submit, outcome -> decided(outcome.importAnswer().orElseThrow()));
+        .decide(call, submit, outcome -> toResponse(outcome.importAnswer().orElseThrow()));
   }
 
   /**
@@ -90,22 +90,24 @@ public record ImportsResource(TransferTicketIssuer offers) {
   private CompletionStage<Response> checkImport(RestCall call) {
     ImportRequest request = call.body(ImportRequest.class);
     call.services()
-        .view()
+        .replica()
         .visit(state -> AccessKeyRestrictions.requireImport(state, call.identity(), request));
-    return completedFuture(Response.ok(call.read(state -> check(state, call, request))));
+    return completedFuture(Response.ok(call.read(state -> predictImport(state, call, request))));
   }
 
-  private static ImportAnswer check(ClusterState state, RestCall call, ImportRequest request) {
-    var comparison =
-        new ImportVersionMatcher(state, call.account(), request, call.identity()::covers);
+  private static ImportAnswer predictImport(
+      ClusterState state, RestCall call, ImportRequest request) {
+    var matcher = new ImportVersionMatcher(state, call.account(), request, call.identity()::covers);
     return SeedKeyRestrictions.of(state, call.account(), call.identity().scope())
-        .map(key -> comparison.answer(key.verdict(request)))
-        .orElseGet(comparison::check)
+        .map(key -> matcher.toResponse(key.match(request)))
+        .orElseGet(matcher::dryRun)
         .withComparesDisks(Optional.of(true));
   }
 
-  private static Response decided(ImportAnswer answer) {
-    return answer.jobId().isPresent() ? Response.accepted(answer) : Response.ok(answer);
+  private static Response toResponse(ImportAnswer importAnswer) {
+    return importAnswer.jobId().isPresent()
+        ? Response.accepted(importAnswer)
+        : Response.ok(importAnswer);
   }
 
   private static ImageId imageOf(TargetCopy target) {
@@ -118,21 +120,25 @@ public record ImportsResource(TransferTicketIssuer offers) {
   private CompletionStage<Response> uploadImport(RestCall call) {
     call.requireNoBody();
     CopyJobId id = call.id(ID, CopyJobId::new);
-    PendingUpload found =
-        call.read(state -> found(state, call.identity(), target(state, call.account(), id)));
+    PendingUpload upload =
+        call.read(
+            state ->
+                pendingUpload(
+                    state, call.identity(), requireImportTarget(state, call.account(), id)));
     return completedFuture(
         Response.ok(
-            offers.upload(
+            ticketIssuer.issueUploadTickets(
                 call.identity(),
                 id,
-                found.target().region(),
-                found.disks(),
+                upload.target().region(),
+                upload.disks(),
                 TransferTicketIssuer.rights(
-                    call, imageOf(found.target()), found.target().keyReference()),
+                    call, imageOf(upload.target()), upload.target().keyReference()),
                 call.now())));
   }
 
-  private static PendingUpload found(ClusterState state, CallerIdentity caller, TargetCopy target) {
+  private static PendingUpload pendingUpload(
+      ClusterState state, CallerIdentity caller, TargetCopy target) {
     if (!(target.state() instanceof TargetState.Creating)) {
       throw RefusedException.conflict(
           "jobId", "the import accepts blocks only while it is CREATING");
@@ -140,11 +146,11 @@ public record ImportsResource(TransferTicketIssuer offers) {
     return new PendingUpload(
         target,
         IntStream.range(0, target.snapshots().size())
-            .mapToObj(position -> disk(state, caller, target, position))
+            .mapToObj(position -> diskUpload(state, caller, target, position))
             .toList());
   }
 
-  private static TransferTicketIssuer.Upload disk(
+  private static TransferTicketIssuer.Upload diskUpload(
       ClusterState state, CallerIdentity caller, TargetCopy target, int position) {
     SnapshotId id = target.snapshots().get(position);
     Snapshot snapshot =
@@ -158,7 +164,7 @@ public record ImportsResource(TransferTicketIssuer offers) {
             .prepared()
             .orElseThrow(
                 () -> RefusedException.conflict("jobId", "the import is not prepared yet")),
-        new DeltaBaseSelector(state).ofImport(target, position, snapshot, caller::covers),
+        new DeltaBaseSelector(state).selectForImport(target, position, snapshot, caller::covers),
         QuotaValidator.remainingBytes(state, target.account(), target.region()),
         state.segments().of(id).values().stream()
             .map(receipt -> new SegmentFileName(receipt.segment(), receipt.attempt()))
@@ -172,7 +178,8 @@ public record ImportsResource(TransferTicketIssuer offers) {
     return call.send(new CompleteImport(id, body.disks()), subject -> Response.empty());
   }
 
-  private static TargetCopy target(ClusterState state, AccountId account, CopyJobId id) {
+  private static TargetCopy requireImportTarget(
+      ClusterState state, AccountId account, CopyJobId id) {
     return JobReader.find(state, account, id)
         .filter(job -> job.kind() == JobKind.IMPORT)
         .flatMap(job -> state.targets(job).stream().findFirst())

@@ -43,14 +43,14 @@ import java.util.function.Predicate;
 
 /** The REST endpoints under {@code /v1/jobs}, which create, show and control jobs. */
 public record JobsResource(
-    CompletionWaiter ends, JobLookup jobs, CopyDryRunChecker dryRun, DryRunKeyChecks keyTrials) {
+    CompletionWaiter waiter, JobLookup jobs, CopyDryRunChecker dryRun, DryRunKeyChecks keyChecks) {
   private static final String ID = "jobId";
 
   public void addTo(Routes routes) {
     routes
         .get(JobApi.LIST_JOBS, this::listJobs, JobQuery.class)
         .post(JobApi.CREATE_JOB, this::createJob)
-        .getLater(JobApi.GET_JOB, this::getJob, JobWait.class)
+        .getAsync(JobApi.GET_JOB, this::getJob, JobWait.class)
         .get(JobApi.FOLLOW_JOB, this::followJob)
         .get(JobApi.SHOW_TIMELINE, this::showTimeline)
         .post(JobApi.CANCEL_JOB, controlJob(Action.CANCEL))
@@ -67,26 +67,29 @@ public record JobsResource(
   private Response listJobs(RestCall call) {
     JobQuery query = call.query(JobQuery.class);
     call.requireListAccess(query.allAccounts());
-    PageRequest.Slice<JobJson> found = jobs.jobs(call.account(), query);
+    PageRequest.Slice<JobJson> page = jobs.jobs(call.account(), query);
     return Response.ok(
-        new JobsJson(found.shown(), found.total(), jobs.notice(call.account(), query)));
+        new JobsJson(page.items(), page.total(), jobs.notice(call.account(), query)));
   }
 
   private CompletionStage<Response> getJob(RestCall call) {
     CopyJobId id = jobId(call);
     int waitMillis = call.query(JobWait.class).waitMillis().orElse(0);
-    JobJson job = job(call, id);
+    JobJson job = requireJob(call, id);
     if (waitMillis == 0 || !job.state().is(JobState.RUNNING)) {
       return CompletableFuture.completedFuture(Response.ok(job));
     }
-    return ends.jobEnded(id, Duration.ofMillis(waitMillis))
-        .thenApplyAsync(ended -> Response.ok(job(call, id)), call.services().workers());
+    return waiter
+        .jobEnded(id, Duration.ofMillis(waitMillis))
+        .thenApplyAsync(ended -> Response.ok(requireJob(call, id)), call.services().workers());
   }
 
   /** Returns the history of a job's targets. */
   private Response showTimeline(RestCall call) {
     CopyJobId id = jobId(call);
-    return jobs.timeline(call.account(), id).map(Response::ok).orElseThrow(() -> noJob(call, id));
+    return jobs.timeline(call.account(), id)
+        .map(Response::ok)
+        .orElseThrow(() -> jobNotFound(call, id));
   }
 
   /**
@@ -110,32 +113,33 @@ public record JobsResource(
                                     .filter(base -> isInScope(state, call.identity(), base))))
                     .toList();
               });
-      return keyTrials
-          .tried(call.account(), call.trace(), planned)
+      return keyChecks
+          .checkKeys(call.account(), call.trace(), planned)
           .thenApply(targets -> Response.ok(new PlannedJob(true, targets)));
     }
     return call.send(
         new Command.SubmitCopy(request),
-        job -> Response.accepted(accepted(call, new CopyJobId(job))));
+        job -> Response.accepted(toAcceptedJson(call, new CopyJobId(job))));
   }
 
-  private AcceptedJob accepted(RestCall call, CopyJobId id) {
+  private AcceptedJob toAcceptedJson(RestCall call, CopyJobId id) {
     return call.read(
         state ->
             JobReader.find(state, call.account(), id)
-                .map(job -> state.targets(job).stream().map(target -> accepted(state, target)))
+                .map(
+                    job -> state.targets(job).stream().map(target -> toAcceptedJson(state, target)))
                 .map(targets -> new AcceptedJob(id, targets.toList()))
                 .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id)));
   }
 
-  private static AcceptedTarget accepted(ClusterState state, TargetCopy target) {
+  private static AcceptedTarget toAcceptedJson(ClusterState state, TargetCopy target) {
     Optional<Image> image = target.image(state);
     return new AcceptedTarget(
         target.region(),
         target.imageId(),
         target.snapshots(),
-        image.map(found -> found.version().number()),
-        image.filter(found -> !found.jobId().equals(target.jobId())).isPresent());
+        image.map(targetImage -> targetImage.version().number()),
+        image.filter(targetImage -> !targetImage.jobId().equals(target.jobId())).isPresent());
   }
 
   private RouteHandler controlJob(Action action) {
@@ -144,7 +148,7 @@ public record JobsResource(
       Optional<RegionId> region = call.body(JobControl.class).region();
       return call.send(
           new Command.ControlJob(id, region, action),
-          subject -> Response.ok(job(call, new CopyJobId(subject))));
+          subject -> Response.ok(requireJob(call, new CopyJobId(subject))));
     };
   }
 
@@ -157,7 +161,7 @@ public record JobsResource(
     }
     return call.send(
         new Command.LimitJob(id, limits.maxBytesPerSecond(), limits.priority()),
-        subject -> Response.ok(job(call, id)));
+        subject -> Response.ok(requireJob(call, id)));
   }
 
   /**
@@ -166,10 +170,12 @@ public record JobsResource(
    */
   private Response followJob(RestCall call) {
     CopyJobId id = jobId(call);
-    JobJson first = job(call, id);
+    JobJson initialJob = requireJob(call, id);
     return new Response.Events(
         call.account(),
-        () -> jobs.job(first.account(), first.jobId()).map(job -> event(inScope(call, job))));
+        () ->
+            jobs.job(initialJob.account(), initialJob.jobId())
+                .map(job -> event(withoutHiddenBases(call, job))));
   }
 
   private static Event event(JobJson job) {
@@ -179,10 +185,10 @@ public record JobsResource(
         job.state().is(JobState.RUNNING) ? StreamPosition.ONGOING : StreamPosition.LAST);
   }
 
-  private JobJson job(RestCall call, CopyJobId id) {
+  private JobJson requireJob(RestCall call, CopyJobId id) {
     return jobs.job(call.account(), id)
-        .map(job -> inScope(call, job))
-        .orElseThrow(() -> noJob(call, id));
+        .map(job -> withoutHiddenBases(call, job))
+        .orElseThrow(() -> jobNotFound(call, id));
   }
 
   /**
@@ -190,12 +196,12 @@ public record JobsResource(
    * outside the scope of the caller's access key. A key with a wider scope may have started the
    * job.
    */
-  private static JobJson inScope(RestCall call, JobJson job) {
-    Predicate<BaseJson> isSeen =
+  private static JobJson withoutHiddenBases(RestCall call, JobJson job) {
+    Predicate<BaseJson> isVisible =
         base -> call.read(state -> isInScope(state, call.identity(), base));
     return job.withTargets(
         job.targets().stream()
-            .map(target -> target.withBase(target.base().filter(isSeen)))
+            .map(target -> target.withBase(target.base().filter(isVisible)))
             .toList());
   }
 
@@ -214,8 +220,9 @@ public record JobsResource(
     return id;
   }
 
-  private RefusedException noJob(RestCall call, CopyJobId id) {
-    String omission = jobs.archive().omission(call.account()).map(text -> "; " + text).orElse("");
+  private RefusedException jobNotFound(RestCall call, CopyJobId id) {
+    String omission =
+        jobs.archive().truncationNotice(call.account()).map(text -> "; " + text).orElse("");
     return RefusedException.notFound(ID, "there is no " + id + omission);
   }
 }

@@ -58,9 +58,9 @@ import java.util.concurrent.CompletionStage;
 public record JoinResource(
     ClusterCertificates certificates,
     RegionReader regions,
-    AuthFailureLimiter refusals,
+    AuthFailureLimiter failureLimiter,
     ClusterBackupService backups,
-    AccessKeyFactory mint,
+    AccessKeyFactory keyFactory,
     LocalTargets targets) {
   /**
    * The body limit of the request that creates a join token. That request may carry a key ring
@@ -69,7 +69,7 @@ public record JoinResource(
   private static final int MAX_TOKEN_BODY_BYTES = 1 << 20;
 
   /** A time before this program was written. A clock that shows an earlier time is wrong. */
-  private static final Instant WRITTEN = Instant.parse("2026-01-01T00:00:00Z");
+  private static final Instant EARLIEST_VALID_TIME = Instant.parse("2026-01-01T00:00:00Z");
 
   public void addTo(Routes routes) {
     routes
@@ -85,30 +85,30 @@ public record JoinResource(
    * run. Does not use up the token.
    */
   private CompletionStage<Response> getJoinStatus(RestCall call) {
-    JoinTokens tokens = admit(call);
+    JoinTokens tokens = authenticateToken(call);
     RegionId region = tokens.region();
-    Optional<AccountId> imagesOf =
-        tokens.find(token(call.body(Joining.class)).id()).flatMap(JoinTokens.Token::imagesOf);
+    Optional<AccountId> imageOwner =
+        tokens.find(parseToken(call.body(Joining.class)).id()).flatMap(JoinTokens.Token::imagesOf);
     Instant now = call.now();
-    List<AgentRegistered> alive = regions.agents().aliveIn(region, now);
+    List<AgentRegistered> liveAgents = regions.agents().aliveIn(region, now);
     List<AgentJson> agents =
-        alive.stream().map(agent -> RegionJsonMapper.agent(agent, true)).toList();
+        liveAgents.stream().map(agent -> RegionJsonMapper.agent(agent, true)).toList();
     return CompletableFuture.completedFuture(
         Response.ok(
             call.read(
                 state ->
                     new JoinStatusJson(
                         region,
-                        certificates.kafka(),
+                        certificates.kafkaAddress(),
                         RegionStore.of(state, region).map(RegionStore::storeId),
                         KeyRingRecord.of(state, region).ringId(),
-                        RegionJsonMapper.store(alive, true),
-                        RegionJsonMapper.keyProtection(state, alive, account -> false),
+                        RegionJsonMapper.store(liveAgents, true),
+                        RegionJsonMapper.keyProtection(state, liveAgents, account -> false),
                         agents,
                         RegionJsonMapper.links(state, regions.agents(), now).stream()
                             .filter(link -> List.of(link.source(), link.target()).contains(region))
                             .toList(),
-                        imagesOf))));
+                        imageOwner))));
   }
 
   /**
@@ -116,32 +116,34 @@ public record JoinResource(
    * token works only with that public key.
    */
   private CompletionStage<Response> join(RestCall call) {
-    JoinTokens tokens = admit(call);
+    JoinTokens tokens = authenticateToken(call);
     Joining body = call.body(Joining.class);
     // Sign the certificate first, so that a failure to sign does not use up the join token.
-    String certificate = sign(call, tokens, key(body));
-    JoinToken token = token(body);
-    Optional<String> ring = backups.joinKeyRings().find(token);
+    String certificate = issueCertificate(call, tokens, parsePublicKey(body));
+    JoinToken token = parseToken(body);
+    Optional<String> keyRing = backups.joinKeyRings().find(token);
     RegionId region = tokens.region();
     return call.send(
-        use(body, body.login().map(this::wanted)),
+        useTokenCommand(body, body.login().map(this::requestedLogin)),
         subject ->
             Response.ok(
                 new JoinedJson(
                     region,
                     certificate,
-                    ring,
+                    keyRing,
                     body.login()
-                        .flatMap(login -> accessKeyId(call, stored(call, region, token), login)))));
+                        .flatMap(
+                            login -> accessKeyId(call, storedToken(call, region, token), login)))));
   }
 
-  private JoinTokenCommand.RequestedLogin wanted(SiteApi.JoiningLogin login) {
+  private JoinTokenCommand.RequestedLogin requestedLogin(SiteApi.JoiningLogin login) {
     if (!login.secret().matches("[a-z0-9]{40}")) {
       throw RefusedException.invalid("login.secret", "must be 40 lower-case letters or digits");
     }
-    AccessKeyFactory.GeneratedKey minted = mint.create(login.secret());
+    AccessKeyFactory.GeneratedKey generated = keyFactory.create(login.secret());
     return new JoinTokenCommand.RequestedLogin(
-        new AccountCommand.NewKey(minted.key().id(), minted.sealedSecret()), login.accessKeyId());
+        new AccountCommand.NewKey(generated.key().id(), generated.sealedSecret()),
+        login.accessKeyId());
   }
 
   /**
@@ -156,7 +158,7 @@ public record JoinResource(
         .filter(
             key ->
                 login.accessKeyId().equals(token.accessKeyId())
-                    || mint.hasSecret(key, login.secret()))
+                    || keyFactory.hasSecret(key, login.secret()))
         .map(Account.StoredAccessKey::id);
   }
 
@@ -164,13 +166,13 @@ public record JoinResource(
    * Issues the site's certificate with fixed host names. A site that could choose them could
    * impersonate a broker or a coordinator.
    */
-  private String sign(RestCall call, JoinTokens tokens, PublicKey key) {
-    CertificateAuthoritySettings own = certificates.requireAuthority();
+  private String issueCertificate(RestCall call, JoinTokens tokens, PublicKey key) {
+    CertificateAuthoritySettings authority = certificates.requireAuthority();
     // If the local clock is behind the time that the engine recorded in the journal, use the
     // journal's time. Otherwise the certificate could be expired once the clock is corrected.
     Instant confirmed = call.read(state -> ClockReading.confirmed(state, call.now()));
     Instant now = confirmed.isAfter(call.now()) ? confirmed : call.now();
-    if (now.isBefore(WRITTEN)) {
+    if (now.isBefore(EARLIEST_VALID_TIME)) {
       throw RefusedException.conflict(
           "clock",
           "the server's clock shows %s; correct it first".formatted(ReadableTime.utc(now)));
@@ -178,44 +180,48 @@ public record JoinResource(
     try {
       return Pem.of(
           List.of(
-              own.at(now)
+              authority
+                  .openDirectory(now)
                   .authority()
                   .sign(
                       tokens.principal(),
                       Principals.hosts(tokens.principal(), Principals.agent(tokens.region())),
                       key,
                       now,
-                      own.lifetime())));
+                      authority.lifetime())));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private JoinTokens admit(RestCall call) {
+  private JoinTokens authenticateToken(RestCall call) {
     Instant now = call.now();
     try {
-      JoinTokenCommand.UseJoinToken use = use(call.body(Joining.class), Optional.empty());
-      JoinTokens tokens = call.read(state -> JoinTokenValidator.requireValidToken(state, use, now));
+      JoinTokenCommand.UseJoinToken useCommand =
+          useTokenCommand(call.body(Joining.class), Optional.empty());
+      JoinTokens tokens =
+          call.read(state -> JoinTokenValidator.requireValidToken(state, useCommand, now));
       call.audit()
-          .setCaller(tokens.find(use.tokenId()).orElseThrow().createdBy().value(), "JOIN_TOKEN");
+          .setCaller(
+              tokens.find(useCommand.tokenId()).orElseThrow().createdBy().value(), "JOIN_TOKEN");
       return tokens;
     } catch (RefusedException e) {
-      call.audit().deny();
-      throw refusals.counted(e, call.exchange().address(), now);
+      call.audit().markAsDenied();
+      throw failureLimiter.recordRefusal(e, call.exchange().address(), now);
     }
   }
 
-  private static JoinTokenCommand.UseJoinToken use(
+  private static JoinTokenCommand.UseJoinToken useTokenCommand(
       Joining body, Optional<JoinTokenCommand.RequestedLogin> login) {
     return new JoinTokenCommand.UseJoinToken(
-        token(body).id(), Hashes.sha256Hex(key(body).getEncoded()), login);
+        parseToken(body).id(), Hashes.sha256Hex(parsePublicKey(body).getEncoded()), login);
   }
 
-  private static JoinToken token(Joining body) {
-    return JoinToken.parse(body.token()).orElseThrow(JoinTokenValidator::unknown);
+  private static JoinToken parseToken(Joining body) {
+    return JoinToken.parse(body.token()).orElseThrow(JoinTokenValidator::unknownToken);
   }
 
-  private static PublicKey key(Joining body) {
+  private static PublicKey parsePublicKey(Joining body) {
     return CertificateAuthority.publicKey(body.publicKey())
         .orElseThrow(
             () ->
@@ -241,7 +247,7 @@ public record JoinResource(
     return Response.ok(
         new AuthorityJson(
             Pem.of(authorities(call)),
-            certificates.kafka(),
+            certificates.kafkaAddress(),
             backups.recovery().map(PublicRecoveryKeyFile::keys),
             targets.equals(LocalTargets.NONE)
                 ? Optional.empty()
@@ -258,22 +264,22 @@ public record JoinResource(
     JoinToken token = JoinToken.create(authorities(call).get(0));
     String url =
         certificates.requireAuthority().joinUrl().orElseGet(() -> "https://" + call.header("host"));
-    Optional<String> imagesOf =
+    Optional<String> imageOwner =
         body.imagesOf().isPresent()
             ? body.imagesOf().filter(name -> !name.equals(NewJoinToken.NO_ACCOUNT))
             : call.read(
                     state ->
                         new JoinedMachineAccessKeys(state, region).defaultAccount(call.account()))
                 .map(AccountId::value);
-    imagesOf.ifPresent(name -> call.audit().addIds("accountId", name));
-    body.keyRing().ifPresent(ring -> backups.joinKeyRings().put(token, ring));
+    imageOwner.ifPresent(name -> call.audit().addIds("accountId", name));
+    body.keyRing().ifPresent(keyRing -> backups.joinKeyRings().put(token, keyRing));
     return call.send(
         new JoinTokenCommand.CreateJoinToken(
             region.value(),
             token.id(),
             call.identity().accessKeyId(),
             body.expiresInSeconds(),
-            imagesOf),
+            imageOwner),
         subject ->
             Response.ok(
                 new JoinTokenJson(
@@ -282,19 +288,19 @@ public record JoinResource(
                     url,
                     "sealift join %s --token %s"
                         .formatted(url.contains("[") ? "'" + url + "'" : url, token.text()),
-                    stored(call, region, token).expiresAt(),
-                    imagesOf.map(AccountId::new))));
+                    storedToken(call, region, token).expiresAt(),
+                    imageOwner.map(AccountId::new))));
   }
 
-  private static JoinTokens.Token stored(RestCall call, RegionId region, JoinToken token) {
+  private static JoinTokens.Token storedToken(RestCall call, RegionId region, JoinToken token) {
     return call.read(state -> state.find(JoinTokens.class, JoinTokens.KIND + region))
-        .flatMap(all -> all.find(token.id()))
-        .orElseThrow(JoinTokenValidator::unknown);
+        .flatMap(tokens -> tokens.find(token.id()))
+        .orElseThrow(JoinTokenValidator::unknownToken);
   }
 
   private List<X509Certificate> authorities(RestCall call) {
     try {
-      return certificates.requireAuthority().at(call.now()).authorities();
+      return certificates.requireAuthority().openDirectory(call.now()).authorities();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -64,10 +64,10 @@ public record KeysResource(CatalogReader catalog) {
   }
 
   private Response getKey(RestCall call) {
-    return key(call, call.id(ID, KeyId::new));
+    return keyResponse(call, call.id(ID, KeyId::new));
   }
 
-  private Response key(RestCall call, KeyId id) {
+  private Response keyResponse(RestCall call, KeyId id) {
     return call.read(state -> catalog.key(state, call.account(), id))
         .map(Response::ok)
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
@@ -85,36 +85,36 @@ public record KeysResource(CatalogReader catalog) {
     String name = call.body(KeyName.class).name();
     KeyId id = call.id(ID, KeyId::new);
     Optional<CatalogCommand.PutAlias> command =
-        call.read(state -> new KeyChangeValidator(state, call.account()).naming(id, name));
+        call.read(state -> new KeyChangeValidator(state, call.account()).aliasCommand(id, name));
     if (command.isEmpty()) {
-      return CompletableFuture.completedFuture(key(call, id));
+      return CompletableFuture.completedFuture(keyResponse(call, id));
     }
-    return call.send(command.get(), alias -> key(call, id));
+    return call.send(command.get(), alias -> keyResponse(call, id));
   }
 
   private CompletionStage<Response> describeKey(RestCall call) {
     String description = call.body(KeyDescription.class).description();
-    return send(call, new DescribeKey(id(call), description));
+    return send(call, new DescribeKey(keyId(call), description));
   }
 
   private CompletionStage<Response> setKeyRotation(RestCall call) {
     Optional<Long> seconds = call.body(KeyRotation.class).rotationSeconds();
-    return send(call, new SetKeyRotation(id(call), seconds));
+    return send(call, new SetKeyRotation(keyId(call), seconds));
   }
 
   private RouteHandler changeKey(KeyAction action) {
     return call -> {
       call.requireNoBody();
-      return send(call, new ChangeKey(id(call), action, Optional.empty()));
+      return send(call, new ChangeKey(keyId(call), action, Optional.empty()));
     };
   }
 
   private CompletionStage<Response> scheduleKeyDeletion(RestCall call) {
     Optional<Integer> days = Optional.of(call.body(KeyDeletion.class).days());
-    return send(call, new ChangeKey(id(call), KeyAction.SCHEDULE_DELETION, days));
+    return send(call, new ChangeKey(keyId(call), KeyAction.SCHEDULE_DELETION, days));
   }
 
-  private static String id(RestCall call) {
+  private static String keyId(RestCall call) {
     return call.id(ID, KeyId::new).value();
   }
 

@@ -41,13 +41,13 @@ public record OperationsResource(CatalogReader catalog, JobArchive archive) {
     Optional<AccountId> owner =
         query.allAccounts().orElse(false) ? Optional.empty() : Optional.of(call.account());
     call.requireListAccess(query.allAccounts());
-    PageRequest.Slice<OperationJson> found =
+    PageRequest.Slice<OperationJson> page =
         call.read(state -> catalog.runningOperations(state, owner, query.page(), call.now()));
-    return Response.ok(new OperationsJson(found.shown(), found.total()));
+    return Response.ok(new OperationsJson(page.items(), page.total()));
   }
 
   private Response getOperation(RestCall call) {
-    return Response.ok(operation(call, call.account(), call.id(ID, CopyJobId::new)));
+    return Response.ok(requireOperation(call, call.account(), call.id(ID, CopyJobId::new)));
   }
 
   /**
@@ -59,19 +59,19 @@ public record OperationsResource(CatalogReader catalog, JobArchive archive) {
     call.requireNoBody();
     return call.send(
         new Command.CancelOperation(id),
-        subject -> Response.ok(operation(call, call.account(), id)));
+        subject -> Response.ok(requireOperation(call, call.account(), id)));
   }
 
-  private OperationJson operation(RestCall call, AccountId account, CopyJobId id) {
+  private OperationJson requireOperation(RestCall call, AccountId account, CopyJobId id) {
     return call.read(state -> catalog.operation(state, account, id, call.now()))
-        .or(() -> archived(call, account, id))
+        .or(() -> findArchived(call, account, id))
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
 
-  private Optional<OperationJson> archived(RestCall call, AccountId account, CopyJobId id) {
+  private Optional<OperationJson> findArchived(RestCall call, AccountId account, CopyJobId id) {
     return archive
         .find(Operation.KIND, account, id)
-        .flatMap(work -> catalog.operation(work.asState(), account, id, call.now()));
+        .flatMap(archived -> catalog.operation(archived.asState(), account, id, call.now()));
   }
 
   static Response accepted(String operationId) {

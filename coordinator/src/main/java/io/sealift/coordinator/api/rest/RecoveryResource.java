@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  */
 public final class RecoveryResource {
 
-  private static final Pattern ENTRY = Pattern.compile(Rebuild.ALL + "|e-[0-9a-f]{32}");
+  private static final Pattern ENTRY_ID = Pattern.compile(Rebuild.ALL + "|e-[0-9a-f]{32}");
   private static final int MAX_ADOPTED = 100;
 
   public void addTo(Routes routes) {
@@ -49,7 +49,7 @@ public final class RecoveryResource {
     call.requireAdministrator();
     Rebuild body = call.body(Rebuild.class);
     List<String> adopt = body.adopt().orElse(List.of()).stream().distinct().toList();
-    if (adopt.size() > MAX_ADOPTED || !adopt.stream().allMatch(ENTRY.asMatchPredicate())) {
+    if (adopt.size() > MAX_ADOPTED || !adopt.stream().allMatch(ENTRY_ID.asMatchPredicate())) {
       throw RefusedException.invalid(
           "adopt",
           "must be \"all\", or at most %d ids of entries from the report of a rebuild; they begin with e-"

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Adds, changes and removes regions. Only for administrators. */
-public record RegionChangesResource(KafkaAccessProvisioner topics) {
+public record RegionChangesResource(KafkaAccessProvisioner provisioner) {
 
   public void addTo(Routes routes) {
     routes
@@ -37,9 +37,9 @@ public record RegionChangesResource(KafkaAccessProvisioner topics) {
   private CompletionStage<Response> addRegion(RestCall call) {
     call.requireAdministrator();
     RegionId id = call.body(NewRegion.class).region();
-    RegionSettingsValidator.requireFreeName(id);
-    Region region = call.read(state -> Region.added(state, id, topics.lowestGeneration()));
-    return topics
+    RegionSettingsValidator.requireUnreservedName(id);
+    Region region = call.read(state -> Region.added(state, id, provisioner.lowestGeneration()));
+    return provisioner
         .create(region)
         .thenCompose(
             created ->
@@ -48,7 +48,7 @@ public record RegionChangesResource(KafkaAccessProvisioner topics) {
                     name -> Response.ok(new AddedRegion(id, region.principal()))))
         // Update the ACLs again: a concurrent update may have revoked them before the journal had
         // the region.
-        .thenCompose(added -> topics.updateAccess().thenApply(updated -> added));
+        .thenCompose(added -> provisioner.updateAccess().thenApply(updated -> added));
   }
 
   /**
@@ -57,9 +57,9 @@ public record RegionChangesResource(KafkaAccessProvisioner topics) {
    * and rules.
    */
   private CompletionStage<Response> replaceMachine(RestCall call) {
-    RegionId region = known(call).region();
+    RegionId region = requireRegion(call).region();
     Replacement body = call.body(Replacement.class);
-    if (topics.lowestGeneration() <= 1) {
+    if (provisioner.lowestGeneration() <= 1) {
       throw RefusedException.conflict(
               "region", "this coordinator cannot end the old machine's access to Kafka")
           .remedy(
@@ -67,10 +67,13 @@ public record RegionChangesResource(KafkaAccessProvisioner topics) {
     }
     return call.send(
             new RegionCommand.ReplaceMachine(
-                region, topics.lowestGeneration(), body.force().orElse(false), body.keyRingId()),
+                region,
+                provisioner.lowestGeneration(),
+                body.force().orElse(false),
+                body.keyRingId()),
             OperationsResource::accepted)
         // Respond only after the old machine has lost its access, because it may be stolen.
-        .thenCompose(accepted -> topics.updateAccess().thenApply(revoked -> accepted));
+        .thenCompose(accepted -> provisioner.updateAccess().thenApply(revoked -> accepted));
   }
 
   /** Changes the settings of the named regions atomically. */
@@ -88,14 +91,14 @@ public record RegionChangesResource(KafkaAccessProvisioner topics) {
 
   /** Previews the effects of removing the region, without changing anything. */
   private Response getRegionRemoval(RestCall call) {
-    RegionId region = known(call).region();
+    RegionId region = requireRegion(call).region();
     call.requireAccessTo(Optional.empty());
     return Response.ok(call.read(state -> new RegionRemovalCheck(state, region).impact()));
   }
 
   /** Removes a region, and ends its access to Kafka and to other agents. Can be repeated. */
   private CompletionStage<Response> removeRegion(RestCall call) {
-    Region region = known(call);
+    Region region = requireRegion(call);
     boolean force = call.query(RemovalQuery.class).force().orElse(false);
     CompletionStage<Region> removed =
         region.isRemoved()
@@ -104,11 +107,11 @@ public record RegionChangesResource(KafkaAccessProvisioner topics) {
                 new RegionCommand.RemoveRegion(region.region().value(), force),
                 name -> region.removed());
     return removed
-        .thenCompose(topics::delete)
-        .thenApply(remaining -> Response.ok(new RemovedRegion(region.region(), remaining)));
+        .thenCompose(provisioner::delete)
+        .thenApply(manualCommand -> Response.ok(new RemovedRegion(region.region(), manualCommand)));
   }
 
-  private Region known(RestCall call) {
+  private Region requireRegion(RestCall call) {
     call.requireAdministrator();
     RegionId id = call.id("region", RegionId::new);
     return call.read(state -> Region.of(state, id))

@@ -26,7 +26,7 @@ public record RegionLogsResource(SiteDiagnosisStore diagnoses) {
    * reason for its last outage.
    */
   private Response getRegionLogs(RestCall call) {
-    return Response.ok(diagnoses.of(region(call), call.now()));
+    return Response.ok(diagnoses.of(requireRegion(call), call.now()));
   }
 
   /**
@@ -34,13 +34,13 @@ public record RegionLogsResource(SiteDiagnosisStore diagnoses) {
    * They have answered when {@code waiting} is false.
    */
   private CompletionStage<Response> requestRegionLogs(RestCall call) {
-    RegionId region = region(call);
+    RegionId region = requireRegion(call);
     call.requireNoBody();
     diagnoses.request(region, call.now());
     return CompletableFuture.completedFuture(Response.empty());
   }
 
-  private static RegionId region(RestCall call) {
+  private static RegionId requireRegion(RestCall call) {
     call.requireAdministrator();
     RegionId region = call.id("region", RegionId::new);
     if (!call.read(state -> state.regions().contains(region))) {

@@ -43,23 +43,24 @@ public record RegionsResource(
         .get(RegionApi.LIST_AGENTS, this::listAgents)
         .get(RegionApi.LIST_LINKS, this::listLinks)
         .get(RegionApi.LIST_PROBLEMS, this::listProblems)
-        .getLater(RegionApi.LIST_SITES, this::listSites);
+        .getAsync(RegionApi.LIST_SITES, this::listSites);
   }
 
   private Response listRegions(RestCall call) {
     Instant now = call.now();
-    Predicate<AccountId> counted = counted(call.identity());
+    Predicate<AccountId> includesAccount = accountFilter(call.identity());
 
     return Response.ok(
         new RegionsJson(
-            call.read(state -> regions.regions(state, counted, call.isAdministrator(), now)),
+            call.read(
+                state -> regions.regions(state, includesAccount, call.isAdministrator(), now)),
             maxTargets,
             ProgramJson.of(ProgramRelease.CURRENT)));
   }
 
   // Selects the accounts that a region's statistics include: all for an administrator, otherwise
   // the caller's own. None for a scoped access key, because the images may be outside its scope.
-  private static Predicate<AccountId> counted(CallerIdentity identity) {
+  private static Predicate<AccountId> accountFilter(CallerIdentity identity) {
     if (identity.scope().isPresent()) {
       return account -> false;
     }
@@ -93,20 +94,20 @@ public record RegionsResource(
    * changes. So call it after a release or a withdrawal, to learn which sites are behind.
    */
   private CompletionStage<Response> listSites(RestCall call) {
-    Set<RegionId> covered = new TreeSet<>(call.read(ClusterState::regions));
-    covered.removeIf(region -> !call.identity().covers(region));
+    Set<RegionId> regionsInScope = new TreeSet<>(call.read(ClusterState::regions));
+    regionsInScope.removeIf(region -> !call.identity().covers(region));
     return regions
         .agents()
         .views()
-        .whenApplied(covered, call.services().runtime())
+        .whenApplied(regionsInScope, call.services().runtime())
         .thenApply(
             done ->
                 Response.ok(
                     new SitesJson(
-                        SessionsResource.json(call, Optional.empty()),
+                        SessionsResource.sessionJson(call, Optional.empty()),
                         signingKeys,
-                        covered.stream()
-                            .map(each -> regions.agents().views().site(each, call.now()))
+                        regionsInScope.stream()
+                            .map(region -> regions.agents().views().site(region, call.now()))
                             .toList())));
   }
 }

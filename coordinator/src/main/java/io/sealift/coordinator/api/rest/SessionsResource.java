@@ -35,17 +35,17 @@ import java.util.concurrent.CompletionStage;
  * clients that cannot sign requests.
  */
 public record SessionsResource(Authenticator authenticator, SessionCookie cookie, IdSource ids) {
-  private static final long LEAST_SECONDS = 60;
-  private static final long DEFAULT_SECONDS = 900;
+  private static final long MIN_VALIDITY_SECONDS = 60;
+  private static final long DEFAULT_VALIDITY_SECONDS = 900;
   private static final String SET_COOKIE = "set-cookie";
 
   public void addTo(Routes routes) {
     routes
         .signIn(AccountApi.CREATE_SESSION, this::createSession)
-        .forViewersToo(AccountApi.CREATE_SIGN_IN_LINK, this::createSignInLink)
+        .postForViewersToo(AccountApi.CREATE_SIGN_IN_LINK, this::createSignInLink)
         .get(AccountApi.GET_SESSION, this::getSession)
         .deleteForViewersToo(AccountApi.END_SESSION, this::endSession)
-        .forViewersToo(AccountApi.CREATE_TOKEN, this::createToken);
+        .postForViewersToo(AccountApi.CREATE_TOKEN, this::createToken);
   }
 
   /**
@@ -54,7 +54,8 @@ public record SessionsResource(Authenticator authenticator, SessionCookie cookie
    */
   private CompletionStage<Response> createSignInLink(RestCall call) {
     call.requireNoBody();
-    SignInLink link = authenticator.sessions().link(call.identity(), ids.next(), call.now());
+    SignInLink link =
+        authenticator.sessions().createSignInLink(call.identity(), ids.next(), call.now());
     return completedFuture(
         Response.ok(new SignInLinkJson(link.text(), call.identity().account(), link.expires())));
   }
@@ -69,22 +70,22 @@ public record SessionsResource(Authenticator authenticator, SessionCookie cookie
     return completedFuture(
         new Response.Json(
             200,
-            json(call, Optional.of(authenticator.sessions().pageSecret(token))),
+            sessionJson(call, Optional.of(authenticator.sessions().pageSecret(token))),
             Map.of(SET_COOKIE, cookie.set(token, call.now()))));
   }
 
   private Response getSession(RestCall call) {
-    return Response.ok(json(call, Optional.empty()));
+    return Response.ok(sessionJson(call, Optional.empty()));
   }
 
-  static SessionJson json(RestCall call, Optional<String> pageSecret) {
+  static SessionJson sessionJson(RestCall call, Optional<String> pageSecret) {
     CallerIdentity identity = call.identity();
     return new SessionJson(
         identity.account(),
         OpenEnum.of(identity.role()),
         identity.scope().map(AccessScope::json),
         identity.expiresAt(),
-        call.session().map(token -> token.begun().plus(SessionAuthenticator.LONGEST)),
+        call.session().map(token -> token.signedInAt().plus(SessionAuthenticator.MAX_LIFETIME)),
         pageSecret);
   }
 
@@ -104,14 +105,15 @@ public record SessionsResource(Authenticator authenticator, SessionCookie cookie
 
   /** Creates a bearer token for the access key that signs this request. */
   private CompletionStage<Response> createToken(RestCall call) {
-    long seconds = call.body(NewToken.class).validitySeconds().orElse(DEFAULT_SECONDS);
-    long most = TokenAuthenticator.MOST_VALIDITY.toSeconds();
-    if (seconds < LEAST_SECONDS || seconds > most) {
+    long seconds = call.body(NewToken.class).validitySeconds().orElse(DEFAULT_VALIDITY_SECONDS);
+    long maxSeconds = TokenAuthenticator.MAX_VALIDITY.toSeconds();
+    if (seconds < MIN_VALIDITY_SECONDS || seconds > maxSeconds) {
       throw RefusedException.invalid(
-          "validitySeconds", "must be %d to %d, not %d".formatted(LEAST_SECONDS, most, seconds));
+          "validitySeconds",
+          "must be %d to %d, not %d".formatted(MIN_VALIDITY_SECONDS, maxSeconds, seconds));
     }
     Instant now = call.now().truncatedTo(ChronoUnit.SECONDS);
-    Instant expires = now.plus(call.identity().limit(Duration.ofSeconds(seconds), now));
+    Instant expires = now.plus(call.identity().capToKeyExpiry(Duration.ofSeconds(seconds), now));
     BearerToken token =
         authenticator
             .tokens()

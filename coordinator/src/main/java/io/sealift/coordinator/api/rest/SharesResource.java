@@ -27,7 +27,7 @@ public final class SharesResource {
     routes
         .post(VersionApi.SHARE_IMAGE, this::shareImage)
         .post(VersionApi.CHANGE_SHARES, this::changeShares)
-        .forViewersToo(VersionApi.DROP_SHARE, this::dropShare);
+        .postForViewersToo(VersionApi.DROP_SHARE, this::dropShare);
   }
 
   /** Shares an image with accounts, or stops sharing it. */
@@ -35,7 +35,7 @@ public final class SharesResource {
     ImageId id = call.id("imageId", ImageId::new);
     ImageShares body = call.body(ImageShares.class);
     ImageVersionCommand.ChangeShares change =
-        checked(id.value(), body.addAccounts(), body.removeAccounts());
+        validatedChange(id.value(), body.addAccounts(), body.removeAccounts());
     Image image =
         call.read(state -> new AccountScopedLookup(state, call.account()).image(id.value()))
             .orElseThrow(() -> RefusedException.notFound("imageId", "there is no " + id));
@@ -53,7 +53,7 @@ public final class SharesResource {
     ShareChange body = call.body(ShareChange.class);
     audit(call, body.image());
     return call.send(
-        checked(body.image(), body.addAccounts(), body.removeAccounts()),
+        validatedChange(body.image(), body.addAccounts(), body.removeAccounts()),
         image -> Response.ok(new SharesChanged(image)));
   }
 
@@ -69,40 +69,42 @@ public final class SharesResource {
   private void audit(RestCall call, String text) {
     // Resolve an image name to its versions for the audit record. An image id needs no lookup,
     // because ids are recorded automatically.
-    ImageNamesResource.audit(
+    ImageNamesResource.auditVersions(
         call,
         text,
         reference ->
             reference.image().isPresent()
                 ? Stream.empty()
                 : reference
-                    .named(text)
+                    .explicitVersion(text)
                     .map(id -> Stream.of(reference.version()))
                     .orElseGet(
                         () -> {
                           call.audit().addValue("version", "all");
-                          return reference.named().newestFirst();
+                          return reference.versions().newestFirst();
                         }));
   }
 
-  private static ImageVersionCommand.ChangeShares checked(
+  private static ImageVersionCommand.ChangeShares validatedChange(
       String image, Optional<List<String>> add, Optional<List<String>> remove) {
     ImageVersionCommand.ChangeShares change =
         new ImageVersionCommand.ChangeShares(
-            image, accounts("addAccounts", add), accounts("removeAccounts", remove));
+            image,
+            validatedAccounts("addAccounts", add),
+            validatedAccounts("removeAccounts", remove));
     if (change.add().isEmpty() && change.remove().isEmpty()) {
       throw RefusedException.invalid("addAccounts", "name an account here or in removeAccounts");
     }
     return change;
   }
 
-  private static List<String> accounts(String field, Optional<List<String>> named) {
-    List<String> accounts = named.orElse(List.of());
-    if (accounts.size() > ImageChangeValidator.ACCOUNTS_PER_CALL) {
+  private static List<String> validatedAccounts(String field, Optional<List<String>> requested) {
+    List<String> accounts = requested.orElse(List.of());
+    if (accounts.size() > ImageChangeValidator.MAX_ACCOUNTS_PER_CALL) {
       throw RefusedException.invalid(
           field,
           "at most %d accounts at once, not %d"
-              .formatted(ImageChangeValidator.ACCOUNTS_PER_CALL, accounts.size()));
+              .formatted(ImageChangeValidator.MAX_ACCOUNTS_PER_CALL, accounts.size()));
     }
     return accounts;
   }

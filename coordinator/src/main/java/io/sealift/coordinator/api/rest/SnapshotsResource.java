@@ -33,8 +33,8 @@ public record SnapshotsResource(CatalogReader catalog) {
   /** Returns the account's snapshots. The newest is first. */
   private Response listSnapshots(RestCall call) {
     SnapshotQuery query = call.query(SnapshotQuery.class);
-    PageRequest.Slice<SnapshotJson> found = catalog.snapshots(call::read, call.account(), query);
-    return Response.ok(new SnapshotsJson(found.shown(), found.total()));
+    PageRequest.Slice<SnapshotJson> page = catalog.snapshots(call::read, call.account(), query);
+    return Response.ok(new SnapshotsJson(page.items(), page.total()));
   }
 
   private Response getSnapshot(RestCall call) {

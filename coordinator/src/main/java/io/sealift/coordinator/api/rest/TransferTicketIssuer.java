@@ -88,15 +88,15 @@ public record TransferTicketIssuer(
     return rights;
   }
 
-  UploadJson upload(
+  UploadJson issueUploadTickets(
       CallerIdentity caller,
       CopyJobId jobId,
       RegionId region,
       List<Upload> disks,
       Set<AccessRight> rights,
       Instant now) {
-    AgentRegistered agent = agentOf(region, now);
-    TaskHeader head =
+    AgentRegistered agent = pickAgent(region, now);
+    TaskHeader header =
         new TaskHeader(
             new TaskId(TaskId.PREFIX + ids.next()),
             1,
@@ -104,8 +104,8 @@ public record TransferTicketIssuer(
             region,
             Optional.of(epoch.getAsLong()));
     AccountId account = caller.account();
-    Instant expires = tickets.now().plus(caller.limit(VALIDITY, now));
-    List<UploadDiskJson> offered =
+    Instant expires = tickets.now().plus(caller.capToKeyExpiry(VALIDITY, now));
+    List<UploadDiskJson> diskTickets =
         disks.stream()
             .map(
                 disk ->
@@ -115,7 +115,7 @@ public record TransferTicketIssuer(
                         tickets.sign(
                             new TransferTicket.Upload(
                                 account,
-                                head,
+                                header,
                                 disk.geometry(),
                                 disk.compressed(),
                                 disk.prepared(),
@@ -129,19 +129,19 @@ public record TransferTicketIssuer(
     return new UploadJson(
         agent.controlEndpoint(),
         agent.certificateSha256(),
-        offered,
+        diskTickets,
         agent.others(),
         LiveAgents.tunnelForUsers(agent).map(name -> true),
         LiveAgents.tunnelForUsers(agent));
   }
 
-  DownloadJson download(CallerIdentity caller, Downloads wanted, Instant now) {
-    RegionId region = wanted.from();
-    AgentRegistered agent = agentOf(region, now);
+  DownloadJson issueDownloadTickets(CallerIdentity caller, Downloads downloads, Instant now) {
+    RegionId region = downloads.from();
+    AgentRegistered agent = pickAgent(region, now);
     AccountId account = caller.account();
-    Instant expires = tickets.now().plus(caller.limit(VALIDITY, now));
-    List<DownloadDiskJson> offered =
-        wanted.disks().stream()
+    Instant expires = tickets.now().plus(caller.capToKeyExpiry(VALIDITY, now));
+    List<DownloadDiskJson> diskTickets =
+        downloads.disks().stream()
             .map(
                 disk ->
                     new DownloadDiskJson(
@@ -154,22 +154,22 @@ public record TransferTicketIssuer(
                                 region,
                                 disk.snapshotId(),
                                 disk.digest(),
-                                wanted.rights(),
+                                downloads.rights(),
                                 expires))))
             .toList();
     return new DownloadJson(
         agent.controlEndpoint(),
         agent.certificateSha256(),
         region,
-        policy.transfer(account, region, wanted.to()).name().toLowerCase(Locale.ROOT),
-        offered,
-        wanted.notice(),
+        policy.transfer(account, region, downloads.to()).name().toLowerCase(Locale.ROOT),
+        diskTickets,
+        downloads.notice(),
         agent.others(),
         LiveAgents.tunnelForUsers(agent).map(name -> true),
         LiveAgents.tunnelForUsers(agent));
   }
 
-  private AgentRegistered agentOf(RegionId region, Instant now) {
+  private AgentRegistered pickAgent(RegionId region, Instant now) {
     return agents
         .pickForTransfer(region, now)
         .orElseThrow(

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
  * full URL, because it is a secret.
  */
 public record WebhooksResource(WebhookClient client) {
-  private static final int MOST = 10;
+  private static final int MAX_WEBHOOKS = 10;
 
   public void addTo(Routes routes) {
     routes
@@ -32,19 +32,20 @@ public record WebhooksResource(WebhookClient client) {
 
   private Response listWebhooks(RestCall call) {
     call.requireAdministrator();
-    var all = call.read(Webhook::all).stream().map(WebhooksResource::json).toList();
-    return Response.ok(new AccountApi.WebhooksJson(all));
+    var webhooks = call.read(Webhook::all).stream().map(WebhooksResource::toJson).toList();
+    return Response.ok(new AccountApi.WebhooksJson(webhooks));
   }
 
   private CompletionStage<Response> addWebhook(RestCall call) {
     call.requireAdministrator();
-    if (call.read(Webhook::all).size() >= MOST) {
-      throw RefusedException.forbidden("url", "there are %d already; remove one".formatted(MOST));
+    if (call.read(Webhook::all).size() >= MAX_WEBHOOKS) {
+      throw RefusedException.forbidden(
+          "url", "there are %d already; remove one".formatted(MAX_WEBHOOKS));
     }
     AccountApi.NewWebhook request = call.body(AccountApi.NewWebhook.class);
-    Webhook hook = client.create(request.url(), request.format());
-    call.audit().addValue("origin", hook.origin());
-    return call.send(new AccountCommand.AddWebhook(hook), id -> Response.ok(json(hook)));
+    Webhook webhook = client.create(request.url(), request.format());
+    call.audit().addValue("origin", webhook.origin());
+    return call.send(new AccountCommand.AddWebhook(webhook), id -> Response.ok(toJson(webhook)));
   }
 
   /**
@@ -52,13 +53,13 @@ public record WebhooksResource(WebhookClient client) {
    */
   private CompletionStage<Response> testWebhook(RestCall call) {
     call.requireAdministrator();
-    Webhook hook = call.read(state -> Webhook.require(state, call.id("webhookId", id -> id)));
-    var test =
+    Webhook webhook = call.read(state -> Webhook.require(state, call.id("webhookId", id -> id)));
+    var testEvent =
         new Webhook.Event(Webhook.EventType.TEST, call.now(), Optional.empty(), Optional.empty());
-    return client.post(hook, List.of(test)).thenApply(WebhooksResource::tested);
+    return client.post(webhook, List.of(testEvent)).thenApply(WebhooksResource::testResponse);
   }
 
-  private static Response tested(Optional<WebhookFailure> failure) {
+  private static Response testResponse(Optional<WebhookFailure> failure) {
     if (failure.isPresent()) {
       throw RefusedException.conflict(
           "", "the test message failed: " + failure.get().explanation());
@@ -72,12 +73,12 @@ public record WebhooksResource(WebhookClient client) {
     return call.send(removal, id -> Response.empty());
   }
 
-  private static WebhookJson json(Webhook hook) {
+  private static WebhookJson toJson(Webhook webhook) {
     return new WebhookJson(
-        hook.webhookId(),
-        hook.origin(),
-        hook.pending().size(),
-        hook.failure(),
-        Optional.of(OpenEnum.of(hook.effectiveFormat())));
+        webhook.webhookId(),
+        webhook.origin(),
+        webhook.pending().size(),
+        webhook.failure(),
+        Optional.of(OpenEnum.of(webhook.effectiveFormat())));
   }
 }

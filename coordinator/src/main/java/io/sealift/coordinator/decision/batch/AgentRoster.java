@@ -30,16 +30,16 @@ import org.jspecify.annotations.Nullable;
  * to the engine's thread.
  */
 public final class AgentRoster {
-  private static final Duration SILENCE = AgentMessage.SILENCE;
+  private static final Duration SILENCE_TIMEOUT = AgentMessage.HEARTBEAT_TIMEOUT;
 
   /**
    * The grace period after an agent's registration has expired, during which the agent may still be
    * running on a busy machine or behind a bad link.
    */
-  private static final Duration STALL = Duration.ofSeconds(30);
+  private static final Duration STALL_GRACE_PERIOD = Duration.ofSeconds(30);
 
   /** The upper limit of a region's slots: the maximum number of agents, each with 16 slots. */
-  private static final int MOST_SLOTS = 16 * AgentRegistry.MOST_OF_REGION;
+  private static final int MAX_SLOTS = 16 * AgentRegistry.MAX_AGENTS_PER_REGION;
 
   /** A period of uninterrupted contact with a region's agents. */
   private record ContactPeriod(Instant since, Instant last) {}
@@ -50,51 +50,51 @@ public final class AgentRoster {
 
   private static final class RegionAgents {
     final Map<AgentId, Registration> agents = new HashMap<>();
-    final NavigableSet<TimestampedId<AgentId>> byTime = new TreeSet<>();
+    final NavigableSet<TimestampedId<AgentId>> byExpiry = new TreeSet<>();
     long slots;
     long freeSlots;
 
     /** The number of times that an agent has joined, left or stopped reporting. */
-    long moves;
+    long membershipChanges;
 
     /** The last time when no slot was free. */
-    Instant full = Instant.EPOCH;
+    Instant lastFullAt = Instant.EPOCH;
 
     /** When a registration last expired, unless an agent has signed off since then. */
     Instant expiredAt = Instant.MIN;
 
     /**
      * The time at which each agent's registration expired without being renewed. An entry is kept
-     * for {@link #STALL}.
+     * for {@link #STALL_GRACE_PERIOD}.
      */
     final Map<AgentId, Instant> stalled = new HashMap<>();
 
-    void add(Registration heard) {
-      agents.put(heard.agent().id(), heard);
-      byTime.add(heard.agent());
-      slots += heard.slots();
-      freeSlots += heard.freeSlots();
+    void add(Registration registration) {
+      agents.put(registration.agent().id(), registration);
+      byExpiry.add(registration.agent());
+      slots += registration.slots();
+      freeSlots += registration.freeSlots();
     }
 
     void leave(AgentId id) {
-      moves += agents.containsKey(id) ? 1 : 0;
+      membershipChanges += agents.containsKey(id) ? 1 : 0;
       stalled.remove(id);
       expiredAt = Instant.MIN;
       remove(id);
     }
 
     void remove(AgentId id) {
-      @Nullable Registration heard = agents.remove(id);
-      if (heard != null) {
-        byTime.remove(heard.agent());
-        slots -= heard.slots();
-        freeSlots -= heard.freeSlots();
+      @Nullable Registration registration = agents.remove(id);
+      if (registration != null) {
+        byExpiry.remove(registration.agent());
+        slots -= registration.slots();
+        freeSlots -= registration.freeSlots();
       }
     }
   }
 
   private final Map<RegionId, RegionAgents> regions = new HashMap<>();
-  private final Set<RegionId> withAgents = new TreeSet<>();
+  private final Set<RegionId> regionsWithAgents = new TreeSet<>();
   private final Map<RegionId, ContactPeriod> contacts = new HashMap<>();
   private final ProbeTable probes = new ProbeTable();
 
@@ -103,19 +103,19 @@ public final class AgentRoster {
    * includes that region.
    */
   public List<RegionId> regions(Instant time) {
-    List<RegionId> all = List.copyOf(withAgents);
-    withAgents.removeIf(id -> agents(id, time) == 0);
-    return all;
+    List<RegionId> regionIds = List.copyOf(regionsWithAgents);
+    regionsWithAgents.removeIf(id -> agents(id, time) == 0);
+    return regionIds;
   }
 
-  public void heard(AgentRegistered agent, Instant time) {
-    RegionAgents region = at(agent.region(), time);
-    withAgents.add(agent.region());
-    probes.registered(agent);
-    int known = region.agents.size();
+  public void recordRegistration(AgentRegistered agent, Instant time) {
+    RegionAgents region = liveAgents(agent.region(), time);
+    regionsWithAgents.add(agent.region());
+    probes.recordRegistration(agent);
+    int countBefore = region.agents.size();
     region.remove(agent.agentId());
-    if (region.agents.size() < AgentRegistry.MOST_OF_REGION) {
-      Instant expiry = time.plus(agent.silence());
+    if (region.agents.size() < AgentRegistry.MAX_AGENTS_PER_REGION) {
+      Instant expiry = time.plus(agent.heartbeatTimeout());
       region.add(
           new Registration(
               new TimestampedId<>(expiry, agent.agentId()),
@@ -123,16 +123,16 @@ public final class AgentRoster {
               agent.freeSlots(),
               agent.epoch()));
     }
-    region.moves += region.agents.size() - known;
+    region.membershipChanges += region.agents.size() - countBefore;
     if (region.freeSlots <= 0) {
-      region.full = time;
+      region.lastFullAt = time;
     }
     contacts.merge(
         agent.region(),
         new ContactPeriod(time, time),
-        (before, fresh) ->
-            before.last().plus(SILENCE).isBefore(time)
-                ? fresh
+        (before, newPeriod) ->
+            before.last().plus(SILENCE_TIMEOUT).isBefore(time)
+                ? newPeriod
                 : new ContactPeriod(before.since(), time));
   }
 
@@ -140,15 +140,15 @@ public final class AgentRoster {
    * Returns the region's agents, after removing those with a registration that has expired by
    * {@code time}.
    */
-  private RegionAgents at(RegionId id, Instant time) {
+  private RegionAgents liveAgents(RegionId id, Instant time) {
     RegionAgents region = regions.computeIfAbsent(id, key -> new RegionAgents());
-    while (!region.byTime.isEmpty() && region.byTime.first().at().isBefore(time)) {
-      TimestampedId<AgentId> silent = region.byTime.first();
-      region.leave(silent.id());
-      region.stalled.put(silent.id(), silent.at());
-      region.expiredAt = silent.at();
+    while (!region.byExpiry.isEmpty() && region.byExpiry.first().at().isBefore(time)) {
+      TimestampedId<AgentId> expired = region.byExpiry.first();
+      region.leave(expired.id());
+      region.stalled.put(expired.id(), expired.at());
+      region.expiredAt = expired.at();
     }
-    region.stalled.values().removeIf(since -> since.plus(STALL).isBefore(time));
+    region.stalled.values().removeIf(since -> since.plus(STALL_GRACE_PERIOD).isBefore(time));
     return region;
   }
 
@@ -157,13 +157,13 @@ public final class AgentRoster {
    * empty if there is no contact now. Contact is also interrupted while idle agents rest. Task
    * timeouts count only within this period.
    */
-  public Optional<Instant> heardSince(RegionId region, Instant time) {
+  public Optional<Instant> inContactSince(RegionId region, Instant time) {
     return Optional.ofNullable(contacts.get(region))
-        .filter(contact -> !contact.last().plus(SILENCE).isBefore(time))
+        .filter(contact -> !contact.last().plus(SILENCE_TIMEOUT).isBefore(time))
         .map(ContactPeriod::since);
   }
 
-  public void probed(AgentMessage.LinksProbed report) {
+  public void recordProbes(AgentMessage.LinksProbed report) {
     probes.put(report);
   }
 
@@ -172,7 +172,7 @@ public final class AgentRoster {
    * because other sources matter most while the head office's agent is absent.
    */
   public Reachability link(RegionId source, RegionId target) {
-    return probes.expected(source, target, (by, probe) -> true);
+    return probes.predict(source, target, (prober, probe) -> true);
   }
 
   public boolean isLinkDown(RegionId source, RegionId target) {
@@ -188,13 +188,13 @@ public final class AgentRoster {
     return Stream.concat(copies.get().filter(isOpen), copies.get().filter(isOpen.negate()));
   }
 
-  public void left(QualifiedAgentId agent) {
+  public void recordDeparture(QualifiedAgentId agent) {
     Optional.ofNullable(regions.get(agent.region()))
         .ifPresent(region -> region.leave(agent.agentId()));
   }
 
   public boolean has(QualifiedAgentId agent, Instant time) {
-    return at(agent.region(), time).agents.containsKey(agent.agentId());
+    return liveAgents(agent.region(), time).agents.containsKey(agent.agentId());
   }
 
   /**
@@ -203,16 +203,16 @@ public final class AgentRoster {
    * machine.
    */
   public boolean mayHaveAgent(RegionId region, Instant time) {
-    return agents(region, time) > 0 || !at(region, time).stalled.isEmpty();
+    return agents(region, time) > 0 || !liveAgents(region, time).stalled.isEmpty();
   }
 
   /** Whether an agent fell silent so recently that the region must not count as absent yet. */
   public boolean isReconnecting(RegionId region, Instant time) {
-    return at(region, time).expiredAt.plus(AgentMessage.RECONNECT).isAfter(time);
+    return liveAgents(region, time).expiredAt.plus(AgentMessage.RECONNECT_GRACE).isAfter(time);
   }
 
   public int agents(RegionId region, Instant time) {
-    return at(region, time).agents.size();
+    return liveAgents(region, time).agents.size();
   }
 
   /**
@@ -220,12 +220,12 @@ public final class AgentRoster {
    * callers detect even a change that was quickly reversed.
    */
   public long membershipChanges(RegionId region, Instant time) {
-    return at(region, time).moves;
+    return liveAgents(region, time).membershipChanges;
   }
 
   /** Returns how many attempts the region's agents can run at once. */
   public int slots(RegionId region, Instant time) {
-    return limited(at(region, time).slots);
+    return clampSlots(liveAgents(region, time).slots);
   }
 
   /**
@@ -233,22 +233,22 @@ public final class AgentRoster {
    * prove little, because a newly started agent reports them before it takes its first task.
    */
   public boolean isFreeSince(RegionId id, Instant start, Instant time) {
-    RegionAgents region = at(id, time);
-    return region.freeSlots > 0 && region.full.isBefore(start);
+    RegionAgents region = liveAgents(id, time);
+    return region.freeSlots > 0 && region.lastFullAt.isBefore(start);
   }
 
   // Caps a total of slot counts, because an agent could report arbitrarily large values.
-  private static int limited(long sum) {
-    return (int) Math.max(0, Math.min(MOST_SLOTS, sum));
+  private static int clampSlots(long sum) {
+    return (int) Math.max(0, Math.min(MAX_SLOTS, sum));
   }
 
   /**
    * Whether a running agent of the region may still work for a journal before this epoch. Agents
    * before release 0.3.0 cannot say so, and do not count.
    */
-  public boolean worksBefore(RegionId region, long epoch, Instant time) {
-    return at(region, time).agents.values().stream()
+  public boolean hasAgentBeforeEpoch(RegionId region, long epoch, Instant time) {
+    return liveAgents(region, time).agents.values().stream()
         .flatMap(agent -> agent.epoch().stream())
-        .anyMatch(own -> own < epoch);
+        .anyMatch(agentEpoch -> agentEpoch < epoch);
   }
 }

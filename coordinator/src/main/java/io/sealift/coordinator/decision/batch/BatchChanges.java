@@ -60,12 +60,12 @@ public final class BatchChanges {
   private final List<AgentTask> tasks = new ArrayList<>();
   private final List<CopyJobId> directedJobs = new ArrayList<>();
   private final List<JobEventMessage> events = new ArrayList<>();
-  private final List<TargetTransition> moves = new ArrayList<>();
+  private final List<TargetTransition> transitions = new ArrayList<>();
   private final List<ArchivedJobOrOperation> archived = new ArrayList<>();
-  private final List<AccessRight> renewed = new ArrayList<>();
+  private final List<AccessRight> renewedRights = new ArrayList<>();
   private final Map<String, TraceParent> eventCauses = new HashMap<>();
   private Optional<TraceParent> cause = Optional.empty();
-  private int fenced;
+  private int fencedCount;
   private final List<RepeatReason> repeats = new ArrayList<>();
 
   /** A target that changed its state. */
@@ -77,10 +77,10 @@ public final class BatchChanges {
       int tasks,
       int directedJobs,
       int events,
-      int moves,
+      int transitions,
       int archived,
-      int renewed,
-      int fenced,
+      int renewedRights,
+      int fencedCount,
       int repeats) {
     public static final Savepoint START = new Savepoint(0, 0, 0, 0, 0, 0, 0, 0, 0);
   }
@@ -113,42 +113,43 @@ public final class BatchChanges {
         tasks.size(),
         directedJobs.size(),
         events.size(),
-        moves.size(),
+        transitions.size(),
         archived.size(),
-        renewed.size(),
-        fenced,
+        renewedRights.size(),
+        fencedCount,
         repeats.size());
   }
 
   /** Undoes everything since the savepoint, in the state too. */
-  public void undo(Savepoint mark) {
-    for (int i = log.size() - 1; i >= mark.log(); i--) {
+  public void undo(Savepoint savepoint) {
+    for (int i = log.size() - 1; i >= savepoint.log(); i--) {
       Change change = log.get(i);
       state.apply(change.key(), change.before().orElse(null));
     }
-    cut(log, mark.log());
-    cut(tasks, mark.tasks());
-    cut(directedJobs, mark.directedJobs());
-    cut(events, mark.events());
-    cut(moves, mark.moves());
-    cut(archived, mark.archived());
-    cut(renewed, mark.renewed());
-    fenced = mark.fenced();
-    cut(repeats, mark.repeats());
+    truncate(log, savepoint.log());
+    truncate(tasks, savepoint.tasks());
+    truncate(directedJobs, savepoint.directedJobs());
+    truncate(events, savepoint.events());
+    truncate(transitions, savepoint.transitions());
+    truncate(archived, savepoint.archived());
+    truncate(renewedRights, savepoint.renewedRights());
+    fencedCount = savepoint.fencedCount();
+    truncate(repeats, savepoint.repeats());
   }
 
   /**
    * Clears the collected changes for the next batch. Call this after they have been appended to the
    * journal.
    */
-  public void appended() {
-    List.of(log, tasks, directedJobs, events, moves, archived, renewed).forEach(List::clear);
+  public void clear() {
+    List.of(log, tasks, directedJobs, events, transitions, archived, renewedRights)
+        .forEach(List::clear);
     eventCauses.clear();
-    fenced = 0;
+    fencedCount = 0;
     repeats.clear();
   }
 
-  private static void cut(List<?> list, int size) {
+  private static void truncate(List<?> list, int size) {
     list.subList(size, list.size()).clear();
   }
 
@@ -179,15 +180,15 @@ public final class BatchChanges {
       before
           .map(TargetCopy.class::cast)
           .filter(target -> !target.state().equals(after.state()))
-          .ifPresent(target -> moves.add(new TargetTransition(target, after)));
-      remember(after);
+          .ifPresent(target -> transitions.add(new TargetTransition(target, after)));
+      recordHistory(after);
     }
   }
 
-  private void remember(TargetCopy target) {
+  private void recordHistory(TargetCopy target) {
     TargetHistory history = TargetHistory.of(state, target.id());
     if (!history.endsWith(target.state())) {
-      put(history.then(target.state()));
+      put(history.append(target.state()));
     }
   }
 
@@ -198,14 +199,14 @@ public final class BatchChanges {
   }
 
   /** Moves a finished job or operation from the journal to the archive. */
-  public void archive(ArchivedJobOrOperation work) {
+  public void archive(ArchivedJobOrOperation jobOrOperation) {
     // Remove in reverse order, targets before their job, because the indexes look up the job when a
     // target is removed.
-    List<Entity> entities = work.entities();
+    List<Entity> entities = jobOrOperation.entities();
     for (int i = entities.size() - 1; i >= 0; i--) {
       remove(entities.get(i).key());
     }
-    archived.add(work);
+    archived.add(jobOrOperation);
   }
 
   private void apply(String key, Optional<Entity> after) {
@@ -255,7 +256,7 @@ public final class BatchChanges {
    * revocation that agents still remember but that the journal has lost.
    */
   public void renewRights(Entity entity) {
-    renewed.addAll(entity.rights());
+    renewedRights.addAll(entity.rights());
   }
 
   /**
@@ -263,7 +264,7 @@ public final class BatchChanges {
    * duplicate.
    */
   public void countFenced() {
-    fenced++;
+    fencedCount++;
   }
 
   /**
@@ -272,14 +273,14 @@ public final class BatchChanges {
    * also seen all its changes.
    */
   public Map<String, Optional<Entity>> records() {
-    Map<String, Optional<Entity>> last = new LinkedHashMap<>();
+    Map<String, Optional<Entity>> latestByKey = new LinkedHashMap<>();
     for (Change change : log) {
-      last.remove(change.key());
-      last.put(change.key(), change.after());
+      latestByKey.remove(change.key());
+      latestByKey.put(change.key(), change.after());
     }
     Map<String, Optional<Entity>> ordered = new LinkedHashMap<>();
-    last.forEach((key, entity) -> putIf(!isOutcome(entity), ordered, key, entity));
-    last.forEach((key, entity) -> putIf(isOutcome(entity), ordered, key, entity));
+    latestByKey.forEach((key, entity) -> putIf(!isOutcome(entity), ordered, key, entity));
+    latestByKey.forEach((key, entity) -> putIf(isOutcome(entity), ordered, key, entity));
     return ordered;
   }
 
@@ -304,25 +305,25 @@ public final class BatchChanges {
    * the savepoint, or to empty if the entity is new.
    */
   public <E extends Entity> Map<String, Optional<E>> before(Savepoint since, Class<E> type) {
-    Map<String, Optional<E>> first = new LinkedHashMap<>();
+    Map<String, Optional<E>> previousByKey = new LinkedHashMap<>();
     for (Change change : log.subList(since.log(), log.size())) {
       if (change.after().filter(type::isInstance).isPresent()) {
-        first.putIfAbsent(change.key(), change.before().map(type::cast));
+        previousByKey.putIfAbsent(change.key(), change.before().map(type::cast));
       }
     }
-    return first;
+    return previousByKey;
   }
 
   public Map<AccessRight, RightStatus> rights() {
-    Map<AccessRight, RightStatus> last = new TreeMap<>(Comparator.comparing(AccessRight::name));
-    renewed.forEach(right -> last.put(right, RightStatus.RESTORED));
+    Map<AccessRight, RightStatus> statuses = new TreeMap<>(Comparator.comparing(AccessRight::name));
+    renewedRights.forEach(right -> statuses.put(right, RightStatus.RESTORED));
     for (Change change : log) {
       if (change.endsTickets()) {
-        change.withdrawn().forEach(right -> last.put(right, RightStatus.WITHDRAWN));
+        change.withdrawn().forEach(right -> statuses.put(right, RightStatus.WITHDRAWN));
       }
-      change.restored().forEach(right -> last.put(right, RightStatus.RESTORED));
+      change.restored().forEach(right -> statuses.put(right, RightStatus.RESTORED));
     }
-    return last;
+    return statuses;
   }
 
   public Stream<Entity> removed() {
@@ -336,8 +337,11 @@ public final class BatchChanges {
   }
 
   private static void putIf(
-      boolean wanted, Map<String, Optional<Entity>> ordered, String key, Optional<Entity> entity) {
-    if (wanted) {
+      boolean condition,
+      Map<String, Optional<Entity>> ordered,
+      String key,
+      Optional<Entity> entity) {
+    if (condition) {
       ordered.put(key, entity);
     }
   }
@@ -347,7 +351,7 @@ public final class BatchChanges {
    * out.
    */
   public List<AgentTask> tasks() {
-    return tasks.stream().filter(t -> state.find(t.key()).equals(Optional.of(t))).toList();
+    return tasks.stream().filter(task -> state.find(task.key()).equals(Optional.of(task))).toList();
   }
 
   public Set<CopyJobId> directedJobs() {
@@ -363,7 +367,7 @@ public final class BatchChanges {
   }
 
   public List<TargetTransition> targetTransitions() {
-    return Collections.unmodifiableList(moves);
+    return Collections.unmodifiableList(transitions);
   }
 
   public List<ArchivedJobOrOperation> archived() {
@@ -371,7 +375,7 @@ public final class BatchChanges {
   }
 
   public int fencedResults() {
-    return fenced;
+    return fencedCount;
   }
 
   public List<RepeatReason> repeats() {

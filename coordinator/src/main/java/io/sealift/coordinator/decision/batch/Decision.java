@@ -7,13 +7,13 @@ import java.util.function.Consumer;
  *
  * @param subject the input or object to decide, shown to operators: {@code sealift.commands-0@17},
  *     {@code task/t-1}
- * @param work makes the decision
- * @param otherwise called with the reason if {@code work} fails, to record the failure; may fail,
+ * @param action makes the decision
+ * @param onFailure called with the reason if {@code action} fails, to record the failure; may fail,
  *     too
  */
-public record Decision(String subject, Runnable work, Consumer<String> otherwise) {
+public record Decision(String subject, Runnable action, Consumer<String> onFailure) {
   /** Creates a decision without a failure handler, for periodic work that will run again anyway. */
-  public static Decision repeated(String subject, Runnable work) {
-    return new Decision(subject, work, reason -> {});
+  public static Decision repeated(String subject, Runnable action) {
+    return new Decision(subject, action, reason -> {});
   }
 }

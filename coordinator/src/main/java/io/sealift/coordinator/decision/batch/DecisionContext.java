@@ -8,7 +8,7 @@ import java.time.Instant;
  * Everything that a decision may read or change. It includes the time and the source of ids, so
  * that a simulation can repeat each decision. Confined to the engine's thread.
  *
- * @param signatures verifies signatures made by this cluster's coordinators
+ * @param verifier verifies signatures made by this cluster's coordinators
  * @param now the time of day, which users see. Waits and deadlines use {@link BatchChanges#time}
  */
 public record DecisionContext(
@@ -17,5 +17,5 @@ public record DecisionContext(
     AgentRoster roster,
     TaskLiveness liveness,
     IdSource ids,
-    TextVerifier signatures,
+    TextVerifier verifier,
     Instant now) {}

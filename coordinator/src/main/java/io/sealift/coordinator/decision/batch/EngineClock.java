@@ -19,14 +19,14 @@ public final class EngineClock {
    * The most that this clock advances between two readings. The engine reads the clock several
    * times a second. A longer gap means that the process was paused.
    */
-  static final Duration LONGEST_STEP = Duration.ofSeconds(1);
+  static final Duration MAX_STEP = Duration.ofSeconds(1);
 
   private Instant time;
-  private long lookedAtNanos;
+  private long lastReadNanos;
 
   private EngineClock(Instant time, long nanos) {
     this.time = time;
-    this.lookedAtNanos = nanos;
+    this.lastReadNanos = nanos;
   }
 
   /**
@@ -35,12 +35,12 @@ public final class EngineClock {
    * @param wallClock the start time for a new cluster
    * @param nanos the current value of a monotonic clock
    */
-  public static EngineClock after(ClusterState state, Instant wallClock, long nanos) {
-    Stream<Instant> tasks =
+  public static EngineClock resume(ClusterState state, Instant wallClock, long nanos) {
+    Stream<Instant> taskTimes =
         state.all(AgentTask.class, AgentTask.KIND).stream().map(AgentTask::phaseSince);
     Instant newest =
         Stream.of(
-                tasks,
+                taskTimes,
                 ClockReading.of(state).map(ClockReading::engineTime).stream(),
                 state.expiry().newest().stream(),
                 state.stacks().newest().stream())
@@ -54,13 +54,13 @@ public final class EngineClock {
    * Returns the current time.
    *
    * @param nanos the current value of the monotonic clock that was used to create this instance
-   * @param hears whether Kafka is reachable; if not, the clock stands still
+   * @param isKafkaReachable whether Kafka is reachable; if not, the clock stands still
    */
-  public Instant at(long nanos, boolean hears) {
-    Duration passed = Duration.ofNanos(nanos - lookedAtNanos);
-    lookedAtNanos = nanos;
-    if (hears) {
-      time = time.plus(passed.compareTo(LONGEST_STEP) > 0 ? LONGEST_STEP : passed);
+  public Instant at(long nanos, boolean isKafkaReachable) {
+    Duration elapsed = Duration.ofNanos(nanos - lastReadNanos);
+    lastReadNanos = nanos;
+    if (isKafkaReachable) {
+      time = time.plus(elapsed.compareTo(MAX_STEP) > 0 ? MAX_STEP : elapsed);
     }
     return time;
   }

@@ -43,7 +43,7 @@ public record EnginePolicy(
   public static final Duration START_DEADLINE = Duration.ofSeconds(6);
 
   /** A started task is published again after this time without a report. */
-  public static final Duration SILENCE = Duration.ofSeconds(15);
+  public static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(15);
 
   /** A copy fails after waiting this long, for example for its source region. */
   public static final Duration OUTAGE_TIMEOUT = Duration.ofHours(24);
@@ -69,16 +69,16 @@ public record EnginePolicy(
    * The maximum number of jobs and operations archived at once, so that a backlog after downtime
    * does not delay other decisions.
    */
-  public static final int ARCHIVED_AT_ONCE = 100;
+  public static final int ARCHIVE_BATCH_SIZE = 100;
 
   /** The maximum number of expired command results and request tokens to remove per decision. */
-  public static final int EXPIRED_AT_ONCE = 1_000;
+  public static final int EXPIRY_BATCH_SIZE = 1_000;
 
   /**
    * The maximum number of stacks (groups of image copies in Alibaba Cloud's ROS API) that the
    * engine times out, rolls back or removes at once.
    */
-  public static final int STACKS_AT_ONCE = 100;
+  public static final int STACK_BATCH_SIZE = 100;
 
   /** How long Alibaba Cloud's ROS API still lists a deleted stack (a group of image copies). */
   public static final Duration STACK_RETENTION = Duration.ofMinutes(15);
@@ -101,7 +101,7 @@ public record EnginePolicy(
    * Returns the registration without a claim to run at the head office, unless the settings name
    * its region. A branch could otherwise make itself the preferred source.
    */
-  public AgentMessage.AgentRegistered believed(AgentMessage.AgentRegistered agent) {
+  public AgentMessage.AgentRegistered withoutUntrustedClaim(AgentMessage.AgentRegistered agent) {
     return knownRegions.contains(Region.configured(agent.region()))
         ? agent
         : agent.withTunnel(agent.tunnel().map(claim -> new TunnelAccess(false)));

@@ -36,15 +36,15 @@ import java.util.stream.Collectors;
 
 /** Builds the events that users can follow on Kafka. */
 public record JobEventFactory(IdSource ids, Instant now) {
-  private static final String TYPE = "io.sealift.";
+  private static final String TYPE_PREFIX = "io.sealift.";
 
   public JobEventMessage accepted(CopyJob job, Optional<ImageDigest> digest) {
     return event("job.accepted", job.jobId().value(), jobData(job, digest));
   }
 
   public JobEventMessage refused(RefusedRequest request) {
-    RefusedRequest.RecordPosition sent = request.sent();
-    Map<String, Object> data = new LinkedHashMap<>(sent.data());
+    RefusedRequest.RecordPosition position = request.position();
+    Map<String, Object> data = new LinkedHashMap<>(position.data());
     request.token().ifPresent(token -> data.put("requestToken", token.value()));
     request.account().ifPresent(account -> data.put("account", account.value()));
     data.put("code", request.refusal().code().name());
@@ -53,7 +53,7 @@ public record JobEventFactory(IdSource ids, Instant now) {
         request
             .token()
             .map(RequestToken::value)
-            .orElseGet(() -> "%d@%d".formatted(sent.partition(), sent.offset()));
+            .orElseGet(() -> "%d@%d".formatted(position.partition(), position.offset()));
     return event("job.refused", subject, data);
   }
 
@@ -65,14 +65,14 @@ public record JobEventFactory(IdSource ids, Instant now) {
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("jobId", job.jobId().value());
     data.put("account", sender.value());
-    data.put("state", word(job.state()));
+    data.put("state", kebabCase(job.state()));
     request.region().ifPresent(region -> data.put("region", region.value()));
     request.requestToken().ifPresent(token -> data.put("requestToken", token.value()));
     return event("cancel.accepted", job.jobId().value(), data);
   }
 
   public JobEventMessage ended(CopyJob job, Optional<ImageDigest> digest) {
-    return event("job." + word(job.state()), job.jobId().value(), jobData(job, digest));
+    return event("job." + kebabCase(job.state()), job.jobId().value(), jobData(job, digest));
   }
 
   public JobEventMessage target(ClusterState state, TargetCopy target, long plainBytes) {
@@ -116,7 +116,7 @@ public record JobEventFactory(IdSource ids, Instant now) {
   }
 
   public JobEventMessage compared(Operation comparison) {
-    RebuildProgress tally = ((Operation.Rebuild) comparison.kind()).tally();
+    RebuildProgress progress = ((Operation.Rebuild) comparison.kind()).tally();
     String region = comparison.region().value();
     return event(
         "region.compared",
@@ -125,11 +125,11 @@ public record JobEventFactory(IdSource ids, Instant now) {
             "region",
             region,
             "added",
-            tally.added(),
+            progress.added(),
             "lost",
-            tally.lost().count(),
+            progress.lost().count(),
             "skipped",
-            tally.leftAlone()));
+            progress.leftAlone()));
   }
 
   /**
@@ -139,38 +139,38 @@ public record JobEventFactory(IdSource ids, Instant now) {
    * @param lastImage for a deleted version, the last image that it had
    */
   public JobEventMessage version(
-      String change, ImageVersions named, Version version, Optional<Image> lastImage) {
+      String change, ImageVersions versions, Version version, Optional<Image> lastImage) {
     Map<String, Object> data = new LinkedHashMap<>();
-    data.put("account", named.id().account().value());
-    data.put("name", named.id().name());
+    data.put("account", versions.id().account().value());
+    data.put("name", versions.id().name());
     data.put("version", version.number());
-    named
+    versions
         .digest(version.id())
-        .or(() -> lastImage.flatMap(image -> image.digest(named.state())))
+        .or(() -> lastImage.flatMap(image -> image.digest(versions.state())))
         .ifPresent(digest -> data.put("digest", digest.value()));
     version.label().ifPresent(label -> data.put("label", label));
     version
         .importedFrom()
         .flatMap(ImportedFrom::checksum)
-        .ifPresent(sum -> data.put("checksum", sum));
+        .ifPresent(checksum -> data.put("checksum", checksum));
     version
         .importedFrom()
         .flatMap(ImportedFrom::address)
         .ifPresent(url -> data.put("address", url));
-    named.latest().ifPresent(latest -> data.put("latest", latest.number()));
+    versions.latest().ifPresent(latest -> data.put("latest", latest.number()));
     data.put(
         "images",
-        named
+        versions
             .images(version.id())
             .filter(image -> image.status() == ImageStatus.AVAILABLE)
             .collect(
                 Collectors.toMap(
                     image -> image.region().value(),
                     image -> image.imageId().value(),
-                    (one, other) -> one,
+                    (first, second) -> first,
                     TreeMap::new)));
     lastImage.ifPresent(image -> data.put("lastImage", image.imageId().value()));
-    return event("version." + change, named.id().toString(), data);
+    return event("version." + change, versions.id().toString(), data);
   }
 
   /**
@@ -179,12 +179,13 @@ public record JobEventFactory(IdSource ids, Instant now) {
    */
   public JobEventMessage share(String change, ClusterState state, Share share) {
     Share.Subject subject = share.subject();
-    Optional<VersionId> ofImage = subject.imageId().flatMap(state::image).map(Image::version);
-    ImageNameId nameId = subject.nameId().or(() -> ofImage.map(VersionId::nameId)).orElseThrow();
+    Optional<VersionId> imageVersion = subject.imageId().flatMap(state::image).map(Image::version);
+    ImageNameId nameId =
+        subject.nameId().or(() -> imageVersion.map(VersionId::nameId)).orElseThrow();
     Map<String, Object> data = shareData(nameId, share.account());
     subject
         .number()
-        .or(() -> ofImage.map(VersionId::number))
+        .or(() -> imageVersion.map(VersionId::number))
         .ifPresent(number -> data.put("version", number));
     subject.imageId().ifPresent(id -> data.put("imageId", id.value()));
     return event("share." + change, nameId.toString(), data);
@@ -214,7 +215,7 @@ public record JobEventFactory(IdSource ids, Instant now) {
    * Emits an event for each key ring that has become missing, outdated or healthy since the
    * savepoint.
    */
-  public void keyRings(BatchChanges changes, BatchChanges.Savepoint since) {
+  public void emitKeyRingEvents(BatchChanges changes, BatchChanges.Savepoint since) {
     changes
         .before(since, KeyRingRecord.class)
         .forEach(
@@ -224,12 +225,15 @@ public record JobEventFactory(IdSource ids, Instant now) {
                   != before.map(KeyRingRecord::condition).orElse(KeyRingCondition.IN_ORDER)) {
                 String region = ring.region().value();
                 changes.emit(
-                    event("key-ring." + word(ring.condition()), region, Map.of("region", region)));
+                    event(
+                        "key-ring." + kebabCase(ring.condition()),
+                        region,
+                        Map.of("region", region)));
               }
             });
   }
 
-  private static String word(Enum<?> constant) {
+  private static String kebabCase(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
@@ -245,8 +249,8 @@ public record JobEventFactory(IdSource ids, Instant now) {
         data);
   }
 
-  public JobEventMessage region(String what, RegionId region) {
-    return event("region." + what, region.value(), Map.of("region", region.value()));
+  public JobEventMessage region(String change, RegionId region) {
+    return event("region." + change, region.value(), Map.of("region", region.value()));
   }
 
   public JobEventMessage confirmed(AccountId administrator) {
@@ -259,13 +263,13 @@ public record JobEventFactory(IdSource ids, Instant now) {
     data.put("account", job.account().value());
     data.put("requestToken", job.requestToken().value());
     data.put("kind", job.kind().name());
-    data.put("state", word(job.state()));
-    digest.ifPresent(known -> data.put("digest", known.value()));
+    data.put("state", kebabCase(job.state()));
+    digest.ifPresent(value -> data.put("digest", value.value()));
     data.put("regions", job.targets().stream().map(Object::toString).toList());
     return data;
   }
 
   private JobEventMessage event(String type, String subject, Map<String, Object> data) {
-    return JobEventMessage.of("e-" + ids.next(), TYPE + type, subject, now, data);
+    return JobEventMessage.of("e-" + ids.next(), TYPE_PREFIX + type, subject, now, data);
   }
 }

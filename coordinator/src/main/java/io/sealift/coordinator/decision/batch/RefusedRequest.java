@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param token the token of the request, if it is valid
  */
 public record RefusedRequest(
-    RecordPosition sent,
+    RecordPosition position,
     Optional<AccountId> account,
     Optional<RequestToken> token,
     Refusal refusal) {

@@ -17,7 +17,7 @@ public final class RegionWorkQueue {
    * The maximum number of regions handled in one iteration of the engine's loop. The remaining
    * regions stay at the head of the queue.
    */
-  public static final int AT_ONCE = 100;
+  public static final int BATCH_SIZE = 100;
 
   private final Set<RegionId> due = new LinkedHashSet<>();
 
@@ -32,7 +32,7 @@ public final class RegionWorkQueue {
   /** Removes and returns the regions to handle in the next iteration of the engine's loop. */
   public List<RegionId> next(ClusterState state) {
     due.addAll(state.changedRegions().take());
-    List<RegionId> next = due.stream().limit(AT_ONCE).toList();
+    List<RegionId> next = due.stream().limit(BATCH_SIZE).toList();
     next.forEach(due::remove);
     return next;
   }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * journaled: a new owner of the engine starts without this data. Confined to the engine's thread.
  */
 public final class TaskLiveness {
-  public static final int UPLOADS_AT_ONCE = 1_000;
+  public static final int UPLOAD_BATCH_SIZE = 1_000;
 
   /** The last report about a task. */
   private record TaskHeartbeat(RegionId region, Instant at, long bytesDone) {}
@@ -44,21 +44,21 @@ public final class TaskLiveness {
   }
 
   private final Map<RegionId, RegionTasks> regions = new HashMap<>();
-  private final Map<TaskId, TaskHeartbeat> signs = new HashMap<>();
+  private final Map<TaskId, TaskHeartbeat> heartbeats = new HashMap<>();
   private final NavigableMap<TargetId, Instant> uploads = new TreeMap<>();
   private Optional<TargetId> lastUploadChecked = Optional.empty();
-  private Instant followedUntil = Instant.MIN;
-  private Instant began = Instant.MAX;
+  private Instant trackedUntil = Instant.MIN;
+  private Instant trackingStart = Instant.MAX;
 
   /** Starts tracking the tasks that were published since the last call. */
   public void trackPublished(ClusterState state, Instant time) {
-    began = began.isBefore(time) ? began : time;
-    for (AgentTask task : state.tasks().publishedSince(followedUntil)) {
-      if (!signs.containsKey(task.taskId())) {
-        of(task.region()).waiting.add(new TimestampedId<>(task.phaseSince(), task.taskId()));
+    trackingStart = trackingStart.isBefore(time) ? trackingStart : time;
+    for (AgentTask task : state.tasks().publishedSince(trackedUntil)) {
+      if (!heartbeats.containsKey(task.taskId())) {
+        tasksOf(task.region()).waiting.add(new TimestampedId<>(task.phaseSince(), task.taskId()));
       }
     }
-    followedUntil = time;
+    trackedUntil = time;
   }
 
   /**
@@ -66,25 +66,25 @@ public final class TaskLiveness {
    * of the cluster state.
    */
   public void resetTracking() {
-    followedUntil = Instant.MIN;
+    trackedUntil = Instant.MIN;
   }
 
   /**
    * Returns since when this engine could have received a region's task reports: the later of {@code
    * agentsHeard} and the time when the engine began to track tasks.
    *
-   * @param agentsHeard the start of uninterrupted contact with the region's agents
+   * @param contactSince the start of uninterrupted contact with the region's agents
    */
-  public Instant listeningSince(Instant agentsHeard) {
-    return agentsHeard.isBefore(began) ? began : agentsHeard;
+  public Instant listeningSince(Instant contactSince) {
+    return contactSince.isBefore(trackingStart) ? trackingStart : contactSince;
   }
 
-  private RegionTasks of(RegionId id) {
+  private RegionTasks tasksOf(RegionId id) {
     return regions.computeIfAbsent(id, key -> new RegionTasks());
   }
 
-  public void heard(AgentTask task, int dispatch, Instant time) {
-    RegionTasks region = of(task.region());
+  public void recordHeartbeat(AgentTask task, int dispatch, Instant time) {
+    RegionTasks region = tasksOf(task.region());
     // Ignore tasks that wait for a retry: their phaseSince is the future retry time, not a
     // publication time.
     if (task.phase() == AgentTask.Phase.DISPATCHED
@@ -93,26 +93,27 @@ public final class TaskLiveness {
       region.newestStarted = task.phaseSince();
     }
     long bytesDone = bytesDone(task.taskId());
-    forget(task.taskId());
+    untrack(task.taskId());
     region.waiting.remove(new TimestampedId<>(task.phaseSince(), task.taskId()));
     add(task.taskId(), new TaskHeartbeat(task.region(), time, bytesDone));
   }
 
   /** Returns the publication time of the newest task that an agent of the region has started. */
   public Instant newestStarted(RegionId id) {
-    return of(id).newestStarted;
+    return tasksOf(id).newestStarted;
   }
 
-  private void add(TaskId id, TaskHeartbeat sign) {
-    signs.put(id, sign);
-    of(sign.region()).running.add(new TimestampedId<>(sign.at(), id));
+  private void add(TaskId id, TaskHeartbeat heartbeat) {
+    heartbeats.put(id, heartbeat);
+    tasksOf(heartbeat.region()).running.add(new TimestampedId<>(heartbeat.at(), id));
   }
 
-  public void advanced(TaskId id, long bytes) {
-    signs.computeIfPresent(
+  public void recordProgress(TaskId id, long bytes) {
+    heartbeats.computeIfPresent(
         id,
-        (key, sign) ->
-            new TaskHeartbeat(sign.region(), sign.at(), Math.max(sign.bytesDone(), bytes)));
+        (key, heartbeat) ->
+            new TaskHeartbeat(
+                heartbeat.region(), heartbeat.at(), Math.max(heartbeat.bytesDone(), bytes)));
   }
 
   /**
@@ -120,34 +121,35 @@ public final class TaskLiveness {
    * task was published.
    */
   public long bytesDone(TaskId id) {
-    @Nullable TaskHeartbeat sign = signs.get(id);
-    return sign == null ? 0 : sign.bytesDone();
+    @Nullable TaskHeartbeat heartbeat = heartbeats.get(id);
+    return heartbeat == null ? 0 : heartbeat.bytesDone();
   }
 
-  public void forget(TaskId id) {
-    @Nullable TaskHeartbeat sign = signs.remove(id);
-    if (sign != null) {
-      of(sign.region()).running.remove(new TimestampedId<>(sign.at(), id));
+  public void untrack(TaskId id) {
+    @Nullable TaskHeartbeat heartbeat = heartbeats.remove(id);
+    if (heartbeat != null) {
+      tasksOf(heartbeat.region()).running.remove(new TimestampedId<>(heartbeat.at(), id));
     }
   }
 
   /**
    * Returns the region's running tasks that have not reported since {@code time}.
    *
-   * @param listening the start of uninterrupted contact with the region's agents. A task that last
-   *     reported before this instant is not returned, because its reports might have been missed.
-   *     It counts as not started again.
+   * @param listeningSince the start of uninterrupted contact with the region's agents. A task that
+   *     last reported before this instant is not returned, because its reports might have been
+   *     missed. It counts as not started again.
    */
-  public List<AgentTask> silent(ClusterState state, RegionId id, Instant listening, Instant time) {
+  public List<AgentTask> silent(
+      ClusterState state, RegionId id, Instant listeningSince, Instant time) {
     List<AgentTask> silent = new ArrayList<>();
-    for (TimestampedId<TaskId> last :
-        before(of(id).running, listening.isAfter(time) ? listening : time)) {
-      Optional<AgentTask> task = published(state, last);
+    for (TimestampedId<TaskId> entry :
+        before(tasksOf(id).running, listeningSince.isAfter(time) ? listeningSince : time)) {
+      Optional<AgentTask> task = findPublished(state, entry);
       if (task.isEmpty()) {
-        forget(last.id());
-      } else if (last.at().isBefore(listening)) {
-        forget(last.id());
-        of(id).waiting.add(last);
+        untrack(entry.id());
+      } else if (entry.at().isBefore(listeningSince)) {
+        untrack(entry.id());
+        tasksOf(id).waiting.add(entry);
       } else {
         silent.add(task.get());
       }
@@ -158,12 +160,14 @@ public final class TaskLiveness {
   /** Returns the tasks that were published before this time and that no agent has started. */
   public List<AgentTask> notStarted(ClusterState state, RegionId id, Instant time) {
     List<AgentTask> notStarted = new ArrayList<>();
-    for (TimestampedId<TaskId> last : before(of(id).waiting, time)) {
-      Optional<AgentTask> task = published(state, last).filter(t -> !signs.containsKey(t.taskId()));
+    for (TimestampedId<TaskId> entry : before(tasksOf(id).waiting, time)) {
+      Optional<AgentTask> task =
+          findPublished(state, entry)
+              .filter(candidate -> !heartbeats.containsKey(candidate.taskId()));
       if (task.isPresent()) {
         notStarted.add(task.get());
       } else {
-        of(id).waiting.remove(last);
+        tasksOf(id).waiting.remove(entry);
       }
     }
     return notStarted;
@@ -175,17 +179,18 @@ public final class TaskLiveness {
   }
 
   /**
-   * Looks up the task {@code last.id()}. Returns empty if the task has ended, is waiting for a
-   * retry, or was published again after {@code last.at()}.
+   * Looks up the task {@code entry.id()}. Returns empty if the task has ended, is waiting for a
+   * retry, or was published again after {@code entry.at()}.
    */
-  private static Optional<AgentTask> published(ClusterState state, TimestampedId<TaskId> last) {
+  private static Optional<AgentTask> findPublished(
+      ClusterState state, TimestampedId<TaskId> entry) {
     return state
-        .task(last.id())
+        .task(entry.id())
         .filter(task -> task.phase() == AgentTask.Phase.DISPATCHED)
-        .filter(task -> !task.phaseSince().isAfter(last.at()));
+        .filter(task -> !task.phaseSince().isAfter(entry.at()));
   }
 
-  public void uploaded(TargetId id, Instant time) {
+  public void recordUpload(TargetId id, Instant time) {
     uploads.replace(id, time);
   }
 
@@ -194,7 +199,7 @@ public final class TaskLiveness {
    * starts tracking it, and returns {@code time}.
    */
   public Instant lastUpload(TargetId id, Instant time) {
-    return uploads.computeIfAbsent(id, unheard -> time);
+    return uploads.computeIfAbsent(id, key -> time);
   }
 
   /**
@@ -202,15 +207,15 @@ public final class TaskLiveness {
    * through {@code uploading}, a limited number at a time.
    */
   public List<TargetId> nextUploads(NavigableSet<TargetId> uploading) {
-    NavigableSet<TargetId> rest =
+    NavigableSet<TargetId> remaining =
         lastUploadChecked.map(last -> uploading.tailSet(last, false)).orElse(uploading);
-    List<TargetId> next = rest.stream().limit(UPLOADS_AT_ONCE).toList();
-    NavigableMap<TargetId, Instant> later =
+    List<TargetId> next = remaining.stream().limit(UPLOAD_BATCH_SIZE).toList();
+    NavigableMap<TargetId, Instant> remainingUploads =
         lastUploadChecked.map(last -> uploads.tailMap(last, false)).orElse(uploads);
-    lastUploadChecked = next.stream().skip(UPLOADS_AT_ONCE - 1).findFirst();
+    lastUploadChecked = next.stream().skip(UPLOAD_BATCH_SIZE - 1).findFirst();
     lastUploadChecked
-        .map(last -> later.headMap(last, true))
-        .orElse(later)
+        .map(last -> remainingUploads.headMap(last, true))
+        .orElse(remainingUploads)
         .keySet()
         .retainAll(uploading);
     return next;

@@ -32,11 +32,11 @@ import java.util.Set;
 
 /** Checks commands about customer keys, and turns them into work for the key's region. */
 public record KeyChangePlanner(ClusterState state, IdSource ids, Instant now) {
-  public static final int LEAST_DELETION_DAYS = 7;
-  private static final int MOST_DELETION_DAYS = 366;
-  private static final Set<KeyAction> BY_COMMANDS_OF_THEIR_OWN =
+  public static final int MIN_DELETION_DAYS = 7;
+  private static final int MAX_DELETION_DAYS = 366;
+  private static final Set<KeyAction> ACTIONS_WITH_OWN_COMMAND =
       EnumSet.of(KeyAction.CREATE, KeyAction.DESCRIBE, KeyAction.SET_ROTATION);
-  private static final Set<KeyAction> WHILE_PENDING =
+  private static final Set<KeyAction> ALLOWED_WHILE_PENDING_DELETION =
       EnumSet.of(KeyAction.SCHEDULE_DELETION, KeyAction.CANCEL_DELETION);
 
   /** A change to a key, and the region that makes it. */
@@ -54,7 +54,7 @@ public record KeyChangePlanner(ClusterState state, IdSource ids, Instant now) {
     String description = create.description().orElse("");
     requireDescription(description);
     requireInterval(create.rotationSeconds());
-    requireRing(region);
+    requireHealthyKeyRing(region);
     KeyId keyId = new KeyId(KeyId.PREFIX + ids.next());
     new KeyRingQuota(state, account, region).require(keyId, description);
     return new PlannedChange(
@@ -72,33 +72,34 @@ public record KeyChangePlanner(ClusterState state, IdSource ids, Instant now) {
    *     CONFLICT} if the state of the key or its ring forbids the change
    */
   public PlannedChange change(AccountId account, Command.ChangeKey change) {
-    if (BY_COMMANDS_OF_THEIR_OWN.contains(change.action())) {
+    if (ACTIONS_WITH_OWN_COMMAND.contains(change.action())) {
       throw RefusedException.invalid("action", "must not be " + change.action());
     }
-    KeyDescription key = changeable(account, change.keyId(), change.action());
+    KeyDescription key = requireChangeable(account, change.keyId(), change.action());
     if (change.action() == KeyAction.ROTATE) {
       new KeyRingQuota(state, account, key.region()).requireRoomInBackup();
     }
-    boolean scheduling = change.action() == KeyAction.SCHEDULE_DELETION;
-    if (scheduling != change.deletionDays().isPresent()) {
+    boolean schedulesDeletion = change.action() == KeyAction.SCHEDULE_DELETION;
+    if (schedulesDeletion != change.deletionDays().isPresent()) {
       throw RefusedException.invalid(
           "days", "required to schedule a deletion, and not allowed otherwise");
     }
-    if (scheduling && KeyAttributes.of(state, key.keyId()).deletionProtected()) {
+    if (schedulesDeletion && KeyAttributes.of(state, key.keyId()).deletionProtected()) {
       throw new RefusedException(RefusalReason.KEY_PROTECTED, "keyId", key.keyId());
     }
-    if (scheduling) {
+    if (schedulesDeletion) {
       int days = change.deletionDays().orElseThrow();
-      if (days < LEAST_DELETION_DAYS || days > MOST_DELETION_DAYS) {
+      if (days < MIN_DELETION_DAYS || days > MAX_DELETION_DAYS) {
         throw RefusedException.invalid("days", "must be 7 to 366, not " + days);
       }
       key.deletionAt().ifPresent(at -> requireSameDay(key, at, days));
     }
     if (change.action() == KeyAction.ROTATE) {
-      requireRing(key.region());
-      requireRoom(key);
+      requireHealthyKeyRing(key.region());
+      requireRotatable(key);
       if (Restore.awaitsComparison(state, key.region())) {
-        throw RefusedException.conflict("region", Restore.WAITS + "; try again later");
+        throw RefusedException.conflict(
+            "region", Restore.AWAITING_COMPARISON_MESSAGE + "; try again later");
       }
     }
     return new PlannedChange(
@@ -131,7 +132,7 @@ public record KeyChangePlanner(ClusterState state, IdSource ids, Instant now) {
    */
   public PlannedChange describe(AccountId account, Command.DescribeKey describe) {
     requireDescription(describe.description());
-    KeyDescription key = changeable(account, describe.keyId(), KeyAction.DESCRIBE);
+    KeyDescription key = requireChangeable(account, describe.keyId(), KeyAction.DESCRIBE);
     new KeyRingQuota(state, account, key.region()).require(key.keyId(), describe.description());
     return new PlannedChange(
         key.region(),
@@ -152,36 +153,37 @@ public record KeyChangePlanner(ClusterState state, IdSource ids, Instant now) {
    */
   public PlannedChange setRotation(AccountId account, Command.SetKeyRotation rotation) {
     requireInterval(rotation.seconds());
-    KeyDescription key = changeable(account, rotation.keyId(), KeyAction.SET_ROTATION);
-    requireRing(key.region());
+    KeyDescription key = requireChangeable(account, rotation.keyId(), KeyAction.SET_ROTATION);
+    requireHealthyKeyRing(key.region());
     return new PlannedChange(
         key.region(),
         new KeyChange(
             KeyAction.SET_ROTATION, key.keyId(), "", Optional.empty(), rotation.seconds()));
   }
 
-  private KeyDescription changeable(AccountId account, String keyId, KeyAction action) {
+  private KeyDescription requireChangeable(AccountId account, String keyId, KeyAction action) {
     RegionKey key =
         state
             .key(keyId)
-            .filter(found -> found.isShownTo(account))
+            .filter(candidate -> candidate.isVisibleTo(account))
             .orElseThrow(() -> RefusedException.notFound("keyId", "no such key"));
-    if (key.isOfRegion()) {
+    if (key.isRegionOwned()) {
       throw RefusedException.notPermitted(
           "keyId", "key %s belongs to the region and cannot be changed".formatted(keyId));
     }
-    if (key.description().state() == KeyState.PENDING_DELETION && !WHILE_PENDING.contains(action)) {
+    if (key.description().state() == KeyState.PENDING_DELETION
+        && !ALLOWED_WHILE_PENDING_DELETION.contains(action)) {
       throw RefusedException.conflict(
           "keyId",
           "key %s is %s"
               .formatted(
                   KeyDisplayNames.nameOf(state, key.description().keyId()),
-                  key.description().state().words()));
+                  key.description().state().description()));
     }
     if (key.missingVersions().contains(1)
         || KeyRingRecord.of(state, key.description().region()).condition()
             == KeyRingCondition.MISSING) {
-      requireRing(key.description().region());
+      requireHealthyKeyRing(key.description().region());
     }
     KeyChangeValidator.requireNoRunningChange(state, key.description().keyId());
     return key.description();
@@ -191,7 +193,7 @@ public record KeyChangePlanner(ClusterState state, IdSource ids, Instant now) {
    * Refuses the command while the region's key ring is missing or outdated. Adding keys or key
    * versions then would create two diverging key rings, neither of which could decrypt all images.
    */
-  private void requireRing(RegionId region) {
+  private void requireHealthyKeyRing(RegionId region) {
     KeyRingCondition condition = KeyRingRecord.of(state, region).condition();
     if (condition != KeyRingCondition.IN_ORDER) {
       throw RefusedException.conflict(
@@ -202,7 +204,7 @@ public record KeyChangePlanner(ClusterState state, IdSource ids, Instant now) {
     }
   }
 
-  private void requireRoom(KeyDescription key) {
+  private void requireRotatable(KeyDescription key) {
     if (key.state() != KeyState.ENABLED) {
       throw RefusedException.conflict(
           "keyId", "key %s is not enabled".formatted(KeyDisplayNames.nameOf(state, key.keyId())));
@@ -216,7 +218,7 @@ public record KeyChangePlanner(ClusterState state, IdSource ids, Instant now) {
   }
 
   private static void requireDescription(String description) {
-    if (description.length() > KeyDescription.MAX_DESCRIPTION) {
+    if (description.length() > KeyDescription.MAX_DESCRIPTION_LENGTH) {
       throw RefusedException.invalid(
           "description", "must have at most 8192 characters, has " + description.length());
     }
@@ -225,14 +227,14 @@ public record KeyChangePlanner(ClusterState state, IdSource ids, Instant now) {
 
   private static void requireInterval(Optional<Long> seconds) {
     if (seconds.isPresent()
-        && (seconds.get() < KeyRotation.LEAST_INTERVAL_SECONDS
-            || seconds.get() > KeyRotation.MOST_INTERVAL_SECONDS)) {
+        && (seconds.get() < KeyRotation.MIN_INTERVAL_SECONDS
+            || seconds.get() > KeyRotation.MAX_INTERVAL_SECONDS)) {
       throw RefusedException.invalid(
           "rotationSeconds",
           "must be %d to %d, not %d"
               .formatted(
-                  KeyRotation.LEAST_INTERVAL_SECONDS,
-                  KeyRotation.MOST_INTERVAL_SECONDS,
+                  KeyRotation.MIN_INTERVAL_SECONDS,
+                  KeyRotation.MAX_INTERVAL_SECONDS,
                   seconds.get()));
     }
   }

@@ -46,15 +46,15 @@ public final class KeyDirectiveFactory {
         changes.before(BatchChanges.Savepoint.START, KeyRingRecord.class);
     Set<RegionKey> keys = new LinkedHashSet<>();
     Set<KeyRingRecord> rings = new LinkedHashSet<>();
-    Map<RegionId, Integer> written = new HashMap<>();
+    Map<RegionId, Integer> protectedDisksWritten = new HashMap<>();
     changes
         .records()
         .forEach(
             (key, entity) -> {
               if (key.equals(Restore.KEY) || key.startsWith(PreexistingSnapshotsMarker.KIND)) {
                 rings.addAll(state.all(KeyRingRecord.class, KeyRingRecord.KIND));
-              } else if (entity.orElse(null) instanceof RegionKey changed) {
-                keys.add(changed);
+              } else if (entity.orElse(null) instanceof RegionKey changedKey) {
+                keys.add(changedKey);
               } else if (entity.orElse(null) instanceof KeyRingRecord ring) {
                 rings.add(ring);
                 // Of the ring's fields, key directives contain only givenUpAt, so resend them only
@@ -69,7 +69,7 @@ public final class KeyDirectiveFactory {
                   && VaultProtectionIndex.needsVault(disk)) {
                 // If the region has a protected disk outside this batch, needsVault was and stays
                 // true.
-                if (written.merge(disk.region(), 1, Integer::sum)
+                if (protectedDisksWritten.merge(disk.region(), 1, Integer::sum)
                     >= state.protection().protectedSnapshots(disk.region())) {
                   rings.add(KeyRingRecord.of(state, disk.region()));
                 }
@@ -86,7 +86,7 @@ public final class KeyDirectiveFactory {
     return changes
         .removed()
         .filter(RegionKey.class::isInstance)
-        .map(key -> KeyKnown.KIND + ((RegionKey) key).description().keyId());
+        .map(key -> KeyKnown.KEY_PREFIX + ((RegionKey) key).description().keyId());
   }
 
   private static List<DirectiveMessage> of(
@@ -100,7 +100,7 @@ public final class KeyDirectiveFactory {
               KeyRingRecord.of(state, key.description().region()).givenUpAt()));
     }
     for (KeyRingRecord ring : rings) {
-      List<KeyId> needed =
+      List<KeyId> neededKeys =
           ring.storeKeys().needed().stream().map(MissingStoreKeys.NeededKey::keyId).toList();
       boolean mayDestroy =
           !Restore.isUnconfirmed(state) && !Restore.awaitsComparison(state, ring.region());
@@ -111,10 +111,10 @@ public final class KeyDirectiveFactory {
               ring.givenUpAt(),
               ring.condition() == KeyRingCondition.IN_ORDER,
               mayDestroy,
-              needed.isEmpty()
+              neededKeys.isEmpty()
                   && !Restore.awaitsComparison(state, ring.region())
                   && !PreexistingSnapshotsMarker.isIn(state, ring.region()),
-              needed,
+              neededKeys,
               state.protection().dependsOnVault(ring.region())));
     }
     return directives;

@@ -25,32 +25,37 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
    * The maximum number of keys owned by a region rather than by an account. A region needs only a
    * few; the limit protects against an agent that reports fake keys.
    */
-  private static final int MOST_OWN_KEYS = 100;
+  private static final int MAX_REGION_KEYS = 100;
 
-  public void keyChanged(KeyChanged report, Optional<Operation> asked) {
+  public void keyChanged(KeyChanged report, Optional<Operation> runningOperation) {
     KeyDescription key = report.key();
     // Ignore a report for an operation that has already ended: it would restore an older state of
     // the key. A report without an operation is valid, because the key service also changes keys by
     // itself.
-    boolean late = state().operation(report.head().jobId()).isPresent() && asked.isEmpty();
-    if (late || !key.region().equals(report.head().region())) {
+    boolean isLate =
+        state().operation(report.head().jobId()).isPresent() && runningOperation.isEmpty();
+    if (isLate || !key.region().equals(report.head().region())) {
       changes().countFenced();
       return;
     }
-    if (asked.isEmpty()) {
-      learn(key);
+    if (runningOperation.isEmpty()) {
+      recordReportedKey(key);
       return;
     }
-    Optional<RegionKey> known = state().key(key.keyId());
-    if (known.filter(before -> !isSame(before.description(), key)).isPresent()) {
+    Optional<RegionKey> existingKey = state().key(key.keyId());
+    if (existingKey.filter(before -> !isSameKey(before.description(), key)).isPresent()) {
       changes().countFenced();
       return;
     }
     // Merge the report into the known key, because the key service may have reported a new version
     // before this report arrived.
-    changes().put(known.map(before -> before.described(key)).orElseGet(() -> new RegionKey(key)));
-    String ended = key.state() == KeyState.ENABLED ? "" : "; " + withdraw(key);
-    asked.ifPresent(
+    changes()
+        .put(
+            existingKey
+                .map(before -> before.withReportedDescription(key))
+                .orElseGet(() -> new RegionKey(key)));
+    String consequences = key.state() == KeyState.ENABLED ? "" : "; " + withdraw(key);
+    runningOperation.ifPresent(
         operation ->
             changes()
                 .put(
@@ -59,8 +64,8 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
                             .formatted(
                                 KeyDisplayNames.nameOf(state(), KeyReference.of(key.keyId())),
                                 key.version(),
-                                key.state().words(),
-                                ended),
+                                key.state().description(),
+                                consequences),
                         now())));
   }
 
@@ -68,17 +73,17 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
    * Records a key that an agent has reported outside any operation. An unknown customer key is
    * ignored, because only a rebuild may add one.
    */
-  void learn(KeyDescription key) {
-    Optional<RegionKey> known = state().key(key.keyId());
-    if (known.isPresent() && isSame(known.get().description(), key)) {
-      RegionKey joined = joined(state(), known.get(), key);
-      changes().putIfChanged(joined);
-      if (joined.description().state() != known.get().description().state()) {
-        rights().failUnauthorized(lifecycle(), KeyReference.of(key.keyId()));
+  void recordReportedKey(KeyDescription key) {
+    Optional<RegionKey> existingKey = state().key(key.keyId());
+    if (existingKey.isPresent() && isSameKey(existingKey.get().description(), key)) {
+      RegionKey merged = merge(state(), existingKey.get(), key);
+      changes().putIfChanged(merged);
+      if (merged.description().state() != existingKey.get().description().state()) {
+        permissions().failUnauthorized(lifecycle(), KeyReference.of(key.keyId()));
       }
-    } else if (known.isEmpty()
+    } else if (existingKey.isEmpty()
         && key.owner().isEmpty()
-        && state().references().ownKeys(key.region()) < MOST_OWN_KEYS) {
+        && state().references().regionOwnedKeyCount(key.region()) < MAX_REGION_KEYS) {
       changes().put(new RegionKey(key));
       changes().renewRights(new RegionKey(key));
     } else {
@@ -90,41 +95,43 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
    * Merges the key ring's description of a key ({@code key}) into the journal's record ({@code
    * known}). The merge takes newer versions and changes, but never makes an unusable key usable.
    */
-  static RegionKey joined(ClusterState state, RegionKey known, KeyDescription key) {
-    KeyDescription before = known.description();
+  static RegionKey merge(ClusterState state, RegionKey existingKey, KeyDescription key) {
+    KeyDescription before = existingKey.description();
     // While an operation is changing the key, take only new versions from the key ring. The key's
     // state must come from that operation's report, which might enable the key again.
-    boolean isNewer = key.revision() > before.revision() && !state.work().isChanging(key.keyId());
-    if (known.isDestroyed()) {
+    boolean isNewer =
+        key.revision() > before.revision() && !state.openWork().hasRunningKeyChange(key.keyId());
+    if (existingKey.isDestroyed()) {
       return isNewer
-          ? known.destroyed(key.revision() + 1, before.deletionAt().orElseThrow())
-          : known;
+          ? existingKey.destroyed(key.revision() + 1, before.deletionAt().orElseThrow())
+          : existingKey;
     }
-    return known.described(isNewer ? key.reconciledWith(before) : before.withVersionsOf(key));
+    return existingKey.withReportedDescription(
+        isNewer ? key.reconciledWith(before) : before.withVersionsOf(key));
   }
 
   /**
    * Records that a key was destroyed in its key ring. Images encrypted with the key are kept, and
    * are shown as "key missing".
    */
-  void destroyed(RegionKey key) {
+  void markDestroyed(RegionKey key) {
     KeyId id = key.description().keyId();
     changes().put(key.destroyed(key.description().revision(), now()));
-    forgetNames(id);
-    rights().failUnauthorized(lifecycle(), KeyReference.of(id));
+    removeAliasesAndTags(id);
+    permissions().failUnauthorized(lifecycle(), KeyReference.of(id));
   }
 
   /** Marks an operation as failed. If it was to create a key, the key's reserved name is freed. */
-  public void failed(Operation operation, String reason) {
+  public void failOperation(Operation operation, String reason) {
     changes().put(operation.failed(reason, now()));
     if (operation.kind() instanceof Operation.KeyChange change
         && state().key(change.keyId()).isEmpty()) {
-      forgetNames(change.keyId());
+      removeAliasesAndTags(change.keyId());
     }
   }
 
   /** Removes the aliases and the tags of a key that no longer exists. */
-  public void forgetNames(KeyId id) {
+  public void removeAliasesAndTags(KeyId id) {
     state().references().aliasesOf(id).forEach(alias -> changes().remove(alias.key()));
     changes().remove(KeyAttributes.KIND + id);
   }
@@ -133,8 +140,8 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
    * Whether two descriptions can be of the same key: they agree on its region and owner, which
    * never change.
    */
-  static boolean isSame(KeyDescription one, KeyDescription other) {
-    return one.region().equals(other.region()) && one.owner().equals(other.owner());
+  static boolean isSameKey(KeyDescription first, KeyDescription second) {
+    return first.region().equals(second.region()) && first.owner().equals(second.owner());
   }
 
   /**
@@ -143,12 +150,12 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
    */
   private String withdraw(KeyDescription key) {
     KeyReference reference = KeyReference.of(key.keyId());
-    int ended = rights().failUnauthorized(lifecycle(), reference);
-    long closed = state().counts().finishedImages(reference);
+    int stoppedCopies = permissions().failUnauthorized(lifecycle(), reference);
+    long unusableImages = state().counts().finishedImages(reference);
     return "%s stopped, %s cannot be used %s"
         .formatted(
-            Plurals.of(ended, "running copy was", "running copies were"),
-            Plurals.of(closed, "image"),
+            Plurals.of(stoppedCopies, "running copy was", "running copies were"),
+            Plurals.of(unusableImages, "image"),
             key.deletionAt()
                 .map(
                     at ->

@@ -28,32 +28,33 @@ import java.util.Optional;
  * key ring later goes missing or lacks keys.
  */
 public record KeyRingDecider(DecisionContext context) implements Decider {
-  public void checked(KeyRingChecked report) {
+  public void onChecked(KeyRingChecked report) {
     RegionId region = report.region();
-    KeyRingRecord known = KeyRingRecord.of(state(), region);
+    KeyRingRecord recordedRing = KeyRingRecord.of(state(), region);
     if (report.stopping()) {
-      roster().left(new QualifiedAgentId(region, report.agentId()));
+      roster().recordDeparture(new QualifiedAgentId(region, report.agentId()));
     }
-    if (known.givenUpAt().isPresent() && !known.givenUpAt().equals(report.givenUpAt())) {
+    if (recordedRing.givenUpAt().isPresent()
+        && !recordedRing.givenUpAt().equals(report.givenUpAt())) {
       return;
     }
     if (report.hasSnapshots()
-        && state().find(KeyRingRecord.class, known.key()).isEmpty()
+        && state().find(KeyRingRecord.class, recordedRing.key()).isEmpty()
         && state().snapshots().isEmpty(region)) {
       changes().putIfChanged(new PreexistingSnapshotsMarker(region));
     }
     Optional<KeyRingId> ringId =
-        known.ringId().or(() -> report.ring().map(KeyRingDifferences::ringId));
-    Optional<KeyRingDifferences> found =
+        recordedRing.ringId().or(() -> report.ring().map(KeyRingDifferences::ringId));
+    Optional<KeyRingDifferences> differences =
         report.ring().filter(ring -> ringId.equals(Optional.of(ring.ringId())));
-    Optional<Problem> problem = known.problem();
-    if (isBelieved(report, known, found)) {
-      problem = problem(report, found);
-      found.ifPresent(ring -> lacking(region, ring.missing()));
+    Optional<Problem> problem = recordedRing.problem();
+    if (mayChangeProblem(report, recordedRing, differences)) {
+      problem = problem(report, differences);
+      differences.ifPresent(ring -> recordMissingKeys(region, ring.missing()));
     }
-    changes().putIfChanged(known.withRingId(ringId).withProblem(problem));
-    found.ifPresent(ring -> learn(region, ring));
-    found
+    changes().putIfChanged(recordedRing.withRingId(ringId).withProblem(problem));
+    differences.ifPresent(ring -> applyDifferences(region, ring));
+    differences
         .flatMap(
             ring ->
                 report
@@ -67,13 +68,13 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
    * different rings. So only the agent that reported a problem can clear it, as long as that agent
    * runs. A report from an agent that cannot start counts only if the region has no running agent.
    */
-  private boolean isBelieved(
-      KeyRingChecked report, KeyRingRecord known, Optional<KeyRingDifferences> found) {
+  private boolean mayChangeProblem(
+      KeyRingChecked report, KeyRingRecord recordedRing, Optional<KeyRingDifferences> differences) {
     RegionId region = report.region();
-    if (found.isEmpty() && !isAlive(region, report.agentId())) {
+    if (differences.isEmpty() && !isAlive(region, report.agentId())) {
       return !hasAgent(region);
     }
-    return known
+    return recordedRing
         .problem()
         .map(Problem::agentId)
         .filter(other -> !other.equals(report.agentId()) && isAlive(region, other))
@@ -85,18 +86,18 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
   }
 
   private static Optional<Problem> problem(
-      KeyRingChecked report, Optional<KeyRingDifferences> found) {
-    if (found.isEmpty()) {
+      KeyRingChecked report, Optional<KeyRingDifferences> differences) {
+    if (differences.isEmpty()) {
       return Optional.of(
           new Problem(
               KeyRingCondition.MISSING,
               report.agentId(),
               report
                   .problem()
-                  .map(why -> why.by(report.region()))
+                  .map(cause -> cause.attributedTo(report.region()))
                   .orElse("the agent has another key ring")));
     }
-    return found.get().missing().isEmpty()
+    return differences.get().missing().isEmpty()
         ? Optional.empty()
         : Optional.of(
             new Problem(
@@ -105,7 +106,7 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
                 "the key ring lacks keys or versions that the cluster knows"));
   }
 
-  private void lacking(RegionId region, List<MissingKey> missing) {
+  private void recordMissingKeys(RegionId region, List<MissingKey> missing) {
     if (missing.isEmpty() && KeyRingRecord.of(state(), region).problem().isEmpty()) {
       return;
     }
@@ -113,21 +114,22 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
     missing.forEach(key -> versions.put(key.keyId(), key.versions()));
     for (RegionKey key : state().references().keysIn(region)) {
       changes()
-          .putIfChanged(key.lacking(versions.getOrDefault(key.description().keyId(), List.of())));
+          .putIfChanged(
+              key.withMissingVersions(versions.getOrDefault(key.description().keyId(), List.of())));
     }
   }
 
-  private void learn(RegionId region, KeyRingDifferences ring) {
+  private void applyDifferences(RegionId region, KeyRingDifferences ring) {
     ClusterState state = state();
     ring.destroyed().stream()
         .flatMap(id -> state.key(id).stream())
         .filter(
             key ->
                 key.description().region().equals(region)
-                    && !key.isOfRegion()
+                    && !key.isRegionOwned()
                     && !key.isDestroyed())
         .toList()
-        .forEach(new KeyReportDecider(context)::destroyed);
+        .forEach(new KeyReportDecider(context)::markDestroyed);
     // Skip accounts' keys while the region awaits its comparison after a restore: the comparison
     // updates them and reports the changes.
     ring.newer().stream()
@@ -135,7 +137,7 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
             key ->
                 key.region().equals(region)
                     && (key.owner().isEmpty() || !Restore.awaitsComparison(state, region)))
-        .forEach(new KeyReportDecider(context)::learn);
-    new MissingKeyTracker(changes(), region).checked(ring);
+        .forEach(new KeyReportDecider(context)::recordReportedKey);
+    new MissingKeyTracker(changes(), region).onRingChecked(ring);
   }
 }

@@ -27,27 +27,29 @@ public record MissingKeyTracker(BatchChanges changes, RegionId region) {
    * Handles a snapshot that a rebuild could not read. If the cause is a key or key version that a
    * newer copy of the key ring could contain, records that key as missing and returns true.
    */
-  public boolean skipped(ManifestProblem problem) {
+  public boolean recordIfKeyMissing(ManifestProblem problem) {
     if (problem.keyId().isEmpty()) {
       return false;
     }
     KeyId id = problem.keyId().get();
     int version = problem.keyVersion().orElse(1);
-    boolean lacks =
+    boolean isMissing =
         version <= KeyRotation.MAX_VERSIONS
             && changes
                 .state()
                 .key(id)
-                .map(key -> mayGet(key, version))
-                .orElse(problem.code() == FailureCode.KEY_NOT_FOUND && !keys().gone().contains(id));
-    if (lacks && changes.state().key(id).isEmpty() && wasGivenUpUnread()) {
-      gone(id);
+                .map(key -> isRecoverable(key, version))
+                .orElse(
+                    problem.code() == FailureCode.KEY_NOT_FOUND
+                        && !missingKeys().gone().contains(id));
+    if (isMissing && changes.state().key(id).isEmpty() && wasGivenUpUnread()) {
+      markGone(id);
       return false;
     }
-    if (lacks) {
-      put(keys().with(new MissingStoreKeys.NeededKey(id, version, problem.snapshotId())));
+    if (isMissing) {
+      put(missingKeys().with(new MissingStoreKeys.NeededKey(id, version, problem.snapshotId())));
     }
-    return lacks;
+    return isMissing;
   }
 
   /**
@@ -65,30 +67,31 @@ public record MissingKeyTracker(BatchChanges changes, RegionId region) {
    * Removes a key from the list of missing keys, after a rebuild has added the needed version to
    * the journal.
    */
-  void added(RegionKey key) {
-    keys()
+  void onKeyAdded(RegionKey key) {
+    missingKeys()
         .find(key.description().keyId())
-        .filter(needed -> !mayGet(key, needed.version()))
-        .ifPresent(needed -> put(keys().without(needed.keyId())));
+        .filter(needed -> !isRecoverable(key, needed.version()))
+        .ifPresent(needed -> put(missingKeys().without(needed.keyId())));
   }
 
   /**
    * Requests a rebuild if an agent's check shows that missing keys are back in the key ring. The
    * caller must first record the reported key versions in the journal.
    */
-  void checked(KeyRingDifferences ring) {
+  void onRingChecked(KeyRingDifferences ring) {
     ClusterState state = changes.state();
-    for (MissingStoreKeys.NeededKey needed : keys().needed()) {
+    for (MissingStoreKeys.NeededKey needed : missingKeys().needed()) {
       KeyId id = needed.keyId();
-      Optional<RegionKey> known = state.key(id);
-      UnreadableSnapshotsMarker unread = UnreadableSnapshotsMarker.of(state, region);
+      Optional<RegionKey> existingKey = state.key(id);
+      UnreadableSnapshotsMarker marker = UnreadableSnapshotsMarker.of(state, region);
       if (ring.destroyed().contains(id)) {
-        put(keys().withGone(id));
-      } else if (known.filter(key -> !mayGet(key, needed.version())).isPresent()) {
-        put(keys().without(id));
-        changes.putIfChanged(unread.with(id));
-      } else if (known.isEmpty() && ring.newer().stream().anyMatch(key -> key.keyId().equals(id))) {
-        changes.putIfChanged(new UnreadableSnapshotsMarker(region, unread.keys(), true));
+        put(missingKeys().withGone(id));
+      } else if (existingKey.filter(key -> !isRecoverable(key, needed.version())).isPresent()) {
+        put(missingKeys().without(id));
+        changes.putIfChanged(marker.with(id));
+      } else if (existingKey.isEmpty()
+          && ring.newer().stream().anyMatch(key -> key.keyId().equals(id))) {
+        changes.putIfChanged(new UnreadableSnapshotsMarker(region, marker.keys(), true));
       }
     }
   }
@@ -98,12 +101,15 @@ public record MissingKeyTracker(BatchChanges changes, RegionId region) {
    * never used again.
    */
   public void giveUp(Instant now) {
-    for (MissingStoreKeys.NeededKey needed : keys().needed()) {
-      Optional<RegionKey> known = changes.state().key(needed.keyId());
-      known
-          .filter(key -> mayGet(key, needed.version()))
+    for (MissingStoreKeys.NeededKey needed : missingKeys().needed()) {
+      Optional<RegionKey> existingKey = changes.state().key(needed.keyId());
+      existingKey
+          .filter(key -> isRecoverable(key, needed.version()))
           .ifPresent(key -> changes.put(key.lostUpTo(needed.version(), now)));
-      put(known.isPresent() ? keys().without(needed.keyId()) : keys().withGone(needed.keyId()));
+      put(
+          existingKey.isPresent()
+              ? missingKeys().without(needed.keyId())
+              : missingKeys().withGone(needed.keyId()));
     }
   }
 
@@ -111,22 +117,22 @@ public record MissingKeyTracker(BatchChanges changes, RegionId region) {
    * Records a key as permanently lost, so that snapshots encrypted with it no longer make the key
    * ring count as outdated.
    */
-  public void gone(KeyId id) {
-    put(keys().withGone(id));
+  public void markGone(KeyId id) {
+    put(missingKeys().withGone(id));
   }
 
   /**
    * Whether this key version is unknown to the journal but could exist in a newer copy of the key
    * ring. Always false for region-owned keys, which have only one version.
    */
-  private boolean mayGet(RegionKey key, int version) {
+  private boolean isRecoverable(RegionKey key, int version) {
     return key.description().region().equals(region)
-        && !key.isOfRegion()
+        && !key.isRegionOwned()
         && !key.isDestroyed()
         && key.description().version() < version;
   }
 
-  private MissingStoreKeys keys() {
+  private MissingStoreKeys missingKeys() {
     return KeyRingRecord.of(changes.state(), region).storeKeys();
   }
 

@@ -75,7 +75,7 @@ public interface Decider {
     return new JobFactory(context());
   }
 
-  default TargetPermissionChecker rights() {
+  default TargetPermissionChecker permissions() {
     return new TargetPermissionChecker(state(), policy().catalog(), now());
   }
 
@@ -83,7 +83,7 @@ public interface Decider {
     return new SnapshotHealthUpdater(context());
   }
 
-  default VersionLifecycle ledger() {
+  default VersionLifecycle versionLifecycle() {
     return new VersionLifecycle(context());
   }
 

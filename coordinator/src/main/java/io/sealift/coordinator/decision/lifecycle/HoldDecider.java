@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /** Adds and removes the holds of linked disks, and emits an event for each change. */
 public record HoldDecider(DecisionContext context) implements Decider {
-  private Image own(AccountId account, ImageId imageId) {
+  private Image requireOwnImage(AccountId account, ImageId imageId) {
     return new AccountScopedLookup(state(), account)
         .requireImage(Optional.empty(), imageId.value());
   }
@@ -28,7 +28,7 @@ public record HoldDecider(DecisionContext context) implements Decider {
    *     HoldValidator#requireAllowed} refuses the hold
    */
   public String add(AccountId account, CatalogCommand.AddHold request) {
-    Image image = own(account, request.imageId());
+    Image image = requireOwnImage(account, request.imageId());
     for (Hold hold : Hold.on(state(), image.imageId())) {
       if (request.equals(
           new CatalogCommand.AddHold(
@@ -61,7 +61,7 @@ public record HoldDecider(DecisionContext context) implements Decider {
    *     the key that added the hold
    */
   public String remove(AccountId account, CatalogCommand.RemoveHold request) {
-    Image image = own(account, request.imageId());
+    Image image = requireOwnImage(account, request.imageId());
     Hold hold =
         state()
             .find(Hold.class, Hold.key(image.imageId(), request.holdId()))
@@ -101,7 +101,7 @@ public record HoldDecider(DecisionContext context) implements Decider {
    * Removes the image of a cancelled copy. An image with holds is kept and marked as failed,
    * because linked disks refer to its id.
    */
-  void cancelled(Image image) {
+  void onCopyCancelled(Image image) {
     if (Hold.on(state(), image.imageId()).isEmpty()) {
       lifecycle().removeImage(image.imageId());
     } else {

@@ -23,25 +23,25 @@ public record HubWaitDecider(DecisionContext context) implements Decider {
   }
 
   private void advance(RegionId hub, TargetCopy target) {
-    Optional<TargetState> ofHub =
+    Optional<TargetState> hubState =
         state().target(new TargetId(target.jobId(), hub)).map(TargetCopy::state);
-    if (ofHub.filter(state -> !state.isEnd()).isPresent()
+    if (hubState.filter(state -> !state.isTerminal()).isPresent()
         || Restore.awaitsComparison(state(), target.region())) {
       return;
     }
     List<Snapshot> disks =
         target.snapshots().stream().map(id -> state().snapshot(id).orElseThrow()).toList();
-    Optional<List<Snapshot>> copy = HubRouting.copyIn(state(), hub, disks);
-    if (copy.isPresent()) {
-      TargetCopy unused = new SourceFailover(context).read(target, copy.get());
-    } else if (!HubRouting.isComing(state(), hub, disks)) {
+    Optional<List<Snapshot>> hubCopy = HubRouting.copiesAtHub(state(), hub, disks);
+    if (hubCopy.isPresent()) {
+      TargetCopy unused = new SourceFailover(context).assignSources(target, hubCopy.get());
+    } else if (!HubRouting.isInTransitToHub(state(), hub, disks)) {
       lifecycle()
           .fail(
               target,
               FailureCode.NOT_AT_HUB,
-              ofHub.orElse(null) instanceof TargetState.CreateFailed failed
+              hubState.orElse(null) instanceof TargetState.CreateFailed failed
                   ? "the copy to hub %s has failed: %s".formatted(hub, failed.reason())
-                  : (ofHub.orElse(null) instanceof TargetState.Cancelled
+                  : (hubState.orElse(null) instanceof TargetState.Cancelled
                           ? "the copy to hub %s was cancelled"
                           : "hub %s has no usable copy")
                       .formatted(hub));

@@ -25,44 +25,44 @@ public record ImageRemover(DecisionContext context) implements Decider {
   public void expire(Image image) {
     boolean leavesNothing =
         image.status() == ImageStatus.AVAILABLE
-            && DeletionValidator.snapshotsOnlyOf(state(), image).containsAll(image.snapshots());
+            && DeletionValidator.exclusiveSnapshots(state(), image).containsAll(image.snapshots());
     delete(
         image,
         CatalogCommand.SnapshotRetention.DELETE,
         leavesNothing ? changes()::removeKeepingTickets : changes()::remove);
   }
 
-  public void delete(Image image, CatalogCommand.SnapshotRetention snapshots) {
-    delete(image, snapshots, changes()::remove);
+  public void delete(Image image, CatalogCommand.SnapshotRetention retention) {
+    delete(image, retention, changes()::remove);
   }
 
   private void delete(
-      Image image, CatalogCommand.SnapshotRetention snapshots, Consumer<String> remove) {
-    List<SnapshotId> unused =
-        snapshots == CatalogCommand.SnapshotRetention.DELETE
-            ? DeletionValidator.snapshotsOnlyOf(state(), image)
+      Image image, CatalogCommand.SnapshotRetention retention, Consumer<String> remove) {
+    List<SnapshotId> unusedSnapshots =
+        retention == CatalogCommand.SnapshotRetention.DELETE
+            ? DeletionValidator.exclusiveSnapshots(state(), image)
             : List.of();
     // Remove the image before its snapshots, because the event about the deleted version needs the
     // digests of the snapshots.
-    forget(image.imageId(), remove);
-    unused.forEach(id -> lifecycle().discard(image.region(), id));
+    removeRecords(image.imageId(), remove);
+    unusedSnapshots.forEach(id -> lifecycle().discard(image.region(), id));
   }
 
   /**
    * Removes an image from the journal, with its {@link ExtendedImageAttributes}, shares and holds.
    * Its snapshots stay.
    */
-  void forget(ImageId imageId) {
-    forget(imageId, changes()::remove);
+  void removeRecords(ImageId imageId) {
+    removeRecords(imageId, changes()::remove);
   }
 
-  private void forget(ImageId imageId, Consumer<String> remove) {
+  private void removeRecords(ImageId imageId, Consumer<String> remove) {
     Optional<Image> image = state().image(imageId);
     Hold.on(state(), imageId).forEach(new HoldDecider(context)::end);
     new ShareDecider(context).endAll(imageId);
     remove.accept(Image.KIND + imageId);
     changes().remove(ExtendedImageAttributes.KIND + imageId);
 
-    image.ifPresent(ledger()::imageRemoved);
+    image.ifPresent(versionLifecycle()::imageRemoved);
   }
 }

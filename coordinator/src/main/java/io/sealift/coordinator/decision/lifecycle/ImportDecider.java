@@ -51,18 +51,18 @@ import java.util.stream.Stream;
  */
 public final class ImportDecider implements Decider {
   /** An import without progress for this time has probably lost its client. */
-  private static final Duration ABANDONED = Duration.ofSeconds(10);
+  private static final Duration ABANDON_TIMEOUT = Duration.ofSeconds(10);
 
   private final DecisionContext context;
   private final AccountId account;
-  private final Command.SubmitImport submit;
+  private final Command.SubmitImport command;
   private final ImportRequest request;
 
-  public ImportDecider(DecisionContext context, AccountId account, Command.SubmitImport submit) {
+  public ImportDecider(DecisionContext context, AccountId account, Command.SubmitImport command) {
     this.context = context;
     this.account = account;
-    this.submit = submit;
-    this.request = submit.request();
+    this.command = command;
+    this.request = command.request();
   }
 
   @Override
@@ -79,41 +79,45 @@ public final class ImportDecider implements Decider {
    *     fails import or copy validation
    */
   public ImportAnswer decide() {
-    Optional<CopyJobId> earlier = jobs().findByToken(account, request.requestToken(), request);
-    ImportVersionMatcher comparison =
+    Optional<CopyJobId> earlierJob = jobs().findByToken(account, request.requestToken(), request);
+    ImportVersionMatcher matcher =
         new ImportVersionMatcher(state(), account, request, this::isInScope);
     Optional<SeedKeyRestrictions> seedKey = seedKey();
-    if (earlier.isPresent()) {
-      seedKey.ifPresent(key -> key.requireSeed(earlier.get()));
-      return repeated(comparison, earlier.get());
+    if (earlierJob.isPresent()) {
+      seedKey.ifPresent(key -> key.requireSeed(earlierJob.get()));
+      return answerRetry(matcher, earlierJob.get());
     }
     if (request.disks().isEmpty()
         && request.digest().isEmpty()
         && request.importedFrom().isEmpty()) {
       throw new RefusedException(RefusalReason.WRONG_DISKS, "disks", 0);
     }
-    ImportVersionMatch verdict =
-        seedKey.map(key -> key.verdict(request)).orElseGet(comparison::verdict);
+    ImportVersionMatch match = seedKey.map(key -> key.match(request)).orElseGet(matcher::match);
     Optional<PublisherSignature> signature =
-        request.signature().map(given -> checked(comparison.statement(verdict), given));
-    ImportAnswer answer = start(comparison, verdict);
+        request
+            .signature()
+            .map(signatureText -> verifySignature(matcher.statement(match), signatureText));
+    ImportAnswer answer = start(matcher, match);
     signature.ifPresent(
-        checked -> ledger().sign(nameId().version(answer.version().orElseThrow()), checked));
-    ImageVersions named = new ImageVersions(state(), nameId());
+        verified ->
+            versionLifecycle().sign(nameId().version(answer.version().orElseThrow()), verified));
+    ImageVersions versions = new ImageVersions(state(), nameId());
     if (seedKey.isEmpty() && !request.disks().isEmpty()) {
-      answer.version().flatMap(named::find).ifPresent(this::adoptIfUntrusted);
+      answer.version().flatMap(versions::find).ifPresent(this::adoptIfUntrusted);
     }
-    Optional<String> unsigned =
+    Optional<String> unsignedNotice =
         answer
             .version()
-            .flatMap(named::find)
+            .flatMap(versions::find)
             .filter(
-                version -> !version.has(Version.Status.RELEASED) && named.lacksSignature(version))
+                version ->
+                    !version.has(Version.Status.RELEASED) && versions.lacksSignature(version))
             .map(
                 version ->
                     "%s is not copied or released until a key of its rule signs it"
                         .formatted(version.id()));
-    return answer.withNotices(Stream.concat(answer.notices().stream(), unsigned.stream()).toList());
+    return answer.withNotices(
+        Stream.concat(answer.notices().stream(), unsignedNotice.stream()).toList());
   }
 
   /**
@@ -125,49 +129,49 @@ public final class ImportDecider implements Decider {
       changes()
           .put(
               version.withImporter(
-                  submit.accessKeyId().map(key -> new Version.Importer(key, true))));
+                  command.accessKeyId().map(key -> new Version.Importer(key, true))));
     }
   }
 
-  private PublisherSignature checked(Optional<PublisherStatement> statement, String given) {
+  private PublisherSignature verifySignature(
+      Optional<PublisherStatement> statement, String signatureText) {
     if (request.disks().isEmpty()) {
       throw RefusedException.invalid("signature", "is only for a request with disks");
     }
     return new PublisherSignatureValidator(new ImageVersions(state(), nameId()))
-        .check(statement.orElseThrow(), given);
+        .check(statement.orElseThrow(), signatureText);
   }
 
   private ImageNameId nameId() {
     return new ImageNameId(account, request.name());
   }
 
-  private ImportAnswer start(ImportVersionMatcher comparison, ImportVersionMatch verdict) {
-    return switch (verdict.outcome()) {
-      case DISKS_NEEDED -> comparison.answer(verdict);
-      case UP_TO_DATE ->
-          comparison.answer(verdict).withImageId(verdict.image().map(Image::imageId));
-      case CONTINUES -> answer(comparison, verdict, verdict.image().orElseThrow().jobId());
-      case COPIES -> copy(comparison, verdict);
-      case NEW_VERSION, FILLS -> upload(comparison, verdict);
+  private ImportAnswer start(ImportVersionMatcher matcher, ImportVersionMatch match) {
+    return switch (match.outcome()) {
+      case DISKS_NEEDED -> matcher.toResponse(match);
+      case UP_TO_DATE -> matcher.toResponse(match).withImageId(match.image().map(Image::imageId));
+      case CONTINUES -> answer(matcher, match, match.image().orElseThrow().jobId());
+      case COPIES -> copy(matcher, match);
+      case NEW_VERSION, FILLS -> upload(matcher, match);
     };
   }
 
-  private ImportAnswer upload(ImportVersionMatcher comparison, ImportVersionMatch verdict) {
+  private ImportAnswer upload(ImportVersionMatcher matcher, ImportVersionMatch match) {
     requireRoom();
-    verdict.rivals().forEach(this::requireAbandoned);
+    match.competingImports().forEach(this::requireAbandoned);
     ImportPlan plan =
         new ImportRequestValidator(state(), account)
-            .plan(policy().catalog(), request, verdict.seed());
+            .plan(policy().catalog(), request, match.seed());
     VersionId version = plan.version().orElseThrow();
     int highest = new ImageVersions(state(), version.nameId()).highestNumber();
-    Optional<String> skip =
+    Optional<String> skipNotice =
         version.number() > highest + 1
             ? Optional.of(
                 "%s skips numbers, so that no number from before a restore is used twice"
                     .formatted(version))
             : Optional.empty();
-    CopyJobId job = new ImportJobFactory(context).create(account, submit, plan, this::isInScope);
-    return answer(comparison, verdict.withNotice(skip), job);
+    CopyJobId job = new ImportJobFactory(context).create(account, command, plan, this::isInScope);
+    return answer(matcher, match.withNotice(skipNotice), job);
   }
 
   /**
@@ -184,7 +188,7 @@ public final class ImportDecider implements Decider {
             // The wall clock is safe here: at worst, a clock jump makes the concurrent import count
             // as abandoned too early.
             : Duration.between(current.since(), now()).abs();
-    if (idle.compareTo(ABANDONED) < 0) {
+    if (idle.compareTo(ABANDON_TIMEOUT) < 0) {
       throw new RefusedException(
           RefusalReason.IMPORT_RUNNING, "name", rival.jobId(), rival.version());
     }
@@ -194,24 +198,24 @@ public final class ImportDecider implements Decider {
    * Copies the version from another region instead of uploading it, or joins a running copy. {@link
    * CopyRequestValidator} refuses the request if that copy uses another encryption key.
    */
-  private ImportAnswer copy(ImportVersionMatcher comparison, ImportVersionMatch verdict) {
-    Image source = bestReached(verdict.image().orElseThrow());
+  private ImportAnswer copy(ImportVersionMatcher matcher, ImportVersionMatch match) {
+    Image source = mostReachableSource(match.image().orElseThrow());
     if (hasScope() && request.disks().isEmpty()) {
       // A scoped access key may not start or watch a copy, so ask the client for its disks.
-      return comparison.answer(ImportVersionMatch.of(Outcome.DISKS_NEEDED));
+      return matcher.toResponse(ImportVersionMatch.of(Outcome.DISKS_NEEDED));
     }
     CopyPlan plan;
     try {
       plan =
           new CopyRequestValidator(state(), policy().catalog(), policy().maxTargets(), account)
-              .check(copyOf(source), Set.of());
+              .check(copyRequestFor(source), Set.of());
     } catch (RefusedException e) {
       if (e.refusal().reason() != RefusalReason.COPY_RUNNING || hasScope()) {
         throw e;
       }
-      ImageVersions named = new ImageVersions(state(), source.version().nameId());
+      ImageVersions versions = new ImageVersions(state(), source.version().nameId());
       return answer(
-          comparison, verdict, named.in(source.version(), region()).orElseThrow(() -> e).jobId());
+          matcher, match, versions.in(source.version(), region()).orElseThrow(() -> e).jobId());
     }
     if (hasScope()) {
       throw RefusedException.notPermitted(
@@ -220,10 +224,10 @@ public final class ImportDecider implements Decider {
               .formatted(source.version(), source.region()));
     }
     requireRoom();
-    return answer(comparison, verdict, jobs().copy(account, plan, request).jobId());
+    return answer(matcher, match, jobs().copy(account, plan, request).jobId());
   }
 
-  private CopyRequest copyOf(Image source) {
+  private CopyRequest copyRequestFor(Image source) {
     CopyTargetRequest target =
         CopyTargetRequestBuilder.builder()
             .region(request.region())
@@ -242,40 +246,40 @@ public final class ImportDecider implements Decider {
    * Answers a retried import request with the job that was created for the same request token. If
    * that job is an upload, the upload is resumed.
    */
-  private ImportAnswer repeated(ImportVersionMatcher comparison, CopyJobId job) {
-    boolean isCopy = state().job(job).filter(known -> known.kind() == JobKind.COPY).isPresent();
-    return answer(
-        comparison, ImportVersionMatch.of(isCopy ? Outcome.COPIES : Outcome.CONTINUES), job);
+  private ImportAnswer answerRetry(ImportVersionMatcher matcher, CopyJobId job) {
+    boolean isCopy =
+        state().job(job).filter(existingJob -> existingJob.kind() == JobKind.COPY).isPresent();
+    return answer(matcher, ImportVersionMatch.of(isCopy ? Outcome.COPIES : Outcome.CONTINUES), job);
   }
 
   private ImportAnswer answer(
-      ImportVersionMatcher comparison, ImportVersionMatch verdict, CopyJobId job) {
+      ImportVersionMatcher matcher, ImportVersionMatch match, CopyJobId job) {
     Optional<TargetCopy> target = state().target(new TargetId(job, region()));
     Optional<VersionId> version =
         target
-            .flatMap(found -> found.image(state()))
+            .flatMap(copy -> copy.image(state()))
             .map(Image::version)
             .or(() -> state().job(job).flatMap(CopyJob::imageVersion));
     return new ImportAnswer(
-        OpenEnum.of(verdict.outcome()),
+        OpenEnum.of(match.outcome()),
         request.name(),
         version.map(VersionId::number),
         target.flatMap(TargetCopy::imageId),
         Optional.of(job),
-        target.filter(TargetCopy::imported).map(found -> found.transfer().word()),
-        verdict.notices(),
-        comparison.unfinished(version),
+        target.filter(TargetCopy::imported).map(copy -> copy.transfer().lowerCaseName()),
+        match.notices(),
+        matcher.unfinishedImports(version),
         Optional.empty(),
         Optional.empty(),
-        verdict.outcome() == Outcome.NEW_VERSION
+        match.outcome() == Outcome.NEW_VERSION
             ? new NextVersionValidator(new ImageVersions(state(), nameId()), request)
                 .sharedPercent(this::isInScope)
             : Optional.empty());
   }
 
   private void requireRoom() {
-    if (submit.noRoom().isPresent()) {
-      throw new RefusedException(submit.noRoom().get());
+    if (command.noRoom().isPresent()) {
+      throw new RefusedException(command.noRoom().get());
     }
   }
 
@@ -284,27 +288,30 @@ public final class ImportDecider implements Decider {
   }
 
   private Optional<SeedKeyRestrictions> seedKey() {
-    return submit.accessKeyId().flatMap(key -> SeedKeyRestrictions.withId(state(), account, key));
+    return command
+        .accessKeyId()
+        .flatMap(key -> SeedKeyRestrictions.ofAccessKey(state(), account, key));
   }
 
   private boolean hasScope() {
-    return submit.accessKeyId().filter(state().accessKeys()::isScoped).isPresent();
+    return command.accessKeyId().filter(state().accessKeys()::isScoped).isPresent();
   }
 
   private boolean isInScope(Image image) {
-    return submit
+    return command
         .accessKeyId()
-        .map(key -> state().account(account).filter(own -> own.covers(key, image)).isPresent())
+        .map(key -> state().account(account).filter(owner -> owner.covers(key, image)).isPresent())
         .orElse(true);
   }
 
   /** Returns this image, or another one of its version that the region reaches better. */
-  private Image bestReached(Image found) {
-    ImageVersions named = new ImageVersions(state(), nameId());
+  private Image mostReachableSource(Image found) {
+    ImageVersions versions = new ImageVersions(state(), nameId());
     Stream<Image> others =
-        named
+        versions
             .images(found.version())
-            .filter(image -> isInScope(image) && hasAgent(image.region()) && named.isUsable(image))
+            .filter(
+                image -> isInScope(image) && hasAgent(image.region()) && versions.isUsable(image))
             .filter(image -> ImageStatusResolver.of(state(), image) == ImageStatus.AVAILABLE);
     return Stream.concat(Stream.of(found), others)
         .min(Comparator.comparing(image -> roster().link(image.region(), region()).rank()))

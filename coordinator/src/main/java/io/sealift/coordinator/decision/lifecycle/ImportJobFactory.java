@@ -36,10 +36,14 @@ record ImportJobFactory(DecisionContext context) implements Decider {
    * @param isInScope whether the scope of the importing access key covers an image
    */
   CopyJobId create(
-      AccountId account, Command.SubmitImport submit, ImportPlan plan, Predicate<Image> isInScope) {
-    CopyJob job = job(account, plan, submit.accessKeyId().filter(state().accessKeys()::isScoped));
-    jobs().accept(job, submit.request(), Optional.of(submit.request().build().digest()));
-    plan.seed().flatMap(SeedImport::replacedAtOnce).ifPresent(this::replace);
+      AccountId account,
+      Command.SubmitImport command,
+      ImportPlan plan,
+      Predicate<Image> isInScope) {
+    CopyJob job =
+        newJob(account, plan, command.accessKeyId().filter(state().accessKeys()::isScoped));
+    jobs().accept(job, command.request(), Optional.of(command.request().build().digest()));
+    plan.seed().flatMap(SeedImport::replacedAtStart).ifPresent(this::replace);
 
     List<SnapshotId> snapshots = new ArrayList<>();
     for (int disk = 0; disk < plan.disks().size(); disk++) {
@@ -54,22 +58,23 @@ record ImportJobFactory(DecisionContext context) implements Decider {
                   Optional.empty()));
     }
     Image image = jobs().addImage(job, plan.target(), plan.traits(), snapshots, Optional.empty());
-    ledger()
+    versionLifecycle()
         .imageAdded(
             image,
             plan.label(),
             plan.importedFrom(),
-            submit.accessKeyId().map(key -> new Version.Importer(key, true)));
+            command.accessKeyId().map(key -> new Version.Importer(key, true)));
     long bytes = plan.disks().stream().mapToLong(ImportRequest.Disk::sizeBytes).sum();
     jobs().addTarget(job, plan.target(), Optional.of(image.imageId()), snapshots, bytes);
 
     TargetCopy target = state().target(new TargetId(job.jobId(), plan.region())).orElseThrow();
     for (int disk = 0; disk < snapshots.size(); disk++) {
-      Snapshot made = state().snapshot(snapshots.get(disk)).orElseThrow();
+      Snapshot snapshot = state().snapshot(snapshots.get(disk)).orElseThrow();
       changes()
           .putIfChanged(
-              made.withBase(
-                  new DeltaBaseSelector(state()).ofImport(target, disk, made, isInScope)));
+              snapshot.withBase(
+                  new DeltaBaseSelector(state())
+                      .selectForImport(target, disk, snapshot, isInScope)));
     }
     return job.jobId();
   }
@@ -78,10 +83,13 @@ record ImportJobFactory(DecisionContext context) implements Decider {
    * After an import has completed, deletes the region's lost images of the same version, unless
    * they are still in use.
    */
-  void finished(Image made) {
-    new ImageVersions(state(), made.version().nameId())
-        .images(made.version())
-        .filter(old -> old.region().equals(made.region()) && old.status() == ImageStatus.LOST)
+  void onImportFinished(Image imported) {
+    new ImageVersions(state(), imported.version().nameId())
+        .images(imported.version())
+        .filter(
+            oldImage ->
+                oldImage.region().equals(imported.region())
+                    && oldImage.status() == ImageStatus.LOST)
         .filter(this::isUnused)
         .toList()
         .forEach(jobs()::replace);
@@ -96,7 +104,7 @@ record ImportJobFactory(DecisionContext context) implements Decider {
     }
   }
 
-  private CopyJob job(AccountId account, ImportPlan plan, Optional<String> scopedKey) {
+  private CopyJob newJob(AccountId account, ImportPlan plan, Optional<String> scopedKey) {
     return new CopyJob(
         newJobId(),
         account,
@@ -136,15 +144,16 @@ record ImportJobFactory(DecisionContext context) implements Decider {
    * Cancels or deletes the image that a seed replaces. Also clears the version's reference to the
    * old copy job, so that the replication rule starts a new copy if the import fails.
    */
-  private void replace(Image old) {
-    Version version = Version.of(state(), old.version());
-    if (version.copyTo(old.region()).isPresent()) {
-      changes().put(version.withCopy(old.region(), Optional.empty()));
+  private void replace(Image oldImage) {
+    Version version = Version.of(state(), oldImage.version());
+    if (version.copyTo(oldImage.region()).isPresent()) {
+      changes().put(version.withCopy(oldImage.region(), Optional.empty()));
     }
-    if (old.isBeingCreated()) {
-      lifecycle().cancel(state().target(new TargetId(old.jobId(), old.region())).orElseThrow());
+    if (oldImage.isBeingCreated()) {
+      lifecycle()
+          .cancel(state().target(new TargetId(oldImage.jobId(), oldImage.region())).orElseThrow());
     } else {
-      jobs().replace(old);
+      jobs().replace(oldImage);
     }
   }
 }

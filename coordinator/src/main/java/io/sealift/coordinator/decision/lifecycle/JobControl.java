@@ -37,28 +37,30 @@ public record JobControl(DecisionContext context) implements Decider {
    *     {@code CONFLICT} if no target allows the action now. A resume or retry can also be refused
    *     like a new copy
    */
-  public String control(CopyJob known, Command.ControlJob control) {
-    CopyJob job = control.action() == Command.Action.RETRY ? withRepairedSource(known) : known;
-    List<TargetCopy> chosen = chosen(job, control.region());
-    List<TargetCopy> willing =
-        chosen.stream().filter(target -> allows(target.state(), control.action())).toList();
-    boolean already = chosen.stream().allMatch(target -> isDone(target.state(), control.action()));
-    if (willing.isEmpty() && !already) {
-      throw noTarget(job, control.action());
+  public String control(CopyJob storedJob, Command.ControlJob control) {
+    CopyJob job =
+        control.action() == Command.Action.RETRY ? withRepairedSource(storedJob) : storedJob;
+    List<TargetCopy> selected = selectTargets(job, control.region());
+    List<TargetCopy> eligible =
+        selected.stream().filter(target -> allows(target.state(), control.action())).toList();
+    boolean isAlreadyDone =
+        selected.stream().allMatch(target -> isDone(target.state(), control.action()));
+    if (eligible.isEmpty() && !isAlreadyDone) {
+      throw noTargetRefusal(job, control.action());
     }
     if (control.action() == Command.Action.RETRY) {
-      requireRetriable(job, willing);
+      requireRetriable(job, eligible);
     }
     if (control.action() == Command.Action.RETRY || control.action() == Command.Action.RESUME) {
-      requireAdmitted(job, willing);
+      requirePermitted(job, eligible);
     }
-    for (TargetCopy target : willing) {
-      carryOut(job, target, control.action());
+    for (TargetCopy target : eligible) {
+      applyAction(job, target, control.action());
     }
     if (control.action() == Command.Action.RETRY && job.kind() != JobKind.REPAIR) {
       // Check that each target's hub will have the image. This comes after the retries, because one
       // retried target may be the copy to that hub.
-      willing.forEach(
+      eligible.forEach(
           target ->
               HubRouting.requireAtHub(state(), "region", sources(job), target.region(), List.of()));
     }
@@ -79,11 +81,11 @@ public record JobControl(DecisionContext context) implements Decider {
     return current;
   }
 
-  private RefusedException noTarget(CopyJob job, Command.Action action) {
+  private RefusedException noTargetRefusal(CopyJob job, Command.Action action) {
     String text =
         "job %s has no target to %s now"
             .formatted(job.jobId(), action.name().toLowerCase(Locale.ROOT));
-    if (ReplicationRetryPolicy.isWanted(state(), job)) {
+    if (ReplicationRetryPolicy.isRequiredByRule(state(), job)) {
       return RefusedException.conflict("jobId", text)
           .remedy("it was cancelled, so run", "job retry", job.jobId());
     }
@@ -92,7 +94,7 @@ public record JobControl(DecisionContext context) implements Decider {
         job.state() == JobState.CANCELLED ? text + "; it was cancelled, so start a new one" : text);
   }
 
-  private List<TargetCopy> chosen(CopyJob job, Optional<RegionId> region) {
+  private List<TargetCopy> selectTargets(CopyJob job, Optional<RegionId> region) {
     if (region.isPresent() && !job.targets().contains(region.get())) {
       throw RefusedException.notFound(
           "region", "job %s has no target in region %s".formatted(job.jobId(), region.get()));
@@ -104,7 +106,7 @@ public record JobControl(DecisionContext context) implements Decider {
 
   private static boolean allows(TargetState state, Command.Action action) {
     return switch (action) {
-      case CANCEL -> !state.isEnd();
+      case CANCEL -> !state.isTerminal();
       case PAUSE ->
           state instanceof TargetState.Waiting
               || state instanceof TargetState.Preflight
@@ -118,11 +120,11 @@ public record JobControl(DecisionContext context) implements Decider {
     return switch (action) {
       case CANCEL -> state instanceof TargetState.Cancelled;
       case PAUSE -> state instanceof TargetState.Paused;
-      case RESUME, RETRY -> !state.isEnd() && !(state instanceof TargetState.Paused);
+      case RESUME, RETRY -> !state.isTerminal() && !(state instanceof TargetState.Paused);
     };
   }
 
-  private void carryOut(CopyJob job, TargetCopy target, Command.Action action) {
+  private void applyAction(CopyJob job, TargetCopy target, Command.Action action) {
     switch (action) {
       case CANCEL -> lifecycle().cancel(target);
       case PAUSE -> lifecycle().pause(target);
@@ -144,22 +146,22 @@ public record JobControl(DecisionContext context) implements Decider {
           "jobId", "a failed copy of a snapshot cannot be retried; copy the snapshot again");
     }
     for (TargetCopy target : targets) {
-      AccountScopedLookup own = new AccountScopedLookup(state(), job.account());
+      AccountScopedLookup lookup = new AccountScopedLookup(state(), job.account());
       job.sourceImage()
-          .ifPresent(source -> own.requireNotCopied("region", source, target.region()));
-      Optional<ImageId> deleted = target.imageId().filter(id -> state().image(id).isEmpty());
-      if (deleted.isPresent()) {
+          .ifPresent(source -> lookup.requireNotCopied("region", source, target.region()));
+      Optional<ImageId> deletedImage = target.imageId().filter(id -> state().image(id).isEmpty());
+      if (deletedImage.isPresent()) {
         throw RefusedException.conflict(
             "region",
             "image %s in region %s was deleted, or replaced by a later copy"
-                .formatted(deleted.get(), target.region()));
+                .formatted(deletedImage.get(), target.region()));
       }
-      Optional<Image> found = target.image(state()).filter(Image::isFinished);
-      if (found.isPresent()) {
+      Optional<Image> finishedImage = target.image(state()).filter(Image::isFinished);
+      if (finishedImage.isPresent()) {
         throw RefusedException.conflict(
             "region",
             "image %s was found in the store of region %s"
-                .formatted(found.get().imageId(), target.region()));
+                .formatted(finishedImage.get().imageId(), target.region()));
       }
     }
   }
@@ -168,14 +170,15 @@ public record JobControl(DecisionContext context) implements Decider {
    * Refuses a resume or retry if a target has lost a required permission or the source image is
    * deprecated, as for a new copy.
    */
-  private void requireAdmitted(CopyJob job, List<TargetCopy> targets) {
+  private void requirePermitted(CopyJob job, List<TargetCopy> targets) {
     for (TargetCopy target : targets) {
-      Optional<TargetPermissionChecker.MissingRight> loss = rights().missingRight(target);
-      if (loss.isPresent()) {
+      Optional<TargetPermissionChecker.MissingRight> missingRight =
+          permissions().missingRight(target);
+      if (missingRight.isPresent()) {
         throw RefusedException.conflict(
             "jobId",
             "job %s cannot continue in region %s: %s"
-                .formatted(job.jobId(), target.region(), loss.get().reason()));
+                .formatted(job.jobId(), target.region(), missingRight.get().reason()));
       }
     }
     Optional<Image> deprecated =
@@ -207,7 +210,11 @@ public record JobControl(DecisionContext context) implements Decider {
         jobs().addSnapshots(job, sources, target.region(), target.keyReference());
     if (job.kind() == JobKind.REPAIR) {
       changes()
-          .put(state().snapshot(snapshots.get(0)).orElseThrow().withBase(Optional.of(broken(job))));
+          .put(
+              state()
+                  .snapshot(snapshots.get(0))
+                  .orElseThrow()
+                  .withBase(Optional.of(requireDamagedSnapshot(job))));
     }
     target
         .image(state())
@@ -215,10 +222,10 @@ public record JobControl(DecisionContext context) implements Decider {
             image -> changes().put(image.withStatus(ImageStatus.WAITING).withSnapshots(snapshots)));
     TargetState waiting = new TargetState.Waiting(now());
     lifecycle()
-        .move(
+        .transition(
             target
                 .nextRound(snapshots, waiting)
-                .withHop(HubRouting.hop(state(), job, target.region())),
+                .withHop(HubRouting.sourceOverride(state(), job, target.region())),
             waiting);
     lifecycle().evaluateJob(job.jobId());
     changes().sendDirectives(job.jobId());
@@ -228,7 +235,7 @@ public record JobControl(DecisionContext context) implements Decider {
    * Returns the snapshot that this job tried to repair. Refuses the command if a later repair has
    * started, or if no repair is needed any more.
    */
-  private SnapshotId broken(CopyJob job) {
+  private SnapshotId requireDamagedSnapshot(CopyJob job) {
     return state()
         .references()
         .repairBy(job.jobId())

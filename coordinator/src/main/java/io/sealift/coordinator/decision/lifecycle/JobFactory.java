@@ -72,7 +72,7 @@ public record JobFactory(DecisionContext context) implements Decider {
     accept(job, request, plan.sourceImage().flatMap(image -> image.digest(state())));
     for (CopyPlan.Target target : plan.targets()) {
       if (target.isPresent()) {
-        addPresent(job, plan, target);
+        addPresentTarget(job, plan, target);
       } else {
         addTarget(job, plan, target);
       }
@@ -88,8 +88,8 @@ public record JobFactory(DecisionContext context) implements Decider {
   /**
    * Adds a target that is available immediately, because the target region already has the image.
    */
-  private void addPresent(CopyJob job, CopyPlan plan, CopyPlan.Target wanted) {
-    Image image = wanted.existing().orElseThrow();
+  private void addPresentTarget(CopyJob job, CopyPlan plan, CopyPlan.Target plannedTarget) {
+    Image image = plannedTarget.existing().orElseThrow();
     TargetCopy target =
         new TargetCopy(
             job.jobId(),
@@ -104,36 +104,36 @@ public record JobFactory(DecisionContext context) implements Decider {
             0,
             1,
             now(),
-            wanted.transfer(),
+            plannedTarget.transfer(),
             Optional.empty());
     changes().put(target);
     changes().emit(events().target(state(), target, plan.bytes()));
   }
 
   /**
-   * Creates the job that repairs {@code broken} by copying {@code source}. The copy belongs to no
+   * Creates the job that repairs {@code damaged} by copying {@code source}. The copy belongs to no
    * image until it is complete, so a failed repair changes no image.
    */
-  public CopyJobId repair(Snapshot broken, Snapshot source, TransferMode transfer) {
+  public CopyJobId repair(Snapshot damaged, Snapshot source, TransferMode transfer) {
     CopyJobId id = newJobId();
     CopyJob job =
         new CopyJob(
             id,
-            broken.account(),
+            damaged.account(),
             JobKind.REPAIR,
             JobState.RUNNING,
             new RequestToken("repair-" + id),
             Optional.of(source.region()),
             Optional.empty(),
             List.of(source.snapshotId()),
-            List.of(broken.region()),
+            List.of(damaged.region()),
             CopyRequestValidator.DEFAULT_PRIORITY,
             Optional.empty(),
             now(),
             Optional.empty(),
             changes().cause(),
             state()
-                .imagesOf(broken.snapshotId())
+                .imagesOf(damaged.snapshotId())
                 .filter(image -> !image.attributes().name().isEmpty())
                 .map(Image::version)
                 .findFirst(),
@@ -144,37 +144,38 @@ public record JobFactory(DecisionContext context) implements Decider {
     addTarget(
         job,
         new CopyPlan.Target(
-            broken.region(),
-            broken.keyReference(),
+            damaged.region(),
+            damaged.keyReference(),
             unnamed,
             Optional.empty(),
             transfer,
-            List.of(broken.snapshotId()),
+            List.of(damaged.snapshotId()),
             Optional.empty(),
             Optional.empty()),
         Optional.empty(),
         List.of(
             addSnapshot(
                 job,
-                broken.region(),
-                broken.name(),
-                SnapshotContent.of(broken),
-                broken.keyReference(),
+                damaged.region(),
+                damaged.name(),
+                SnapshotContent.of(damaged),
+                damaged.keyReference(),
                 Optional.of(source))),
         source.committed().orElseThrow().plainBytes());
     return id;
   }
 
-  private void addTarget(CopyJob job, CopyPlan plan, CopyPlan.Target wanted) {
+  private void addTarget(CopyJob job, CopyPlan plan, CopyPlan.Target plannedTarget) {
     List<SnapshotId> snapshots =
-        addSnapshots(job, plan.sourceSnapshots(), wanted.region(), wanted.keyReference());
+        addSnapshots(
+            job, plan.sourceSnapshots(), plannedTarget.region(), plannedTarget.keyReference());
     Optional<ImageId> imageId =
-        plan.sourceImage().map(source -> addCopy(job, wanted, snapshots, source));
-    wanted.existing().ifPresent(this::replace);
+        plan.sourceImage().map(source -> addCopy(job, plannedTarget, snapshots, source));
+    plannedTarget.existing().ifPresent(this::replace);
     if (imageId.isEmpty()) {
-      snapshots.forEach(id -> describe(id, wanted));
+      snapshots.forEach(id -> storeAttributes(id, plannedTarget));
     }
-    addTarget(job, wanted, imageId, snapshots, plan.bytes());
+    addTarget(job, plannedTarget, imageId, snapshots, plan.bytes());
   }
 
   void addTarget(
@@ -203,16 +204,16 @@ public record JobFactory(DecisionContext context) implements Decider {
                 1,
                 now(),
                 target.transfer(),
-                HubRouting.hop(state(), job, target.region())));
+                HubRouting.sourceOverride(state(), job, target.region())));
   }
 
   /**
    * Deletes a failed or lost image to make way for its replacement, unless a linked disk still
    * needs the old image.
    */
-  void replace(Image vacant) {
-    if (Hold.on(state(), vacant.imageId()).isEmpty()) {
-      new ImageRemover(context).delete(vacant, CatalogCommand.SnapshotRetention.DELETE);
+  void replace(Image oldImage) {
+    if (Hold.on(state(), oldImage.imageId()).isEmpty()) {
+      new ImageRemover(context).delete(oldImage, CatalogCommand.SnapshotRetention.DELETE);
     }
   }
 
@@ -221,7 +222,7 @@ public record JobFactory(DecisionContext context) implements Decider {
     Traits traits = ExtendedImageAttributes.of(state(), source.imageId()).traits().ofCopy();
     Image.Source origin = new Image.Source(source.region(), source.imageId());
     Image image = addImage(job, target, traits, disks, Optional.of(origin));
-    ledger().copyAdded(image, source);
+    versionLifecycle().copyAdded(image, source);
     return image.imageId();
   }
 
@@ -257,8 +258,8 @@ public record JobFactory(DecisionContext context) implements Decider {
    * Stores the requested name, description and tags on the snapshot itself, because a snapshot copy
    * has no image.
    */
-  private void describe(SnapshotId snapshotId, CopyPlan.Target wanted) {
-    Image.Attributes attributes = wanted.attributes();
+  private void storeAttributes(SnapshotId snapshotId, CopyPlan.Target plannedTarget) {
+    Image.Attributes attributes = plannedTarget.attributes();
     changes().put(state().snapshot(snapshotId).orElseThrow().withName(attributes.name()));
     changes()
         .put(
@@ -267,15 +268,15 @@ public record JobFactory(DecisionContext context) implements Decider {
                 attributes.description(),
                 attributes.resourceGroup(),
                 attributes.tags(),
-                wanted.retentionDays()));
+                plannedTarget.retentionDays()));
   }
 
   /** Creates target snapshots for these sources. They have no data keys yet. */
   List<SnapshotId> addSnapshots(
       CopyJob job, List<Snapshot> sources, RegionId region, KeyReference keyReference) {
-    List<SnapshotId> made = new ArrayList<>();
+    List<SnapshotId> snapshotIds = new ArrayList<>();
     for (Snapshot source : sources) {
-      made.add(
+      snapshotIds.add(
           addSnapshot(
               job,
               region,
@@ -284,7 +285,7 @@ public record JobFactory(DecisionContext context) implements Decider {
               keyReference,
               Optional.of(source)));
     }
-    return made;
+    return snapshotIds;
   }
 
   /**
@@ -347,25 +348,26 @@ public record JobFactory(DecisionContext context) implements Decider {
    * @throws RefusedException with {@code TOKEN_REUSED} if that request had other parameters
    */
   public Optional<CopyJobId> findByToken(AccountId account, String token, Object request) {
-    Optional<AcceptedRequest> before =
+    Optional<AcceptedRequest> earlierRequest =
         state()
             .find(
                 AcceptedRequest.class,
                 AcceptedRequest.key(account, RequestFieldValidator.token(token)));
-    if (before.isPresent() && !before.get().fingerprint().equals(RequestFingerprint.of(request))) {
-      throw new RefusedException(RefusalReason.TOKEN_REUSED, "requestToken", before.get().jobId());
+    if (earlierRequest.isPresent()
+        && !earlierRequest.get().fingerprint().equals(RequestFingerprint.of(request))) {
+      throw new RefusedException(
+          RefusalReason.TOKEN_REUSED, "requestToken", earlierRequest.get().jobId());
     }
-    return before.map(AcceptedRequest::jobId);
+    return earlierRequest.map(AcceptedRequest::jobId);
   }
 
   void accept(CopyJob job, Object request, Optional<ImageDigest> digest) {
     changes().put(job);
-    rememberToken(job.account(), job.requestToken(), job.jobId(), request);
+    recordToken(job.account(), job.requestToken(), job.jobId(), request);
     changes().emit(events().accepted(job, digest));
   }
 
-  public void rememberToken(
-      AccountId account, RequestToken token, CopyJobId jobId, Object request) {
+  public void recordToken(AccountId account, RequestToken token, CopyJobId jobId, Object request) {
     changes()
         .put(
             new AcceptedRequest(

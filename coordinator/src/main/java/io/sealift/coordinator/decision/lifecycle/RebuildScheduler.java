@@ -33,18 +33,20 @@ public record RebuildScheduler(DecisionContext context) implements Decider {
    *     {@code CONFLICT} if the region is being rebuilt or awaits its comparison after a restore
    */
   public static RegionId requireAllowed(
-      ClusterState state, AccountId caller, Command.RebuildRegion wanted) {
+      ClusterState state, AccountId caller, Command.RebuildRegion command) {
     new AccountScopedLookup(state, caller).requireAdministrator();
-    RegionId region = RequestFieldValidator.region("region", wanted.region(), state.regions());
+    RegionId region = RequestFieldValidator.region("region", command.region(), state.regions());
     if (Restore.awaitsComparison(state, region)) {
       throw RefusedException.conflict(
-          "region", "%s: %s, and that includes a rebuild".formatted(region, Restore.WAITS));
+          "region",
+          "%s: %s, and that includes a rebuild"
+              .formatted(region, Restore.AWAITING_COMPARISON_MESSAGE));
     }
-    Optional<Operation> other = state.work().rebuild(region);
-    if (other.isPresent()) {
+    Optional<Operation> runningRebuild = state.openWork().rebuild(region);
+    if (runningRebuild.isPresent()) {
       throw RefusedException.conflict(
               "region", "another rebuild of region %s has not ended".formatted(region))
-          .remedy("wait, or run", "operation cancel", other.get().operationId());
+          .remedy("wait, or run", "operation cancel", runningRebuild.get().operationId());
     }
     return region;
   }
@@ -59,14 +61,15 @@ public record RebuildScheduler(DecisionContext context) implements Decider {
    */
   public void retryUnreadSnapshots(RegionId region) {
     ClusterState state = state();
-    UnreadableSnapshotsMarker unread = UnreadableSnapshotsMarker.of(state, region);
-    if ((unread.due() || unread.keys().stream().anyMatch(key -> isUsable(state, key)))
+    UnreadableSnapshotsMarker marker = UnreadableSnapshotsMarker.of(state, region);
+    if ((marker.due() || marker.keys().stream().anyMatch(key -> isUsable(state, key)))
         && mayDelete(state, region)) {
-      changes().remove(unread.key());
+      changes().remove(marker.key());
       CopyJobId id = newJobId();
-      Operation.Rebuild again = newRebuild(Operation.Effect.ADD).withAutomatic(true);
+      Operation.Rebuild rebuild = newRebuild(Operation.Effect.ADD).withAutomatic(true);
       lifecycle()
-          .startOperation(Operation.begun(id, Account.FIRST_ADMINISTRATOR, region, again, now()));
+          .startOperation(
+              Operation.started(id, Account.FIRST_ADMINISTRATOR, region, rebuild, now()));
     }
   }
 
@@ -74,9 +77,9 @@ public record RebuildScheduler(DecisionContext context) implements Decider {
    * Registers a finished target's snapshots with the region's running rebuild, so that they are not
    * marked as lost if the agent listed the store before they existed.
    */
-  void finished(TargetCopy target) {
+  void onTargetFinished(TargetCopy target) {
     state()
-        .work()
+        .openWork()
         .rebuild(target.region())
         .ifPresent(
             running ->
@@ -89,15 +92,15 @@ public record RebuildScheduler(DecisionContext context) implements Decider {
   /** Whether a rebuild of the region runs that is no dry run. */
   public static boolean isAdding(ClusterState state, RegionId region) {
     return state
-        .work()
+        .openWork()
         .rebuild(region)
         .filter(running -> ((Operation.Rebuild) running.kind()).effect() == Operation.Effect.ADD)
         .isPresent();
   }
 
   public static boolean isUsable(ClusterState state, KeyId key) {
-    return state.key(key).filter(known -> known.missingVersions().isEmpty()).isPresent()
-        && state.unusable(KeyReference.of(key)).isEmpty();
+    return state.key(key).filter(regionKey -> regionKey.missingVersions().isEmpty()).isPresent()
+        && state.unusableKeyState(KeyReference.of(key)).isEmpty();
   }
 
   /**
@@ -105,7 +108,7 @@ public record RebuildScheduler(DecisionContext context) implements Decider {
    * comparison after a restore, when the journal may not match the store.
    */
   public static boolean mayDelete(ClusterState state, RegionId region) {
-    return !state.work().isRebuilding(region) && !Restore.awaitsComparison(state, region);
+    return !state.openWork().isRebuilding(region) && !Restore.awaitsComparison(state, region);
   }
 
   /**

@@ -19,23 +19,23 @@ import java.util.Optional;
  */
 public record RevocationLog(DecisionContext context) implements Decider {
   /** Records that an access key was disabled or deleted, or that it was enabled again. */
-  public void accessKey(String id, boolean revoked) {
-    note(Optional.empty(), Kind.ACCESS_KEY, id, Optional.empty(), revoked);
+  public void recordAccessKey(String id, boolean revoked) {
+    recordEntry(Optional.empty(), Kind.ACCESS_KEY, id, Optional.empty(), revoked);
   }
 
   /**
    * Records that a share was revoked. The revocation is permanent, because sharing again creates a
    * share with a new id.
    */
-  public void share(Share share) {
-    note(Optional.of(share.name(state())), Kind.SHARE, share.id(), Optional.empty(), true);
+  public void recordShare(Share share) {
+    recordEntry(Optional.of(share.name(state())), Kind.SHARE, share.id(), Optional.empty(), true);
   }
 
   /**
    * Records that a version was withdrawn ({@code revoked}) or reinstated. It reads the name's list
    * of withdrawn builds, so call it after a withdrawal, but before a reinstatement.
    */
-  public void version(VersionId id, boolean revoked) {
+  public void recordVersion(VersionId id, boolean revoked) {
     for (ImageNameRecord.WithdrawnBuild withdrawn :
         ImageNameRecord.of(state(), id.nameId()).withdrawn()) {
       if (withdrawn.number() == id.number()) {
@@ -47,10 +47,10 @@ public record RevocationLog(DecisionContext context) implements Decider {
                 .statement(withdrawn.build())
                 .text()
                 .getBytes(StandardCharsets.UTF_8);
-        note(
+        recordEntry(
             Optional.of(id.nameId()),
             Kind.BUILD,
-            Hashes.shortName(Hashes.newSha256().digest(statement)),
+            Hashes.shortSha256Hex(Hashes.newSha256().digest(statement)),
             Optional.of(withdrawn),
             revoked);
       }
@@ -62,22 +62,27 @@ public record RevocationLog(DecisionContext context) implements Decider {
    * site may still report.
    */
   public void renew(Optional<ImageNameId> name, Revocations.Entry entry) {
-    note(name, entry.kind(), entry.id(), entry.build(), true);
+    recordEntry(name, entry.kind(), entry.id(), entry.build(), true);
   }
 
-  private void note(
+  private void recordEntry(
       Optional<ImageNameId> name,
       Kind kind,
       String id,
       Optional<ImageNameRecord.WithdrawnBuild> build,
       boolean revoked) {
-    Revocations list = Revocations.of(state(), name);
-    if (revoked || list.find(kind, id).isPresent()) {
+    Revocations revocations = Revocations.of(state(), name);
+    if (revoked || revocations.find(kind, id).isPresent()) {
       changes()
           .put(
-              list.with(
+              revocations.with(
                   new Revocations.Entry(
-                      kind, id, build, revoked, nextStamp(list), Optional.empty())));
+                      kind,
+                      id,
+                      build,
+                      revoked,
+                      nextSequenceNumber(revocations),
+                      Optional.empty())));
     }
   }
 
@@ -86,13 +91,13 @@ public record RevocationLog(DecisionContext context) implements Decider {
    * clock where possible: a plain counter would repeat values that sites have seen if the head
    * office lost its last journal records.
    */
-  private DecisionSequenceNumber nextStamp(Revocations list) {
+  private DecisionSequenceNumber nextSequenceNumber(Revocations revocations) {
     DecisionSequenceNumber byClock =
-        new DecisionSequenceNumber(JournalRevision.journal(state()), now().toEpochMilli());
-    if (list.entries().isEmpty() || list.entries().get(0).stamp().isBefore(byClock)) {
+        new DecisionSequenceNumber(JournalRevision.journalEpoch(state()), now().toEpochMilli());
+    if (revocations.entries().isEmpty() || revocations.entries().get(0).stamp().isBefore(byClock)) {
       return byClock;
     }
-    DecisionSequenceNumber newest = list.entries().get(0).stamp();
+    DecisionSequenceNumber newest = revocations.entries().get(0).stamp();
     return new DecisionSequenceNumber(newest.journal(), newest.sequence() + 1);
   }
 }

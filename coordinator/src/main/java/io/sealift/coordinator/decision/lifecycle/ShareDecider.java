@@ -34,16 +34,17 @@ public record ShareDecider(DecisionContext context) implements Decider {
   }
 
   private String change(ImageReference reference, ImageVersionCommand.ChangeShares command) {
-    ImageVersions named = new ImageVersions(state(), reference.named().id());
-    AccountId owner = named.id().account();
+    ImageVersions versions = new ImageVersions(state(), reference.versions().id());
+    AccountId owner = versions.id().account();
     command
         .remove()
-        .forEach(name -> ImageChangeValidator.receiver(state(), owner, "removeAccounts", name));
+        .forEach(
+            name -> ImageChangeValidator.requireRecipient(state(), owner, "removeAccounts", name));
     if (reference.image().isPresent()) {
       return changeImage(reference.image().get(), command.add(), command.remove());
     }
-    Optional<VersionId> version = reference.named(command.image());
-    Subject subject = version.map(Subject::of).orElse(Subject.of(named.id()));
+    Optional<VersionId> version = reference.explicitVersion(command.image());
+    Subject subject = version.map(Subject::of).orElse(Subject.of(versions.id()));
     List<Image> images =
         state().names().coveredBy(subject).flatMap(id -> state().image(id).stream()).toList();
     // Unsharing an image name also unshares its versions and their images.
@@ -57,7 +58,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
                     policy().catalog(), state().shares().of(image).size()));
       }
     }
-    return version.map(VersionId::toString).orElse(named.id().name());
+    return version.map(VersionId::toString).orElse(versions.id().name());
   }
 
   /**
@@ -68,7 +69,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
    */
   public String drop(AccountId receiver, String image) {
     ImageReference reference = ImageReference.require(state(), receiver, image);
-    if (reference.named().id().account().equals(receiver)) {
+    if (reference.versions().id().account().equals(receiver)) {
       throw RefusedException.invalid(
           "imageId", "%s is your own image; name the accounts that lose it".formatted(image));
     }
@@ -106,7 +107,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
         new Share(
             ids().next(),
             subject,
-            ImageChangeValidator.receiver(state(), owner, "addAccounts", name),
+            ImageChangeValidator.requireRecipient(state(), owner, "addAccounts", name),
             now());
     if (state().find(share.key()).isPresent()) {
       return false;
@@ -126,7 +127,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
         .filter(share -> subject.number().isEmpty() || share.subject().equals(subject))
         .forEach(
             share -> {
-              new RevocationLog(context).share(share);
+              new RevocationLog(context).recordShare(share);
               end(share);
             });
   }

@@ -22,9 +22,9 @@ public record SnapshotHealthUpdater(DecisionContext context) implements Decider 
     put(snapshot.available());
     if (snapshot.status() == Snapshot.Status.DAMAGED) {
       changes().emit(events().snapshot("intact", state(), snapshot, Map.of()));
-      cured(snapshot.snapshotId());
+      removeDigestMismatches(snapshot.snapshotId());
     }
-    if (Repair.running(state(), snapshot).isEmpty()) {
+    if (Repair.runningTarget(state(), snapshot).isEmpty()) {
       changes().remove(Repair.KIND + snapshot.snapshotId());
     }
   }
@@ -42,25 +42,25 @@ public record SnapshotHealthUpdater(DecisionContext context) implements Decider 
   }
 
   /**
-   * Replaces a broken snapshot with the repaired snapshot {@code made} in all images. The repaired
-   * snapshot inherits the name and metadata.
+   * Replaces a broken snapshot with the repaired snapshot {@code replacement} in all images. The
+   * repaired snapshot inherits the name and metadata.
    */
-  void repaired(Snapshot broken, Snapshot made) {
-    SnapshotId id = made.snapshotId();
+  void onRepaired(Snapshot damaged, Snapshot replacement) {
+    SnapshotId id = replacement.snapshotId();
     changes()
         .emit(
             events()
                 .snapshot(
                     "repaired",
                     state(),
-                    broken,
-                    Map.of("replacementId", id.value(), "jobId", made.jobId().value())));
-    changes().put(made.inPlaceOf(broken));
+                    damaged,
+                    Map.of("replacementId", id.value(), "jobId", replacement.jobId().value())));
+    changes().put(replacement.inPlaceOf(damaged));
     state()
-        .find(SnapshotAttributes.class, SnapshotAttributes.KIND + broken.snapshotId())
+        .find(SnapshotAttributes.class, SnapshotAttributes.KIND + damaged.snapshotId())
         .ifPresent(old -> changes().put(old.withSnapshotId(id)));
-    cured(broken.snapshotId());
-    replace(broken.snapshotId(), id);
+    removeDigestMismatches(damaged.snapshotId());
+    replace(damaged.snapshotId(), id);
   }
 
   /**
@@ -68,7 +68,7 @@ public record SnapshotHealthUpdater(DecisionContext context) implements Decider 
    * the reports about the other disks of its images, because a failed task cannot always identify
    * the faulty disk.
    */
-  private void cured(SnapshotId id) {
+  private void removeDigestMismatches(SnapshotId id) {
     Stream.concat(Stream.of(id), imagesOf(id).stream().flatMap(image -> image.snapshots().stream()))
         .flatMap(disk -> DigestMismatch.of(state(), disk).stream())
         .forEach(report -> changes().remove(report.key()));
@@ -109,14 +109,14 @@ public record SnapshotHealthUpdater(DecisionContext context) implements Decider 
    * journal.
    */
   public void updateImageStatus(Image image) {
-    List<Snapshot.Status> disks =
+    List<Snapshot.Status> diskStatuses =
         image.snapshots().stream()
             .map(id -> state().snapshot(id).map(Snapshot::status).orElse(Snapshot.Status.LOST))
             .toList();
     ImageStatus status = ImageStatus.AVAILABLE;
-    if (disks.contains(Snapshot.Status.LOST)) {
+    if (diskStatuses.contains(Snapshot.Status.LOST)) {
       status = ImageStatus.LOST;
-    } else if (disks.contains(Snapshot.Status.DAMAGED)) {
+    } else if (diskStatuses.contains(Snapshot.Status.DAMAGED)) {
       status = ImageStatus.DAMAGED;
     }
     changes().putIfChanged(image.withStatus(status));

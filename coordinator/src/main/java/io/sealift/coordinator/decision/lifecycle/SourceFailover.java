@@ -35,48 +35,52 @@ public record SourceFailover(DecisionContext context) implements Decider {
    * cut off its sites.
    */
   public boolean switchToBest(TargetCopy target) {
-    return take(target, regions -> regions);
+    return switchToFirst(target, regions -> regions);
   }
 
   /**
-   * Switches a target's source to the region after {@code present}, round-robin in alphabetical
-   * order. Used when the source or the target needs a software upgrade. It never bypasses a hub or
-   * leaves an open source for a relayed one, because the target would keep that route after its
-   * upgrade.
+   * Switches a target's source to the region after {@code currentSource}, round-robin in
+   * alphabetical order. Used when the source or the target needs a software upgrade. It never
+   * bypasses a hub or leaves an open source for a relayed one, because the target would keep that
+   * route after its upgrade.
    *
    * @return false if no other region can be the source
    */
-  public boolean switchToNext(TargetCopy target, RegionId present) {
-    Comparator<String> inTurn =
-        Comparator.<String, Boolean>comparing(name -> name.compareTo(present.value()) < 0)
+  public boolean switchToNext(TargetCopy target, RegionId currentSource) {
+    Comparator<String> roundRobin =
+        Comparator.<String, Boolean>comparing(name -> name.compareTo(currentSource.value()) < 0)
             .thenComparing(Comparator.naturalOrder());
     Predicate<RegionId> isRelayed =
         region -> roster().link(region, target.region()) == Reachability.RELAYED;
-    return take(
+    return switchToFirst(
         target,
         regions ->
             regions
-                .filter(region -> !isRelayed.test(region) || isRelayed.test(present))
-                .filter(region -> !region.equals(present) && hasAgent(region))
+                .filter(region -> !isRelayed.test(region) || isRelayed.test(currentSource))
+                .filter(region -> !region.equals(currentSource) && hasAgent(region))
                 .filter(region -> HubRouting.isDirect(state(), region, target.region()))
-                .sorted(Comparator.comparing(RegionId::value, inTurn)));
+                .sorted(Comparator.comparing(RegionId::value, roundRobin)));
   }
 
-  private boolean take(TargetCopy target, UnaryOperator<Stream<RegionId>> choice) {
+  private boolean switchToFirst(TargetCopy target, UnaryOperator<Stream<RegionId>> regionSelector) {
     List<List<Snapshot>> copies =
         target.snapshots().stream().map(disk -> candidates(target, disk)).toList();
     for (RegionId region :
-        choice.apply(copies.get(0).stream().map(Snapshot::region).distinct()).toList()) {
+        regionSelector.apply(copies.get(0).stream().map(Snapshot::region).distinct()).toList()) {
       List<Snapshot> sources =
           copies.stream()
-              .flatMap(all -> all.stream().filter(copy -> copy.region().equals(region)).limit(1))
+              .flatMap(
+                  diskCopies ->
+                      diskCopies.stream().filter(copy -> copy.region().equals(region)).limit(1))
               .toList();
       if (sources.size() == copies.size()) {
         // If the new route's setting forbids the target's transfer mode, use the setting's mode.
         TransferMode setting =
             policy().catalog().transfer(target.account(), region, target.region());
         boolean isAllowed = target.transfer().refusalUnder(setting).isEmpty();
-        lifecycle().sourceChanged(read(isAllowed ? target : target.withTransfer(setting), sources));
+        lifecycle()
+            .onSourceChanged(
+                assignSources(isAllowed ? target : target.withTransfer(setting), sources));
         return true;
       }
     }
@@ -89,21 +93,21 @@ public record SourceFailover(DecisionContext context) implements Decider {
    * Reachability}, the oldest copy.
    */
   private List<Snapshot> candidates(TargetCopy target, SnapshotId id) {
-    RegionId to = target.region();
+    RegionId targetRegion = target.region();
     Snapshot disk = state().snapshot(id).orElseThrow();
     // Consider only the account's own copies: a shared image may not be copied across regions.
     return roster()
-        .openFirst(() -> state().health().copiesOf(disk, Snapshot.Status.AVAILABLE), to)
+        .openFirst(() -> state().health().copiesOf(disk, Snapshot.Status.AVAILABLE), targetRegion)
         .filter(copy -> !target.reporter().distrusts(state(), copy.snapshotId()))
         .filter(copy -> copy.prepared().isPresent() && UnusableReason.of(state(), copy).isEmpty())
         .filter(copy -> !Restore.awaitsComparison(state(), copy.region()))
-        .filter(copy -> !roster().isLinkDown(copy.region(), to))
+        .filter(copy -> !roster().isLinkDown(copy.region(), targetRegion))
         .limit(MAX_CANDIDATES)
         .sorted(
             Comparator.<Snapshot, Boolean>comparing(copy -> !hasAgent(copy.region()))
-                .thenComparing(copy -> !HubRouting.isDirect(state(), copy.region(), to))
-                .thenComparing(copy -> !copy.region().equals(to))
-                .thenComparing(copy -> roster().link(copy.region(), to))
+                .thenComparing(copy -> !HubRouting.isDirect(state(), copy.region(), targetRegion))
+                .thenComparing(copy -> !copy.region().equals(targetRegion))
+                .thenComparing(copy -> roster().link(copy.region(), targetRegion))
                 .thenComparing(Snapshot::createdAt))
         .toList();
   }
@@ -112,7 +116,7 @@ public record SourceFailover(DecisionContext context) implements Decider {
    * Records in the journal which source snapshot each of the target's disks is copied from, and
    * returns the updated target.
    */
-  TargetCopy read(TargetCopy target, List<Snapshot> sources) {
+  TargetCopy assignSources(TargetCopy target, List<Snapshot> sources) {
     for (int i = 0; i < sources.size(); i++) {
       Snapshot disk = state().snapshot(target.snapshots().get(i)).orElseThrow();
       if (disk.committed().isEmpty()) {
@@ -149,37 +153,37 @@ public record SourceFailover(DecisionContext context) implements Decider {
    * @param position the index of the disk in its image
    */
   private Snapshot withBaseForSource(TargetCopy target, int position, Snapshot disk) {
-    boolean isEqual =
+    boolean hasSameDigest =
         disk.base()
             .flatMap(state()::snapshot)
             .filter(base -> base.digest().equals(disk.digest()))
             .isPresent();
-    return disk.prepared().isEmpty() || isEqual
+    return disk.prepared().isEmpty() || hasSameDigest
         ? disk
-        : disk.withBase(new DeltaBaseSelector(state()).ofCopy(target, position, disk));
+        : disk.withBase(new DeltaBaseSelector(state()).selectForCopy(target, position, disk));
   }
 
   /**
    * After an import has finished, looks for a base (a similar image to reuse) for each running copy
    * in the region that lacks one. The imported image may now qualify.
    */
-  void imported(TargetCopy done) {
+  void onImportFinished(TargetCopy finishedImport) {
     for (TargetCopy copy :
         state()
             .references()
-            .targetsIn(done.region())
+            .targetsIn(finishedImport.region())
             .filter(
                 other -> !other.imported() && !(other.state() instanceof TargetState.Committing))
             .toList()) {
       boolean isChanged = false;
       for (int i = 0; i < copy.snapshots().size(); i++) {
         Snapshot disk = state().snapshot(copy.snapshots().get(i)).orElseThrow();
-        Snapshot based = disk.base().isEmpty() ? withBaseForSource(copy, i, disk) : disk;
-        changes().putIfChanged(based);
-        isChanged |= !based.equals(disk);
+        Snapshot withBase = disk.base().isEmpty() ? withBaseForSource(copy, i, disk) : disk;
+        changes().putIfChanged(withBase);
+        isChanged |= !withBase.equals(disk);
       }
       if (isChanged) {
-        lifecycle().sourceChanged(copy);
+        lifecycle().onSourceChanged(copy);
       }
     }
   }
@@ -188,10 +192,11 @@ public record SourceFailover(DecisionContext context) implements Decider {
    * Switches the targets that copy from {@code broken} to another source, after a repair has
    * replaced that snapshot. Targets without another source fail.
    */
-  void replaced(SnapshotId broken) {
+  void onSnapshotReplaced(SnapshotId broken) {
     for (TargetCopy copy : state().references().copiesOf(broken).distinct().toList()) {
-      boolean readsIt = copy.hubCopy().map(other -> other.disks().contains(broken)).orElse(true);
-      if (readsIt && (copy.awaitedHub().isPresent() || !switchToBest(copy))) {
+      boolean readsBroken =
+          copy.hubCopy().map(other -> other.disks().contains(broken)).orElse(true);
+      if (readsBroken && (copy.awaitedHub().isPresent() || !switchToBest(copy))) {
         lifecycle()
             .fail(
                 copy,

@@ -41,10 +41,10 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     if (isPrepared(target)) {
       create(target);
     } else {
-      move(target, new TargetState.Preflight(now()));
+      transition(target, new TargetState.Preflight(now()));
       startTask(target.id(), new AgentTask.Prepare());
     }
-    imageStatus(target, ImageStatus.CREATING);
+    setImageStatus(target, ImageStatus.CREATING);
   }
 
   /**
@@ -52,7 +52,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    * created.
    */
   public void create(TargetCopy target) {
-    TargetCopy creating = move(target, new TargetState.Creating(now()));
+    TargetCopy creating = transition(target, new TargetState.Creating(now()));
     if (state().job(target.jobId()).flatMap(CopyJob::maxBytesPerSecond).isPresent()) {
       // Resend the rate limit: the number of agents that share it may have changed.
       changes().sendDirectives(target.jobId());
@@ -66,14 +66,14 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    */
   public void commitIfComplete(TargetCopy target) {
     boolean copying = target.state() instanceof TargetState.Creating && !target.imported();
-    boolean idle = state().work().tasksOf(target.id()).isEmpty();
-    if (copying && idle && state().work().pending(target.id()).isEmpty()) {
+    boolean idle = state().openWork().tasksOf(target.id()).isEmpty();
+    if (copying && idle && state().openWork().pending(target.id()).isEmpty()) {
       commit(target);
     }
   }
 
   public void commit(TargetCopy target) {
-    restart(move(target, new TargetState.Committing(now())));
+    restart(transition(target, new TargetState.Committing(now())));
   }
 
   /**
@@ -81,7 +81,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    * awaits its comparison after a restore.
    */
   public void restart(TargetCopy target) {
-    if (isHeld(target)) {
+    if (awaitsComparison(target)) {
       return;
     }
     if (target.state() instanceof TargetState.Preflight) {
@@ -97,17 +97,17 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    * Replaces a target's tasks after it has switched to another source. If the new source lists
    * additional segments, a target that was already committing goes back to copying.
    */
-  void sourceChanged(TargetCopy target) {
+  void onSourceChanged(TargetCopy target) {
     dropTasks(target.id());
     if (target.state() instanceof TargetState.Committing
-        && !state().work().pending(target.id()).isEmpty()) {
+        && !state().openWork().pending(target.id()).isEmpty()) {
       create(target);
     } else {
       restart(target);
     }
   }
 
-  private boolean isHeld(TargetCopy target) {
+  private boolean awaitsComparison(TargetCopy target) {
     return Restore.awaitsComparison(state(), target.region());
   }
 
@@ -117,10 +117,11 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    *
    * @return false, with nothing changed, if the region reports more data than a disk can hold
    */
-  public boolean committed(TargetCopy target, List<CommittedSnapshot> manifests) {
+  public boolean recordCommit(TargetCopy target, List<CommittedSnapshot> manifests) {
     if (!manifests.stream()
         .allMatch(
-            claim -> claim.fits(state().snapshot(claim.snapshotId()).orElseThrow().geometry()))) {
+            manifest ->
+                manifest.fits(state().snapshot(manifest.snapshotId()).orElseThrow().geometry()))) {
       return false;
     }
     for (CommittedSnapshot manifest : manifests) {
@@ -130,7 +131,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     }
     dropTasks(target.id());
     if (SnapshotCommitBatch.of(state(), target).isEmpty()) {
-      available(target);
+      markAvailable(target);
     } else {
       restart(target);
     }
@@ -140,25 +141,30 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     return true;
   }
 
-  private void available(TargetCopy target) {
+  private void markAvailable(TargetCopy target) {
     target.snapshots().stream()
         .map(id -> state().snapshot(id).orElseThrow())
         .forEach(snapshot -> changes().put(snapshot.available()));
-    move(
+    transition(
         target,
         new TargetState.Available(now(), state().segments().transferredBytes(target.snapshots())));
-    imageStatus(target, ImageStatus.AVAILABLE);
-    target.image(state()).ifPresent(ledger()::imageFinished);
-    new RebuildScheduler(context).finished(target);
+    setImageStatus(target, ImageStatus.AVAILABLE);
+    target.image(state()).ifPresent(versionLifecycle()::imageFinished);
+    new RebuildScheduler(context).onTargetFinished(target);
     if (target.imported()) {
-      target.image(state()).ifPresent(new ImportJobFactory(context)::finished);
-      new SourceFailover(context).imported(target);
+      target.image(state()).ifPresent(new ImportJobFactory(context)::onImportFinished);
+      new SourceFailover(context).onImportFinished(target);
     }
     for (SnapshotId id : target.snapshots()) {
-      Snapshot made = state().snapshot(id).orElseThrow();
+      Snapshot snapshot = state().snapshot(id).orElseThrow();
       // The source has sent correct data, so remove this region's mismatch report about it.
-      made.source().ifPresent(from -> changes().remove(target.reporter().key(from.snapshotId())));
-      state().references().replacedBy(made).ifPresent(broken -> swap(broken, made));
+      snapshot
+          .source()
+          .ifPresent(source -> changes().remove(target.reporter().key(source.snapshotId())));
+      state()
+          .references()
+          .replacedBy(snapshot)
+          .ifPresent(damaged -> replaceDamaged(damaged, snapshot));
     }
     evaluateJob(target.jobId());
   }
@@ -167,13 +173,13 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    * Replaces a broken snapshot with the snapshot that its repair has created, and deletes the
    * broken one.
    */
-  private void swap(Snapshot broken, Snapshot made) {
-    health().repaired(broken, made);
-    discard(broken.region(), broken.snapshotId());
-    new SourceFailover(context).replaced(broken.snapshotId());
+  private void replaceDamaged(Snapshot damaged, Snapshot replacement) {
+    health().onRepaired(damaged, replacement);
+    discard(damaged.region(), damaged.snapshotId());
+    new SourceFailover(context).onSnapshotReplaced(damaged.snapshotId());
     // Delete the old files explicitly, because discard() keeps those of a lost snapshot.
     changes()
-        .putIfChanged(new PendingSnapshotDeletion(broken.region(), broken.snapshotId(), false));
+        .putIfChanged(new PendingSnapshotDeletion(damaged.region(), damaged.snapshotId(), false));
   }
 
   /**
@@ -182,7 +188,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    * checked again after the comparison.
    */
   public void fail(TargetCopy target, FailureCode code, String reason) {
-    if (!isHeld(target)) {
+    if (!awaitsComparison(target)) {
       failNow(target, code, reason);
     }
   }
@@ -203,20 +209,22 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    *     awaits its comparison after a restore
    */
   public void cancel(TargetCopy target) {
-    if (isHeld(target) && isPartlyCommitted(target)) {
+    if (awaitsComparison(target) && isPartlyCommitted(target)) {
       // The comparison after the restore has already found some of the disks finished. A cancel
       // would delete them, and the comparison could then not recover the image.
       throw RefusedException.conflict(
-          "region", "%s: %s; try again later".formatted(target.region(), Restore.WAITS));
+          "region",
+          "%s: %s; try again later"
+              .formatted(target.region(), Restore.AWAITING_COMPARISON_MESSAGE));
     }
     end(target, new TargetState.Cancelled(now(), bytesDone(target)));
-    target.image(state()).ifPresent(new HoldDecider(context)::cancelled);
+    target.image(state()).ifPresent(new HoldDecider(context)::onCopyCancelled);
     evaluateJob(target.jobId());
   }
 
   /** Returns the bytes copied so far, including partly copied segments, as shown to users. */
   private long bytesDone(TargetCopy target) {
-    return state().work().bytesDone(target, liveness()::bytesDone);
+    return state().openWork().bytesDone(target, liveness()::bytesDone);
   }
 
   /** Cancels an operation. Its agent learns of it from a directive. */
@@ -229,20 +237,20 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   /** Pauses a target: removes its tasks, and tells agents to stop their running attempts. */
   void pause(TargetCopy target) {
     dropTasks(target.id());
-    move(target, new TargetState.Paused(now()));
+    transition(target, new TargetState.Paused(now()));
     changes().sendDirectives(target.jobId());
   }
 
   public void resume(TargetCopy target) {
-    move(target, new TargetState.Waiting(now()));
+    transition(target, new TargetState.Waiting(now()));
     changes().sendDirectives(target.jobId());
   }
 
-  private void end(TargetCopy target, TargetState end) {
+  private void end(TargetCopy target, TargetState endState) {
     boolean isUnfinished =
         !(target.state() instanceof TargetState.Committing) && !isPartlyCommitted(target);
     dropTasks(target.id());
-    move(target, end);
+    transition(target, endState);
     for (SnapshotId id : target.snapshots()) {
       discard(target.region(), id);
       if (isUnfinished && state().find(PendingSnapshotDeletion.key(id)).isPresent()) {
@@ -253,7 +261,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   public void removeImage(ImageId imageId) {
-    new ImageRemover(context).forget(imageId);
+    new ImageRemover(context).removeRecords(imageId);
   }
 
   /**
@@ -265,7 +273,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   public void discard(RegionId region, SnapshotId snapshotId) {
     state()
         .snapshot(snapshotId)
-        .flatMap(snapshot -> Repair.running(state(), snapshot))
+        .flatMap(snapshot -> Repair.runningTarget(state(), snapshot))
         .ifPresent(this::cancel);
     changes().remove(Repair.KIND + snapshotId);
     DigestMismatch.of(state(), snapshotId).forEach(report -> changes().remove(report.key()));
@@ -291,17 +299,17 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    * Doing so here writes that counter once per disk, instead of once per segment.
    */
   private void removeSegments(SnapshotId snapshotId) {
-    long received = state().segments().uncountedTraffic(snapshotId);
-    if (received > 0) {
+    long receivedBytes = state().segments().uncountedTraffic(snapshotId);
+    if (receivedBytes > 0) {
       RegionId region = state().snapshot(snapshotId).orElseThrow().region();
-      changes().put(RegionTraffic.of(state(), region).plus(received, now()));
+      changes().put(RegionTraffic.of(state(), region).plus(receivedBytes, now()));
     }
     List.copyOf(state().segments().of(snapshotId).keySet())
         .forEach(segment -> changes().remove(SealedSegment.key(snapshotId, segment)));
   }
 
-  TargetCopy move(TargetCopy target, TargetState to) {
-    TargetCopy moved = target.withState(to);
+  TargetCopy transition(TargetCopy target, TargetState newState) {
+    TargetCopy moved = target.withState(newState);
     changes().put(moved);
     changes()
         .emit(events().target(state(), moved, state().segments().plainBytes(moved.snapshots())));
@@ -336,10 +344,10 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   private void dropTasks(TargetId id) {
-    List.copyOf(state().work().tasksOf(id)).forEach(task -> changes().remove(task.key()));
+    List.copyOf(state().openWork().tasksOf(id)).forEach(task -> changes().remove(task.key()));
   }
 
-  private void imageStatus(TargetCopy target, ImageStatus status) {
+  private void setImageStatus(TargetCopy target, ImageStatus status) {
     target
         .image(state())
         .filter(image -> image.status() != status)
@@ -354,7 +362,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   public boolean isPrepared(TargetCopy target) {
     return target.snapshots().stream()
         .map(state()::snapshot)
-        .allMatch(found -> found.flatMap(Snapshot::prepared).isPresent());
+        .allMatch(snapshot -> snapshot.flatMap(Snapshot::prepared).isPresent());
   }
 
   /** Ends the job when all its targets have ended, and reopens it when one of them is retried. */
@@ -377,7 +385,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   private static JobState outcome(List<TargetState> states) {
-    if (!states.stream().allMatch(TargetState::isEnd)) {
+    if (!states.stream().allMatch(TargetState::isTerminal)) {
       return JobState.RUNNING;
     }
     long available = states.stream().filter(TargetState.Available.class::isInstance).count();

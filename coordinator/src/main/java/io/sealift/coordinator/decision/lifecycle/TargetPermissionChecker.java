@@ -41,12 +41,13 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
    * Fails the targets that have lost access to an image or key that they need, and cancels the
    * verifications of disabled accounts.
    *
-   * @param weakened the previous values of the images, shares, keys and accounts that have lost a
-   *     right
+   * @param entitiesWithLostRights the previous values of the images, shares, keys and accounts that
+   *     have lost a right
    */
-  public void failUnauthorized(TargetLifecycle lifecycle, List<Entity> weakened) {
-    int unused = failUnauthorized(lifecycle, weakened.stream().flatMap(this::affected));
-    for (Entity entity : weakened) {
+  public void failUnauthorized(TargetLifecycle lifecycle, List<Entity> entitiesWithLostRights) {
+    int unused =
+        failUnauthorized(lifecycle, entitiesWithLostRights.stream().flatMap(this::affectedTargets));
+    for (Entity entity : entitiesWithLostRights) {
       if (entity instanceof Account account && isDisabled(account.accountId())) {
         state
             .references()
@@ -71,37 +72,37 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
    * regularly, because no command announces that a key has expired.
    */
   public void failWithEndedAccessKeys(TargetLifecycle lifecycle) {
-    int unused = failUnauthorized(lifecycle, withEndedAccessKey());
+    int unused = failUnauthorized(lifecycle, targetsWithInvalidAccessKey());
   }
 
   private int failUnauthorized(TargetLifecycle lifecycle, Stream<TargetCopy> targets) {
-    int ended = 0;
+    int failedCount = 0;
     for (TargetCopy target : targets.distinct().toList()) {
-      Optional<MissingRight> loss = missingRight(target);
-      if (loss.isPresent()) {
-        lifecycle.fail(target, loss.get().code(), loss.get().reason());
-        ended++;
+      Optional<MissingRight> missing = missingRight(target);
+      if (missing.isPresent()) {
+        lifecycle.fail(target, missing.get().code(), missing.get().reason());
+        failedCount++;
       }
     }
-    return ended;
+    return failedCount;
   }
 
-  private Stream<TargetCopy> affected(Entity weakened) {
+  private Stream<TargetCopy> affectedTargets(Entity entity) {
     ReverseReferenceIndex references = state.references();
-    if (weakened instanceof Image image) {
+    if (entity instanceof Image image) {
       Stream<SnapshotId> deleted =
           image.snapshots().stream().filter(id -> state.snapshot(id).isEmpty());
       return Stream.concat(
           references.copiesOf(image.imageId()), deleted.flatMap(references::copiesOf));
     }
-    if (weakened instanceof Share share) {
+    if (entity instanceof Share share) {
       return state.names().coveredBy(share.subject()).flatMap(references::copiesOf);
     }
-    if (weakened instanceof RegionKey key) {
+    if (entity instanceof RegionKey key) {
       return references.targetsOf(KeyReference.of(key.description().keyId()));
     }
-    AccountId account = ((Account) weakened).accountId();
-    return isDisabled(account) ? references.targetsOf(account) : withEndedAccessKey();
+    AccountId account = ((Account) entity).accountId();
+    return isDisabled(account) ? references.targetsOf(account) : targetsWithInvalidAccessKey();
   }
 
   /**
@@ -118,46 +119,46 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
     // A repair needs no rights of the account, because it only restores data that the account
     // already has.
     boolean isRepair = job.kind() == JobKind.REPAIR;
-    Stream<Optional<MissingRight>> losses =
+    Stream<Optional<MissingRight>> checks =
         Stream.of(
-            isRepair ? Optional.empty() : ofAccount(target.account()),
-            job.accessKeyId().flatMap(this::ofAccessKey),
-            ofKey(target.account(), target.keyReference()),
-            isRepair ? Optional.empty() : ofEncryption(target, job),
+            isRepair ? Optional.empty() : checkAccount(target.account()),
+            job.accessKeyId().flatMap(this::checkAccessKey),
+            checkKey(target.account(), target.keyReference()),
+            isRepair ? Optional.empty() : checkEncryption(target, job),
             target
                 .hubCopy()
                 .map(CopySourceOverride.HubCopy::disks)
                 .orElse(job.sourceSnapshots())
                 .stream()
-                .flatMap(source -> ofSource(target, job, source).stream())
+                .flatMap(source -> checkSource(target, job, source).stream())
                 .findFirst());
-    return losses.flatMap(Optional::stream).findFirst();
+    return checks.flatMap(Optional::stream).findFirst();
   }
 
-  private Optional<MissingRight> ofAccount(AccountId account) {
+  private Optional<MissingRight> checkAccount(AccountId account) {
     return isDisabled(account)
-        ? lost("account %s is disabled: it has no enabled access key".formatted(account))
+        ? rightWithdrawn("account %s is disabled: it has no enabled access key".formatted(account))
         : Optional.empty();
   }
 
-  private Stream<TargetCopy> withEndedAccessKey() {
+  private Stream<TargetCopy> targetsWithInvalidAccessKey() {
     return state.accessKeys().withRunningJobs().stream()
-        .filter(id -> ofAccessKey(id).isPresent())
+        .filter(id -> checkAccessKey(id).isPresent())
         .flatMap(id -> state.accessKeys().runningJobsOf(id).stream())
         .flatMap(job -> state.targets(job).stream())
-        .filter(target -> !target.state().isEnd());
+        .filter(target -> !target.state().isTerminal());
   }
 
-  private Optional<MissingRight> ofAccessKey(String id) {
+  private Optional<MissingRight> checkAccessKey(String id) {
     Optional<Account.StoredAccessKey> key =
         state.accessKeys().find(id).filter(state.accessKeys()::isInUse);
     if (key.isEmpty()) {
-      return lost("the job's access key %s is disabled or deleted".formatted(id));
+      return rightWithdrawn("the job's access key %s is disabled or deleted".formatted(id));
     }
     return key.get()
         .expiresAt()
-        .filter(end -> !now.isBefore(end))
-        .flatMap(end -> lost("the job's access key %s has expired".formatted(id)));
+        .filter(expiry -> !now.isBefore(expiry))
+        .flatMap(expiry -> rightWithdrawn("the job's access key %s has expired".formatted(id)));
   }
 
   private boolean isDisabled(AccountId id) {
@@ -168,7 +169,7 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
   }
 
   /** Returns why the account cannot encrypt new data with this key. */
-  public Optional<MissingRight> ofKey(AccountId account, KeyReference reference) {
+  public Optional<MissingRight> checkKey(AccountId account, KeyReference reference) {
     if (!reference.isCustomerKey()) {
       return Optional.empty();
     }
@@ -177,7 +178,7 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
       return Optional.of(new MissingRight(FailureCode.KEY_NOT_FOUND, "no such key: " + reference));
     }
     return key.get().description().owner().equals(Optional.of(account))
-        ? ofUnusableKey(reference, true)
+        ? checkKeyUsable(reference, true)
         : Optional.of(
             new MissingRight(
                 FailureCode.KEY_FOREIGN, "key %s belongs to another account".formatted(reference)));
@@ -187,9 +188,9 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
    * Returns why the key is unusable, if it is. The message names the key's alias only if {@code
    * isOwn}, that is, if the message goes to the key's owner.
    */
-  private Optional<MissingRight> ofUnusableKey(KeyReference reference, boolean isOwn) {
+  private Optional<MissingRight> checkKeyUsable(KeyReference reference, boolean isOwn) {
     return state
-        .unusable(reference)
+        .unusableKeyState(reference)
         .map(
             key ->
                 new MissingRight(
@@ -197,25 +198,26 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
                     "key %s is %s"
                         .formatted(
                             isOwn ? KeyDisplayNames.nameOf(state, reference) : reference.value(),
-                            key.words())));
+                            key.description())));
   }
 
   /**
    * Returns a failure if the target uses the default key in a region that forbids this. A copy
    * within one region is exempt, because it keeps its source's key.
    */
-  private Optional<MissingRight> ofEncryption(TargetCopy target, CopyJob job) {
+  private Optional<MissingRight> checkEncryption(TargetCopy target, CopyJob job) {
     RegionId region = target.region();
-    boolean isPlainCopy =
+    boolean usesDefaultKey =
         target.keyReference().equals(KeyReference.DEFAULT)
             && job.sourceRegion().filter(source -> !source.equals(region)).isPresent();
-    return isPlainCopy && policy.encrypts(region)
-        ? lost("region %s no longer accepts copies with the default key".formatted(region))
+    return usesDefaultKey && policy.encrypts(region)
+        ? rightWithdrawn(
+            "region %s no longer accepts copies with the default key".formatted(region))
         : Optional.empty();
   }
 
-  private Optional<MissingRight> ofSource(TargetCopy target, CopyJob job, SnapshotId id) {
-    Optional<Snapshot> source = state.snapshot(id).filter(found -> !found.isLost());
+  private Optional<MissingRight> checkSource(TargetCopy target, CopyJob job, SnapshotId id) {
+    Optional<Snapshot> source = state.snapshot(id).filter(snapshot -> !snapshot.isLost());
     if (source.isEmpty()) {
       return Optional.of(
           new MissingRight(
@@ -228,9 +230,9 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
               FailureCode.SOURCE_CORRUPT, "source snapshot %s is damaged".formatted(id)));
     }
     if (!source.get().account().equals(target.account()) && !isShared(target, job, id)) {
-      return lost("the source is no longer shared with account " + target.account());
+      return rightWithdrawn("the source is no longer shared with account " + target.account());
     }
-    return ofUnusableKey(
+    return checkKeyUsable(
         source.get().keyReference(), source.get().account().equals(target.account()));
   }
 
@@ -242,7 +244,7 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
         .isPresent();
   }
 
-  private static Optional<MissingRight> lost(String reason) {
+  private static Optional<MissingRight> rightWithdrawn(String reason) {
     return Optional.of(new MissingRight(FailureCode.RIGHT_WITHDRAWN, reason));
   }
 }

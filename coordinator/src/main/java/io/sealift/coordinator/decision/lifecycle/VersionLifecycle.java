@@ -60,22 +60,22 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
    * when the manifest was written, it stays so until a site proves its release, also without a
    * rule.
    */
-  public void imageFound(Image image, CatalogEntry.ImageDetails described) {
+  public void imageFound(Image image, CatalogEntry.ImageDetails details) {
     var recovery =
         new Version.Recovery(
-            Optional.of(JournalRevision.journal(state())), Version.Proof.NONE, true);
+            Optional.of(JournalRevision.journalEpoch(state())), Version.Proof.NONE, true);
     create(
         image,
         version ->
             version
                 .with()
                 .status(
-                    version.has(Status.RELEASED) && described.unreleased().orElse(false)
+                    version.has(Status.RELEASED) && details.unreleased().orElse(false)
                         ? Status.WAITING
                         : version.status())
-                .label(described.label())
-                .importedFrom(described.importedFrom())
-                .importer(described.importer())
+                .label(details.label())
+                .importedFrom(details.importedFrom())
+                .importer(details.importer())
                 .recovery(Optional.of(recovery))
                 .build());
   }
@@ -83,16 +83,17 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
   private void create(Image image, UnaryOperator<Version> details) {
     VersionId id = image.version();
     if (state().names().images(id).size() == 1) {
-      ImageNameRecord named = ImageNameRecord.of(state(), id.nameId());
+      ImageNameRecord nameRecord = ImageNameRecord.of(state(), id.nameId());
 
       // A withdrawn version stays withdrawn if it was deleted and a rebuild finds it again.
-      Status status = named.hasWithdrawn(id.number()) ? Status.WITHDRAWN : named.firstStatus();
+      Status status =
+          nameRecord.hasWithdrawn(id.number()) ? Status.WITHDRAWN : nameRecord.firstStatus();
       Version version = details.apply(Version.withoutRecord(id).withStatus(status));
       if (!version.equals(Version.of(state(), id))) {
         changes().put(version);
       }
       if (image.isFinished()) {
-        countRelease(id);
+        stampRelease(id);
       }
     }
   }
@@ -103,13 +104,13 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
    * a later import skip its download.
    */
   void copyAdded(Image image, Image source) {
-    Version of = Version.of(state(), source.version());
+    Version sourceVersion = Version.of(state(), source.version());
     boolean isOwn = source.account().equals(image.account());
     imageAdded(
         image,
-        of.label(),
-        isOwn ? of.importedFrom() : Optional.empty(),
-        isOwn ? of.importer() : Optional.empty());
+        sourceVersion.label(),
+        isOwn ? sourceVersion.importedFrom() : Optional.empty(),
+        isOwn ? sourceVersion.importer() : Optional.empty());
   }
 
   /**
@@ -119,7 +120,7 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
   public void sign(VersionId id, PublisherSignature signature) {
     Version version = Version.of(state(), id);
     new PublisherSignatureValidator(new ImageVersions(state(), id.nameId()))
-        .adding(version, signature)
+        .addSignature(version, signature)
         .filter(signed -> !signed.equals(version))
         .ifPresent(changes()::put);
   }
@@ -133,12 +134,12 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
     if (new ImageVersions(state(), id.nameId()).images(id).filter(Image::isFinished).count() != 1) {
       return;
     }
-    keepWithdrawn(id);
+    withdrawIfBuildWithdrawn(id);
     Version version = Version.of(state(), id);
     if (version.has(Status.WITHDRAWN)) {
-      noteWithdrawal(id);
+      updateWithdrawnBuilds(id);
     } else if (version.has(Status.RELEASED)) {
-      countRelease(id);
+      stampRelease(id);
       announce(version);
     }
   }
@@ -148,7 +149,7 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
    * version. Imports and copies of such a build are refused, but a rebuild, an image from snapshots
    * or a renaming can still create the version.
    */
-  public void keepWithdrawn(VersionId id) {
+  public void withdrawIfBuildWithdrawn(VersionId id) {
     ImageNameRecord record = ImageNameRecord.of(state(), id.nameId());
     if (new ImageVersions(state(), id.nameId())
         .builds(id)
@@ -162,47 +163,49 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
   /** Updates a version after an image was removed from it. A version ends with its last image. */
   public void imageRemoved(Image image) {
     VersionId id = image.version();
-    countDeletion(image);
+    stampDeletion(image);
     if (!state().names().images(id).isEmpty()) {
-      keepCreationTime(id, image.createdAt());
+      preserveCreationTime(id, image.createdAt());
       if (image.isFinished()) {
         // A rule must not bring back an image that was deleted on purpose.
-        Version rest = Version.of(state(), id);
-        rest.recovery()
+        Version version = Version.of(state(), id);
+        version
+            .recovery()
             .ifPresent(
-                found ->
+                recovery ->
                     changes()
-                        .putIfChanged(rest.withRecovery(Optional.of(found.withRefills(false)))));
+                        .putIfChanged(
+                            version.withRecovery(Optional.of(recovery.withRefills(false)))));
       }
       return;
     }
     Version version = Version.of(state(), id);
     changes().remove(version.key());
     new ShareDecider(context).endUnused(id.nameId());
-    ImageVersions named = new ImageVersions(state(), id.nameId());
+    ImageVersions versions = new ImageVersions(state(), id.nameId());
     if (!id.equals(VersionId.unnamed(image.account(), image.imageId()))) {
       boolean isEmpty = state().names().numbers(id.nameId()).findAny().isEmpty();
       ImageNameRecord record = ImageNameRecord.of(state(), id.nameId());
       // Remove the replication rule with the name's last image, because no user could see or stop
       // it afterwards. Keep a rule that requires signatures if that image is unfinished: otherwise
       // a push-only access key could lift the requirement by cancelling the first import.
-      ImageNameRecord next =
+      ImageNameRecord updatedRecord =
           new ImageNameRecord(
               id.nameId(),
-              named.highestNumber() < id.number() ? id.number() : record.deletedUpTo(),
+              versions.highestNumber() < id.number() ? id.number() : record.deletedUpTo(),
               record
                   .rule()
                   .filter(rule -> !isEmpty || (!image.isFinished() && !rule.trust().isEmpty())),
               record.withdrawn(),
               record.decided());
-      if (!next.equals(record)) {
-        changes().put(next);
+      if (!updatedRecord.equals(record)) {
+        changes().put(updatedRecord);
       }
     } else {
       changes().remove(ImageNameRecord.KIND + id.nameId());
     }
     if (!image.isBeingCreated()) {
-      tell("deleted", version, Optional.of(image));
+      emitVersionEvent("deleted", version, Optional.of(image));
     }
   }
 
@@ -211,31 +214,31 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
    * time} (or an earlier stored time) in the version's record only if all its images are younger,
    * as after the oldest one was deleted.
    */
-  public void keepCreationTime(VersionId id, Instant time) {
+  public void preserveCreationTime(VersionId id, Instant time) {
     Version version = Version.of(state(), id);
-    Instant first = version.createdAt().filter(time::isAfter).orElse(time);
+    Instant earliest = version.createdAt().filter(time::isAfter).orElse(time);
     boolean isOlder =
         new ImageVersions(state(), id.nameId())
             .images(id)
             .map(Image::createdAt)
-            .allMatch(first::isBefore);
-    Optional<Instant> kept = isOlder ? Optional.of(first) : Optional.empty();
-    if (!kept.equals(version.createdAt())) {
-      changes().put(version.withCreatedAt(kept));
+            .allMatch(earliest::isBefore);
+    Optional<Instant> storedTime = isOlder ? Optional.of(earliest) : Optional.empty();
+    if (!storedTime.equals(version.createdAt())) {
+      changes().put(version.withCreatedAt(storedTime));
     }
   }
 
   /** Changes a version's status. Emits an event when a version is ready, released or withdrawn. */
-  public void changeStatus(Version version, Status to) {
-    if (version.has(to)) {
+  public void changeStatus(Version version, Status newStatus) {
+    if (version.has(newStatus)) {
       return;
     }
-    ImageVersions named = new ImageVersions(state(), version.id().nameId());
+    ImageVersions versions = new ImageVersions(state(), version.id().nameId());
     boolean needsApproval =
-        to == Status.READY && named.rule().filter(ReplicationRule::manual).isPresent();
-    Version moved =
+        newStatus == Status.READY && versions.rule().filter(ReplicationRule::manual).isPresent();
+    Version updated =
         version
-            .withStatus(to)
+            .withStatus(newStatus)
             .withReadyAt(needsApproval ? Optional.of(now()) : Optional.empty())
             .withPilotSince(Optional.empty())
             // No old entry of a view can call this release into question.
@@ -243,25 +246,25 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
                 version
                     .recovery()
                     .map(
-                        found ->
-                            to == Status.RELEASED
-                                ? found.withProof(Version.Proof.RELEASED)
-                                : found));
-    changes().put(moved);
-    if (to == Status.WITHDRAWN || version.has(Status.WITHDRAWN)) {
-      noteWithdrawal(version.id());
+                        recovery ->
+                            newStatus == Status.RELEASED
+                                ? recovery.withProof(Version.Proof.RELEASED)
+                                : recovery));
+    changes().put(updated);
+    if (newStatus == Status.WITHDRAWN || version.has(Status.WITHDRAWN)) {
+      updateWithdrawnBuilds(version.id());
     }
-    boolean hasPilots = !named.pilots().isEmpty();
-    boolean isReleased = named.isReleased(moved);
+    boolean hasPilots = !versions.pilots().isEmpty();
+    boolean isReleased = versions.isReleased(updated);
     if (isReleased) {
-      countRelease(version.id());
-    } else if (named.isReleased(version) || (hasPilots && version.has(Status.READY))) {
-      count(named.id(), isAfterLatest(version.id()) ? version.number() : 0);
-    } else if (hasPilots && to == Status.READY) {
-      count(named.id(), 0);
+      stampRelease(version.id());
+    } else if (versions.isReleased(version) || (hasPilots && version.has(Status.READY))) {
+      stampDecision(versions.id(), isAfterLatest(version.id()) ? version.number() : 0);
+    } else if (hasPilots && newStatus == Status.READY) {
+      stampDecision(versions.id(), 0);
     }
-    if (to == Status.READY || isReleased || to == Status.WITHDRAWN) {
-      announce(moved);
+    if (newStatus == Status.READY || isReleased || newStatus == Status.WITHDRAWN) {
+      announce(updated);
     }
   }
 
@@ -269,24 +272,26 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
    * Saves a name's changed rule. A change of the pilots counts like a release or a rollback,
    * because hosts would otherwise refuse to go back, or accept a replayed view.
    */
-  public void changeRule(ImageNameRecord changed) {
-    ImageVersions named = new ImageVersions(state(), changed.id());
-    List<RegionId> before = named.pilots();
-    changes().put(changed);
-    List<RegionId> after = named.pilots();
+  public void changeRule(ImageNameRecord nameRecord) {
+    ImageVersions versions = new ImageVersions(state(), nameRecord.id());
+    List<RegionId> before = versions.pilots();
+    changes().put(nameRecord);
+    List<RegionId> after = versions.pilots();
     if (!before.equals(after)) {
-      named
+      versions
           .ready()
-          .ifPresent(ready -> count(named.id(), after.containsAll(before) ? 0 : ready.number()));
+          .ifPresent(
+              ready ->
+                  stampDecision(versions.id(), after.containsAll(before) ? 0 : ready.number()));
     }
     if (!before.containsAll(after)) {
-      restartPilotTest(named);
+      restartPilotTest(versions);
     }
   }
 
   /** Forgets how long the pilots have used their version. The rule then starts the time again. */
-  public void restartPilotTest(ImageVersions named) {
-    named
+  public void restartPilotTest(ImageVersions versions) {
+    versions
         .ready()
         .ifPresent(ready -> changes().putIfChanged(ready.withPilotSince(Optional.empty())));
   }
@@ -295,17 +300,17 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
    * Updates the list of withdrawn builds in the {@link ImageNameRecord}: adds this version's builds
    * if the version is withdrawn, and removes them otherwise.
    */
-  public void noteWithdrawal(VersionId id) {
+  public void updateWithdrawnBuilds(VersionId id) {
     ImageNameRecord record = ImageNameRecord.of(state(), id.nameId());
     boolean isWithdrawn = Version.of(state(), id).has(Status.WITHDRAWN);
-    ImageNameRecord next =
+    ImageNameRecord updatedRecord =
         record.withWithdrawn(
             id.number(),
             isWithdrawn
                 ? new ImageVersions(state(), id.nameId()).claimedBuilds(id)
                 : Stream.empty());
-    if (!next.equals(record)) {
-      changes().put(next.afterDecision(now(), 0));
+    if (!updatedRecord.equals(record)) {
+      changes().put(updatedRecord.afterDecision(now(), 0));
     }
   }
 
@@ -313,8 +318,8 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
    * Advances the timestamp in {@link ImageNameRecord#decided} after an image's boot facts have
    * changed. Hosts reject older timestamps, so no site can replay the old boot facts.
    */
-  public void changedBuild(Image image) {
-    count(image.version().nameId(), 0);
+  public void onBuildChanged(Image image) {
+    stampDecision(image.version().nameId(), 0);
   }
 
   /**
@@ -322,10 +327,10 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
    * reject older timestamps, so a site cannot replay an earlier release. The first release of
    * version 1 has no predecessor to replay, and is skipped to save a journal record.
    */
-  private void countRelease(VersionId id) {
+  private void stampRelease(VersionId id) {
     if (Version.of(state(), id).has(Status.RELEASED)
         && (id.number() > 1 || ImageNameRecord.of(state(), id.nameId()).decided().isPresent())) {
-      count(id.nameId(), 0);
+      stampDecision(id.nameId(), 0);
     }
   }
 
@@ -334,13 +339,13 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
    * deletion can move hosts to an older version. Other deletions are skipped, because they are
    * frequent and each new timestamp is sent to every site that has the name.
    */
-  private void countDeletion(Image image) {
+  private void stampDeletion(Image image) {
     Version version = Version.of(state(), image.version());
     if (image.isFinished()
         && !version.has(Status.WITHDRAWN)
         && !new ImageVersions(state(), version.id().nameId()).isFinished(version)
         && isAfterLatest(version.id())) {
-      count(version.id().nameId(), version.number());
+      stampDecision(version.id().nameId(), version.number());
     }
   }
 
@@ -349,8 +354,8 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
         < id.number();
   }
 
-  private void count(ImageNameId id, int takenBack) {
-    changes().put(ImageNameRecord.of(state(), id).afterDecision(now(), takenBack));
+  private void stampDecision(ImageNameId id, int rolledBackNumber) {
+    changes().put(ImageNameRecord.of(state(), id).afterDecision(now(), rolledBackNumber));
   }
 
   /**
@@ -367,13 +372,14 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
           };
       var name = Optional.of(version.id().nameId() + ":" + version.number());
       var event = new Webhook.Event(type, now(), Optional.empty(), name);
-      Webhook.all(state()).forEach(hook -> changes().put(hook.queue(List.of(event), List.of())));
+      Webhook.all(state())
+          .forEach(webhook -> changes().put(webhook.updateQueue(List.of(event), List.of())));
     }
-    tell(version.status().name().toLowerCase(Locale.ROOT), version, Optional.empty());
+    emitVersionEvent(version.status().name().toLowerCase(Locale.ROOT), version, Optional.empty());
   }
 
-  private void tell(String change, Version version, Optional<Image> lastImage) {
-    ImageVersions named = new ImageVersions(state(), version.id().nameId());
-    changes().emit(events().version(change, named, version, lastImage));
+  private void emitVersionEvent(String change, Version version, Optional<Image> lastImage) {
+    ImageVersions versions = new ImageVersions(state(), version.id().nameId());
+    changes().emit(events().version(change, versions, version, lastImage));
   }
 }

@@ -112,9 +112,9 @@ public final class JobDirectiveFactory {
     Map<RegionId, TargetDirective> directives = new TreeMap<>();
     for (TargetCopy target : state.targets(job)) {
       int agents = roster.agents(target.region(), time);
-      Optional<Long> share =
+      Optional<Long> rateShare =
           job.maxBytesPerSecond().map(rate -> new RateLimit(rate).shareOf(agents));
-      directives.put(target.region(), new TargetDirective(directive(target.state()), share));
+      directives.put(target.region(), new TargetDirective(directive(target.state()), rateShare));
     }
     return directives;
   }

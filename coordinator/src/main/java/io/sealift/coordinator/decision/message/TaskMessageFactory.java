@@ -38,9 +38,9 @@ import java.util.Optional;
  * Turns a task of the journal into the message that agents receive, adding details from the cluster
  * state and the tickets that the task needs.
  *
- * @param entries signs the catalogue entries that agents write into manifests
+ * @param signer signs the catalogue entries that agents write into manifests
  */
-public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, TextSigner entries) {
+public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, TextSigner signer) {
   /** Returns the message of a task, or empty if its target no longer exists. */
   public Optional<TaskMessage> of(AgentTask task) {
     if (task.work() instanceof AgentTask.Delete delete) {
@@ -63,24 +63,24 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
               task.head(state), check.snapshots(), check.maxBytesPerSecond()));
     }
     if (task.work() instanceof AgentTask.Operate) {
-      return state.operation(task.jobId()).map(operation -> operate(task, operation));
+      return state.operation(task.jobId()).map(operation -> operationMessage(task, operation));
     }
     Optional<TargetCopy> target =
-        state.target(task.targetId()).filter(found -> !found.state().isEnd());
+        state.target(task.targetId()).filter(candidate -> !candidate.state().isTerminal());
     if (target.isEmpty()) {
       return Optional.empty();
     }
     if (task.work() instanceof AgentTask.Segment work) {
-      return Optional.of(copySegment(task, target.get(), work));
+      return Optional.of(copySegmentMessage(task, target.get(), work));
     }
 
     return Optional.of(
         task.work() instanceof AgentTask.Commit
-            ? commit(task, target.get())
-            : prepare(task, target.get()));
+            ? commitMessage(task, target.get())
+            : prepareMessage(task, target.get()));
   }
 
-  private TaskMessage operate(AgentTask task, Operation operation) {
+  private TaskMessage operationMessage(AgentTask task, Operation operation) {
     if (operation.kind() instanceof Operation.KeyChange change) {
       return new TaskMessage.ChangeKey(
           task.head(state),
@@ -99,42 +99,43 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
     List<SnapshotVerificationRange> checks =
         verification.snapshots().stream()
             .flatMap(id -> state.snapshot(id).stream())
-            .flatMap(disk -> disk.wholeCheck().stream())
+            .flatMap(disk -> disk.fullVerificationRange().stream())
             .toList();
     return new TaskMessage.VerifySnapshots(task.head(state), checks, Optional.empty());
   }
 
-  private TaskMessage prepare(AgentTask task, TargetCopy target) {
+  private TaskMessage prepareMessage(AgentTask task, TargetCopy target) {
     List<SnapshotPlan> plans = new ArrayList<>();
     List<String> grants = new ArrayList<>();
-    long space = 0;
+    long requiredBytes = 0;
     for (SnapshotId id : target.snapshots()) {
       Snapshot snapshot = snapshot(id);
       plans.add(snapshot.plan());
       if (snapshot.source().isPresent()) {
         SourceSnapshot source = snapshot.source().get();
         grants.add(tickets.grant(task, source));
-        space += state.segments().storedBytes(source.snapshotId());
+        requiredBytes += state.segments().storedBytes(source.snapshotId());
       }
     }
     return new TaskMessage.PrepareTarget(
-        task.head(state), target.account(), target.keyReference(), space, plans, grants);
+        task.head(state), target.account(), target.keyReference(), requiredBytes, plans, grants);
   }
 
-  private TaskMessage copySegment(AgentTask task, TargetCopy target, AgentTask.Segment work) {
+  private TaskMessage copySegmentMessage(
+      AgentTask task, TargetCopy target, AgentTask.Segment work) {
     Snapshot snapshot = snapshot(work.snapshotId());
     SourceSnapshot source = snapshot.source().orElseThrow();
     long segmentBytes = snapshot.geometry().segmentLength(work.segment());
     CommittedSnapshot manifest = snapshot(source.snapshotId()).committed().orElseThrow();
-    DeltaBaseSelector older = new DeltaBaseSelector(state);
+    DeltaBaseSelector baseSelector = new DeltaBaseSelector(state);
     // Copy without a base if an earlier attempt has stalled, because a hanging file of the base may
     // be the cause, or if the base is no longer shared with the account.
     Optional<SnapshotId> base =
         target.transfer() != TransferMode.FULL && !task.hasStalled()
-            ? snapshot.base().filter(id -> older.describe(target.account(), id).isPresent())
+            ? snapshot.base().filter(id -> baseSelector.describe(target.account(), id).isPresent())
             : Optional.empty();
     // No patch if the base has the same digest, as in a repair: damaged blocks are sent whole.
-    Optional<TransferTicket.PatchBase> patched =
+    Optional<TransferTicket.PatchBase> patchBase =
         base.flatMap(state::snapshot)
             .filter(
                 disk ->
@@ -143,7 +144,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
             .map(
                 disk ->
                     new TransferTicket.PatchBase(
-                        disk.snapshotId(), older.atSender(target, source, disk)));
+                        disk.snapshotId(), baseSelector.baseAtSender(target, source, disk)));
     return new TaskMessage.CopySegment(
         task.head(state),
         snapshot.plan(),
@@ -154,16 +155,16 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
             task,
             source,
             work.segment(),
-            patched,
-            limitedTime(task, segmentBytes),
+            patchBase,
+            rateLimitedDuration(task, segmentBytes),
             AwaitedRegions.isOptionalCopy(state, target.id())),
         tickets.grant(task, source),
-        transfer(target, snapshot),
+        transferMode(target, snapshot),
         base,
-        patched.map(
-            pair ->
+        patchBase.map(
+            basePair ->
                 new TaskMessage.Patch(
-                    pair.atSource().isPresent(), HubRouting.isHub(state, task.region()))),
+                    basePair.atSource().isPresent(), HubRouting.isHub(state, task.region()))),
         state.job(target.jobId()).filter(job -> job.kind() == JobKind.REPAIR).map(job -> true));
   }
 
@@ -172,7 +173,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
    * AUTO}, because its patch serves many sites, and their links may be metered. A disk that is
    * stored uncompressed is exempt, because compressed lengths would leak information about it.
    */
-  private TransferMode transfer(TargetCopy target, Snapshot disk) {
+  private TransferMode transferMode(TargetCopy target, Snapshot disk) {
     return target.transfer() == TransferMode.AUTO
             && disk.compressed()
             && Version.isCopiedByRule(state, target.id())
@@ -180,7 +181,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
         : target.transfer();
   }
 
-  private Duration limitedTime(AgentTask task, long segmentBytes) {
+  private Duration rateLimitedDuration(AgentTask task, long segmentBytes) {
     if (!RegionSettings.of(state, task.region()).calendar().equals(BandwidthCalendar.UNLIMITED)
         || Uplink.of(state, task.targetId()).isPresent()) {
       return RateLimit.LOWEST.timeFor(segmentBytes);
@@ -192,7 +193,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
         .orElse(Duration.ZERO);
   }
 
-  private TaskMessage commit(AgentTask task, TargetCopy target) {
+  private TaskMessage commitMessage(AgentTask task, TargetCopy target) {
     List<SnapshotToCommit> commits = new ArrayList<>();
     for (SnapshotId id : SnapshotCommitBatch.of(state, target)) {
       Snapshot snapshot = snapshot(id);
@@ -205,7 +206,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
               snapshot.plan(),
               snapshot.prepared().orElseThrow(),
               files,
-              CatalogEntry.of(state, snapshot).signed(entries, snapshot.region())));
+              CatalogEntry.of(state, snapshot).sign(signer, snapshot.region())));
     }
     return new TaskMessage.CommitTarget(task.head(state), commits);
   }

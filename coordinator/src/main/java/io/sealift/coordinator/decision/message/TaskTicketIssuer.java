@@ -19,43 +19,43 @@ import java.util.function.Function;
 public record TaskTicketIssuer(
     Function<TransferTicket, String> signer, Instant now, Duration validity) {
   /** The number of consecutive segments that one ticket lets an agent fetch: 4 GiB of a disk. */
-  private static final int RANGE = 64;
+  private static final int SEGMENTS_PER_TICKET = 64;
 
-  private static final long STEP_SECONDS = Duration.ofMinutes(5).toSeconds();
+  private static final long EXPIRY_STEP_SECONDS = Duration.ofMinutes(5).toSeconds();
 
   // Rounds the expiry up to a five-minute step, so that signatures can be reused. The steps are
   // shifted for each job, so that not all tickets need a new signature at once.
-  private Instant expiry(AgentTask task, Duration more) {
-    long offset = Math.floorMod(task.jobId().hashCode(), STEP_SECONDS);
-    long least = now.plus(validity).plus(more).getEpochSecond() - offset;
-    return Instant.ofEpochSecond((least / STEP_SECONDS + 1) * STEP_SECONDS + offset);
+  private Instant expiry(AgentTask task, Duration extraTime) {
+    long offset = Math.floorMod(task.jobId().hashCode(), EXPIRY_STEP_SECONDS);
+    long min = now.plus(validity).plus(extraTime).getEpochSecond() - offset;
+    return Instant.ofEpochSecond((min / EXPIRY_STEP_SECONDS + 1) * EXPIRY_STEP_SECONDS + offset);
   }
 
   /**
    * Returns a ticket that lets the task's agent fetch a segment.
    *
-   * @param older present if the agent may also fetch the segment's patch
-   * @param takes the extra time that the transfer needs because of a rate limit
+   * @param patchBase present if the agent may also fetch the segment's patch
+   * @param extraTime the extra time that the transfer needs because of a rate limit
    * @param isBackground whether a source with a send limit serves other transfers first
    */
   String pull(
       AgentTask task,
       SourceSnapshot source,
       int segment,
-      Optional<TransferTicket.PatchBase> older,
-      Duration takes,
+      Optional<TransferTicket.PatchBase> patchBase,
+      Duration extraTime,
       boolean isBackground) {
-    int first = segment / RANGE * RANGE;
+    int firstSegment = segment / SEGMENTS_PER_TICKET * SEGMENTS_PER_TICKET;
     return signer.apply(
         new TransferTicket.Pull(
             task.jobId(),
             source.region(),
             task.region(),
             source.snapshotId(),
-            first,
-            first + RANGE,
-            older,
-            expiry(task, takes),
+            firstSegment,
+            firstSegment + SEGMENTS_PER_TICKET,
+            patchBase,
+            expiry(task, extraTime),
             isBackground ? Optional.of(true) : Optional.empty()));
   }
 

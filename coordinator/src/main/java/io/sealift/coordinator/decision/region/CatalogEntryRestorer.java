@@ -49,58 +49,58 @@ import java.util.function.Consumer;
  * @param notes receives a report line for each added image, snapshot without an image, and account
  */
 record CatalogEntryRestorer(
-    DecisionContext context, RegionId region, CatalogEntryVerifier trust, Consumer<String> notes)
+    DecisionContext context, RegionId region, CatalogEntryVerifier verifier, Consumer<String> notes)
     implements Decider {
   /** Adds the snapshot, or returns why it must not be added. */
-  Optional<String> add(DiscoveredSnapshot found) {
+  Optional<String> add(DiscoveredSnapshot discovered) {
     CatalogEntry entry;
     try {
-      entry = CatalogEntry.parse(found.catalog());
+      entry = CatalogEntry.parse(discovered.catalog());
     } catch (MessageFormatException e) {
-      Optional<NewerReleaseException> newer = NewerReleaseException.in(e);
+      Optional<NewerReleaseException> newer = NewerReleaseException.findIn(e);
       if (newer.isPresent()
-          && CatalogEntry.isSigned(found.catalog(), context.signatures(), region)) {
+          && CatalogEntry.isSigned(discovered.catalog(), context.verifier(), region)) {
         return Optional.of("its catalogue entry " + newer.get().getMessage());
       }
       return Optional.of(
           "its catalogue entry cannot be read: "
               + UntrustedText.value(String.valueOf(e.getMessage())));
     }
-    if (isGarbage(found.snapshotId())) {
+    if (isPendingDeletion(discovered.snapshotId())) {
       return Optional.of("it is being deleted");
     }
-    if (found.keyOwner().filter(owner -> !owner.equals(entry.owner())).isPresent()) {
+    if (discovered.keyOwner().filter(owner -> !owner.equals(entry.owner())).isPresent()) {
       return Optional.of("its key belongs to another account than its manifest names");
     }
     SnapshotPlan plan = entry.plan();
-    if (!plan.snapshotId().equals(found.snapshotId())
-        || !plan.digest().equals(found.digest())
-        || !plan.geometry().equals(found.geometry())
-        || !entry.key().equals(found.key())) {
+    if (!plan.snapshotId().equals(discovered.snapshotId())
+        || !plan.digest().equals(discovered.digest())
+        || !plan.geometry().equals(discovered.geometry())
+        || !entry.key().equals(discovered.key())) {
       return Optional.of("its catalogue entry describes another snapshot than its manifest");
     }
     if (state()
-        .snapshot(found.snapshotId())
-        .filter(lost -> !isOwn(lost, entry, plan.digest()))
+        .snapshot(discovered.snapshotId())
+        .filter(existing -> !matchesEntry(existing, entry, plan.digest()))
         .isPresent()) {
       return Optional.of("its manifest does not fit the catalogue");
     }
-    Optional<String> doubt = trust.accept(found.catalog(), entry);
-    if (doubt.isPresent()) {
-      return doubt;
+    Optional<String> refusal = verifier.verify(discovered.catalog(), entry);
+    if (refusal.isPresent()) {
+      return refusal;
     }
-    account(entry.owner());
-    Snapshot snapshot = snapshot(found, entry);
+    ensureAccount(entry.owner());
+    Snapshot snapshot = toSnapshot(discovered, entry);
     health().markIntact(snapshot);
     entry
         .profile()
-        .map(profile -> profile.withSnapshotId(found.snapshotId()))
+        .map(attributes -> attributes.withSnapshotId(discovered.snapshotId()))
         .ifPresent(
-            profile -> {
-              group(entry.owner(), profile.resourceGroup());
-              changes().put(profile);
+            attributes -> {
+              ensureResourceGroup(entry.owner(), attributes.resourceGroup());
+              changes().put(attributes);
             });
-    entry.image().ifPresent(image -> place(snapshot, entry, image));
+    entry.image().ifPresent(image -> attachToImage(snapshot, entry, image));
     if (state().images().usingSnapshot(snapshot.snapshotId()).isEmpty()) {
       notes.accept(
           "snapshot %s of account %s was added".formatted(snapshot.snapshotId(), entry.owner()));
@@ -109,7 +109,7 @@ record CatalogEntryRestorer(
   }
 
   /** Creates a missing account. It is unusable until an administrator gives it an access key. */
-  void account(AccountId id) {
+  void ensureAccount(AccountId id) {
     if (state().account(id).isEmpty()) {
       changes().put(new Account(id, AccountRole.OPERATOR, List.of(), now()));
       notes.accept(
@@ -118,15 +118,15 @@ record CatalogEntryRestorer(
     }
   }
 
-  private void group(AccountId owner, Optional<String> group) {
+  private void ensureResourceGroup(AccountId owner, Optional<String> group) {
     group
         .filter(id -> !new AccountScopedLookup(state(), owner).hasGroup(id))
         .ifPresent(id -> changes().put(new ResourceGroup(owner, id, id, now())));
   }
 
-  private Snapshot snapshot(DiscoveredSnapshot found, CatalogEntry entry) {
+  private Snapshot toSnapshot(DiscoveredSnapshot discovered, CatalogEntry entry) {
     return new Snapshot(
-        found.snapshotId(),
+        discovered.snapshotId(),
         region,
         entry.owner(),
         entry.name(),
@@ -135,10 +135,10 @@ record CatalogEntryRestorer(
         Snapshot.Status.AVAILABLE,
         entry.jobId(),
         entry.plan().source(),
-        Optional.of(found.prepared()),
+        Optional.of(discovered.prepared()),
         Optional.empty(),
         0,
-        Optional.of(found.committed()),
+        Optional.of(discovered.committed()),
         entry.createdAt(),
         entry.origin(),
         entry.plan().digest(),
@@ -151,30 +151,31 @@ record CatalogEntryRestorer(
    * Adds the snapshot to the image that its catalogue entry describes. It stays without an image if
    * that is impossible, as when the image belongs to another account or region.
    */
-  private void place(Snapshot snapshot, CatalogEntry entry, CatalogEntry.ImageDetails described) {
-    int position = described.snapshots().indexOf(snapshot.snapshotId());
-    Optional<Image> known = state().image(described.imageId());
+  private void attachToImage(
+      Snapshot snapshot, CatalogEntry entry, CatalogEntry.ImageDetails details) {
+    int position = details.snapshots().indexOf(snapshot.snapshotId());
+    Optional<Image> existingImage = state().image(details.imageId());
     if (position < 0
-        || !described.version().nameId().account().equals(entry.owner())
-        || known
+        || !details.version().nameId().account().equals(entry.owner())
+        || existingImage
             .filter(
                 image -> !image.region().equals(region) || !image.account().equals(entry.owner()))
             .isPresent()) {
       return;
     }
-    if (!endsOpenTarget(described.imageId())) {
+    if (!tryEndOpenTarget(details.imageId())) {
       return;
     }
-    Optional<Image> finished = state().image(described.imageId()).filter(Image::isFinished);
+    Optional<Image> finished = state().image(details.imageId()).filter(Image::isFinished);
     if (finished.isPresent()) {
       finished.get().snapshots().stream()
           .skip(position)
           .findFirst()
           .flatMap(state()::snapshot)
           .filter(current -> current.digest().equals(snapshot.digest()))
-          .ifPresent(current -> keepNewer(described.imageId(), current, snapshot));
-    } else if (described.disks().stream().allMatch(disk -> isFree(disk, entry))) {
-      addImage(snapshot, described);
+          .ifPresent(current -> keepNewer(details.imageId(), current, snapshot));
+    } else if (details.disks().stream().allMatch(disk -> isUsableDisk(disk, entry))) {
+      addImage(snapshot, details);
     }
   }
 
@@ -182,9 +183,9 @@ record CatalogEntryRestorer(
    * Keeps the newer of two snapshots that claim to be the same disk of an image. This happens if
    * one is the result of repairing the other.
    */
-  private void keepNewer(ImageId image, Snapshot current, Snapshot found) {
-    if (current.isLost() || current.createdAt().isBefore(found.createdAt())) {
-      health().replace(current.snapshotId(), found.snapshotId());
+  private void keepNewer(ImageId image, Snapshot current, Snapshot candidate) {
+    if (current.isLost() || current.createdAt().isBefore(candidate.createdAt())) {
+      health().replace(current.snapshotId(), candidate.snapshotId());
       if (current.committed().isPresent()) {
         notes.accept(state().image(image).orElseThrow().describe() + " has a repaired disk");
       }
@@ -198,16 +199,16 @@ record CatalogEntryRestorer(
    * Fails the image's unfinished target if it stems from a restored backup: a retry or repair has
    * since given the image other disks. Returns false if an ordinary target still runs.
    */
-  private boolean endsOpenTarget(ImageId id) {
-    Optional<TargetCopy> open =
+  private boolean tryEndOpenTarget(ImageId id) {
+    Optional<TargetCopy> openTarget =
         state()
             .image(id)
             .flatMap(image -> state().target(new TargetId(image.jobId(), region)))
-            .filter(target -> !target.state().isEnd());
-    if (open.isPresent() && !Restore.awaitsComparison(state(), region)) {
+            .filter(target -> !target.state().isTerminal());
+    if (openTarget.isPresent() && !Restore.awaitsComparison(state(), region)) {
       return false;
     }
-    open.ifPresent(
+    openTarget.ifPresent(
         target ->
             new InterruptedTargetCleanup(context)
                 .end(
@@ -218,15 +219,15 @@ record CatalogEntryRestorer(
     return true;
   }
 
-  private void addImage(Snapshot snapshot, CatalogEntry.ImageDetails described) {
-    for (CatalogEntry.Disk disk : described.disks()) {
+  private void addImage(Snapshot snapshot, CatalogEntry.ImageDetails details) {
+    for (CatalogEntry.Disk disk : details.disks()) {
       if (state().snapshot(disk.snapshotId()).isEmpty()) {
-        changes().put(notFound(disk, snapshot));
+        changes().put(lostSnapshot(disk, snapshot));
       }
     }
-    group(snapshot.account(), described.attributes().resourceGroup());
-    Optional<Image> unfinished = state().image(described.imageId());
-    VersionId version = unfinished.map(Image::version).orElseGet(() -> freeVersion(described));
+    ensureResourceGroup(snapshot.account(), details.attributes().resourceGroup());
+    Optional<Image> unfinished = state().image(details.imageId());
+    VersionId version = unfinished.map(Image::version).orElseGet(() -> freeVersion(details));
     boolean isNewVersion = state().names().images(version).isEmpty();
 
     // A version that was deleted comes back only as withdrawn. Otherwise a region could keep its
@@ -236,42 +237,43 @@ record CatalogEntryRestorer(
             && version.number() <= ImageNameRecord.of(state(), version.nameId()).deletedUpTo();
     Image image =
         new Image(
-            described.imageId(),
+            details.imageId(),
             region,
             snapshot.account(),
-            described.attributes(),
+            details.attributes(),
             ImageStatus.LOST,
             snapshot.keyReference(),
-            described.snapshots(),
-            described.jobId(),
-            described.source(),
-            described.createdAt(),
+            details.snapshots(),
+            details.jobId(),
+            details.source(),
+            details.createdAt(),
             version);
     health().updateImageStatus(image);
     if (unfinished.isEmpty()) {
-      ledger().imageFound(image, described);
+      versionLifecycle().imageFound(image, details);
     }
-    ledger().keepCreationTime(version, described.versionCreatedAt().orElse(described.createdAt()));
-    restoreSignatures(version, described, isNewVersion);
-    boolean isRenumbered = unfinished.isEmpty() && !version.equals(described.version());
+    versionLifecycle()
+        .preserveCreationTime(version, details.versionCreatedAt().orElse(details.createdAt()));
+    restoreSignatures(version, details, isNewVersion);
+    boolean isRenumbered = unfinished.isEmpty() && !version.equals(details.version());
     if (isRenumbered) {
       notes.accept(
           "%s is another image now; the older one is %s%s"
-              .formatted(described.version(), version, isNewVersion ? ", and withdrawn" : ""));
+              .formatted(details.version(), version, isNewVersion ? ", and withdrawn" : ""));
     }
 
-    if (!described.traits().equals(ExtendedImageAttributes.Traits.NONE)) {
+    if (!details.traits().equals(ExtendedImageAttributes.Traits.NONE)) {
       changes()
           .put(
               new ExtendedImageAttributes(
-                  image.imageId(), ExtendedImageAttributes.Status.CURRENT, described.traits()));
+                  image.imageId(), ExtendedImageAttributes.Status.CURRENT, details.traits()));
     }
     if (wasDeleted || (isNewVersion && isRenumbered)) {
       // Withdraw a deleted or renumbered version, so that it cannot become the latest.
-      ledger().changeStatus(Version.of(state(), version), Version.Status.WITHDRAWN);
+      versionLifecycle().changeStatus(Version.of(state(), version), Version.Status.WITHDRAWN);
     } else if (isNewVersion) {
       // Withdraw the version if its build was withdrawn under another version number.
-      ledger().keepWithdrawn(version);
+      versionLifecycle().withdrawIfBuildWithdrawn(version);
     }
     notes.accept(
         image.describe()
@@ -283,23 +285,23 @@ record CatalogEntryRestorer(
    * Returns the version that the manifest names, or another if different content has taken that
    * number. That happens if the region was unreachable while the journal was lost.
    */
-  private VersionId freeVersion(CatalogEntry.ImageDetails described) {
-    ImageVersions named = new ImageVersions(state(), described.version().nameId());
-    List<DiskDigest> digests = described.disks().stream().map(CatalogEntry.Disk::digest).toList();
+  private VersionId freeVersion(CatalogEntry.ImageDetails details) {
+    ImageVersions versions = new ImageVersions(state(), details.version().nameId());
+    List<DiskDigest> digests = details.disks().stream().map(CatalogEntry.Disk::digest).toList();
     boolean isTaken =
-        named
-                .images(described.version())
+        versions
+                .images(details.version())
                 .anyMatch(image -> image.status() != ImageStatus.CREATE_FAILED)
-            && !named.hasDiskDigests(described.version(), digests);
-    Build build = described.traits().buildOf(ImageDigest.of(digests));
+            && !versions.hasDiskDigests(details.version(), digests);
+    Build build = details.traits().buildOf(ImageDigest.of(digests));
     return !isTaken
-        ? described.version()
-        : named
+        ? details.version()
+        : versions
             .newestFirst()
             .map(Version::id)
-            .filter(id -> named.builds(id).anyMatch(build::isSameAs))
+            .filter(id -> versions.builds(id).anyMatch(build::isSameAs))
             .findFirst()
-            .orElseGet(() -> VersionNumbering.next(state(), named.id()));
+            .orElseGet(() -> VersionNumbering.next(state(), versions.id()));
   }
 
   /**
@@ -308,31 +310,31 @@ record CatalogEntryRestorer(
    * that a version which its rule had refused is not released.
    */
   private void restoreSignatures(
-      VersionId id, CatalogEntry.ImageDetails described, boolean isNewVersion) {
+      VersionId id, CatalogEntry.ImageDetails details, boolean isNewVersion) {
     PublisherStatement statement =
         id.statement(
-            described
+            details
                 .traits()
                 .buildOf(
                     ImageDigest.of(
-                        described.disks().stream().map(CatalogEntry.Disk::digest).toList())));
-    described.signatures().orElse(List.of()).stream()
-        .flatMap(value -> PublisherSignature.ifValid(statement, value).stream())
-        .forEach(signature -> ledger().sign(id, signature));
+                        details.disks().stream().map(CatalogEntry.Disk::digest).toList())));
+    details.signatures().orElse(List.of()).stream()
+        .flatMap(value -> PublisherSignature.tryVerify(statement, value).stream())
+        .forEach(signature -> versionLifecycle().sign(id, signature));
     Version version = Version.of(state(), id);
-    ImageNameRecord name = ImageNameRecord.of(state(), id.nameId());
-    boolean wasUnsigned = described.unsigned().orElse(false);
+    ImageNameRecord nameRecord = ImageNameRecord.of(state(), id.nameId());
+    boolean wasUnsigned = details.unsigned().orElse(false);
     if (wasUnsigned && isNewVersion && !version.has(Version.Status.WITHDRAWN)) {
       changes().put(version.withStatus(Version.Status.UNSIGNED));
     } else if (!wasUnsigned
-        && described.signatures().isPresent()
+        && details.signatures().isPresent()
         && version.has(Version.Status.UNSIGNED)) {
       // Clear the status "unsigned": this manifest was written after the version was signed.
-      changes().put(version.withStatus(name.firstStatus()));
+      changes().put(version.withStatus(nameRecord.firstStatus()));
     }
   }
 
-  private Snapshot notFound(CatalogEntry.Disk disk, Snapshot sibling) {
+  private Snapshot lostSnapshot(CatalogEntry.Disk disk, Snapshot sibling) {
     return new Snapshot(
         disk.snapshotId(),
         region,
@@ -359,22 +361,22 @@ record CatalogEntryRestorer(
    * Whether the image may use a disk: its snapshot id is unused, or belongs to a snapshot with the
    * same region, owner and digest.
    */
-  private boolean isFree(CatalogEntry.Disk disk, CatalogEntry entry) {
-    return !isGarbage(disk.snapshotId())
+  private boolean isUsableDisk(CatalogEntry.Disk disk, CatalogEntry entry) {
+    return !isPendingDeletion(disk.snapshotId())
         && state()
             .snapshot(disk.snapshotId())
-            .filter(known -> !isOwn(known, entry, disk.digest()))
+            .filter(existing -> !matchesEntry(existing, entry, disk.digest()))
             .isEmpty();
   }
 
-  private boolean isOwn(Snapshot known, CatalogEntry entry, DiskDigest digest) {
-    return known.region().equals(region)
-        && known.account().equals(entry.owner())
-        && known.digest().equals(digest)
-        && known.status() != Snapshot.Status.CREATING;
+  private boolean matchesEntry(Snapshot existing, CatalogEntry entry, DiskDigest digest) {
+    return existing.region().equals(region)
+        && existing.account().equals(entry.owner())
+        && existing.digest().equals(digest)
+        && existing.status() != Snapshot.Status.CREATING;
   }
 
-  private boolean isGarbage(SnapshotId id) {
+  private boolean isPendingDeletion(SnapshotId id) {
     return state().find(PendingSnapshotDeletion.key(id)).isPresent();
   }
 }

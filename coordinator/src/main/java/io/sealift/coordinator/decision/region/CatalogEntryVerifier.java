@@ -36,17 +36,17 @@ final class CatalogEntryVerifier implements Decider {
    * How far in the future the creation times in an unsigned catalogue entry may lie. The limit is
    * generous, because the coordinator that wrote them might have had a wrong clock.
    */
-  private static final Duration MAX_AHEAD = Duration.ofDays(3_650);
+  private static final Duration MAX_FUTURE_SKEW = Duration.ofDays(3_650);
 
   private final DecisionContext context;
   private final RegionId region;
-  private final List<String> adopt;
+  private final List<String> idsToAdopt;
   private boolean foundUnsigned;
 
   CatalogEntryVerifier(DecisionContext context, RegionId region, Operation.Rebuild rebuild) {
     this.context = context;
     this.region = region;
-    this.adopt = new ArrayList<>(rebuild.adopt());
+    this.idsToAdopt = new ArrayList<>(rebuild.adopt());
     this.foundUnsigned = rebuild.foundUnsigned();
   }
 
@@ -59,12 +59,12 @@ final class CatalogEntryVerifier implements Decider {
    * Returns the ids of the unsigned catalogue entries that the administrator has accepted with
    * {@code --adopt}, and that the rebuild has not found yet.
    */
-  List<String> adopt() {
-    return adopt;
+  List<String> idsToAdopt() {
+    return idsToAdopt;
   }
 
   boolean adoptsAll() {
-    return adopt.contains(RecoveryApi.Rebuild.ALL);
+    return idsToAdopt.contains(RecoveryApi.Rebuild.ALL);
   }
 
   /**
@@ -84,15 +84,15 @@ final class CatalogEntryVerifier implements Decider {
             region,
             "--adopt",
             RecoveryApi.Rebuild.ALL)
-        .after("some entries are not signed: they are forged, or secrets.key was replaced");
+        .appendTo("some entries are not signed: they are forged, or secrets.key was replaced");
   }
 
   /**
    * Returns empty if a coordinator has signed the catalogue entry, or an administrator has adopted
    * it. Otherwise returns why it is refused, as text for the rebuild's report.
    */
-  Optional<String> accept(SerializedCatalogEntry text, CatalogEntry entry) {
-    if (CatalogEntry.isSigned(text, context.signatures(), region)) {
+  Optional<String> verify(SerializedCatalogEntry catalogEntry, CatalogEntry entry) {
+    if (CatalogEntry.isSigned(catalogEntry, context.verifier(), region)) {
       return Optional.empty();
     }
     Optional<VersionId> version = entry.image().map(ImageDetails::version);
@@ -107,13 +107,15 @@ final class CatalogEntryVerifier implements Decider {
     // Derive the id from the entry's content, so that the region cannot change the entry between an
     // administrator's review and approval.
     String id =
-        "e-" + Hashes.sha256Hex(text.value().getBytes(StandardCharsets.UTF_8)).substring(0, 32);
-    if (adopt.remove(id) || adoptsAll()) {
+        "e-"
+            + Hashes.sha256Hex(catalogEntry.value().getBytes(StandardCharsets.UTF_8))
+                .substring(0, 32);
+    if (idsToAdopt.remove(id) || adoptsAll()) {
       return Optional.empty();
     }
     foundUnsigned = true;
     return Optional.of(
-        Remedy.of("to adopt it", "rebuild", "--region", region, "--adopt", id).after(claim));
+        Remedy.of("to adopt it", "rebuild", "--region", region, "--adopt", id).appendTo(claim));
   }
 
   private boolean isPlausible(CatalogEntry entry) {
@@ -123,6 +125,7 @@ final class CatalogEntryVerifier implements Decider {
                 entry.image().map(ImageDetails::createdAt),
                 entry.image().flatMap(ImageDetails::versionCreatedAt))
             .flatMap(Optional::stream)
-            .allMatch(at -> !at.isBefore(Instant.EPOCH) && at.isBefore(now().plus(MAX_AHEAD)));
+            .allMatch(
+                at -> !at.isBefore(Instant.EPOCH) && at.isBefore(now().plus(MAX_FUTURE_SKEW)));
   }
 }

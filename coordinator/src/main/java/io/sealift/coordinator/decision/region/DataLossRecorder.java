@@ -51,7 +51,7 @@ record DataLossRecorder(DecisionContext context) implements Decider {
           .limit(MAX_LINES);
     }
 
-    String words(String verb) {
+    String summary(String verb) {
       List<String> parts = new ArrayList<>();
       if (refilled.isEmpty() || !lost.isEmpty() || snapshots > 0) {
         parts.add(
@@ -74,13 +74,14 @@ record DataLossRecorder(DecisionContext context) implements Decider {
    * them.
    *
    * @param code the failure code for running copies into the region
-   * @param part what was lost, as a phrase for error messages, such as "the store"
+   * @param lostPart what was lost, as a phrase for error messages, such as "the store"
    */
-  LostImages lose(RegionId region, Predicate<Snapshot> isAffected, FailureCode code, String part) {
+  LostImages markLost(
+      RegionId region, Predicate<Snapshot> isAffected, FailureCode code, String lostPart) {
     ClusterState state = state();
     for (TargetCopy target : state.references().targetsIn(region).toList()) {
       if (disks(target).anyMatch(isAffected)) {
-        lifecycle().fail(target, code, "%s of region %s was lost".formatted(part, region));
+        lifecycle().fail(target, code, "%s of region %s was lost".formatted(lostPart, region));
       }
     }
     for (TargetCopy target : state.references().copiesOf(region).toList()) {
@@ -92,10 +93,10 @@ record DataLossRecorder(DecisionContext context) implements Decider {
           .map(
               source ->
                   "snapshot %s was lost with %s of region %s"
-                      .formatted(source.snapshotId(), part, region))
+                      .formatted(source.snapshotId(), lostPart, region))
           .ifPresent(reason -> lifecycle().fail(target, FailureCode.SOURCE_GONE, reason));
     }
-    List<Image> before =
+    List<Image> imagesBefore =
         state.images().in(region).stream()
             .filter(image -> image.status() != ImageStatus.LOST)
             .toList();
@@ -105,47 +106,48 @@ record DataLossRecorder(DecisionContext context) implements Decider {
             .filter(isAffected)
             .toList();
     snapshots.forEach(health()::markLost);
-    return losses(before, snapshots, code);
+    return classifyLosses(imagesBefore, snapshots, code);
   }
 
-  private LostImages losses(List<Image> before, List<Snapshot> snapshots, FailureCode code) {
+  private LostImages classifyLosses(
+      List<Image> imagesBefore, List<Snapshot> snapshots, FailureCode code) {
     List<Image> lost = new ArrayList<>();
     List<Image> refilled = new ArrayList<>();
     Map<ImageNameId, Optional<RetainedVersions>> rules = new HashMap<>();
-    for (Image image : before) {
+    for (Image image : imagesBefore) {
       if (state().image(image.imageId()).orElseThrow().status() == ImageStatus.LOST) {
-        boolean returns =
+        boolean isRefilled =
             rules
-                .computeIfAbsent(image.version().nameId(), this::kept)
-                .filter(kept -> refills(kept, image, code))
+                .computeIfAbsent(image.version().nameId(), this::retainedVersions)
+                .filter(retained -> willRefill(retained, image, code))
                 .isPresent();
-        (returns ? refilled : lost).add(image);
+        (isRefilled ? refilled : lost).add(image);
       }
     }
-    Set<SnapshotId> returning =
+    Set<SnapshotId> refilledSnapshots =
         refilled.stream().flatMap(image -> image.snapshots().stream()).collect(Collectors.toSet());
     return new LostImages(
         lost,
         refilled,
-        snapshots.stream().filter(disk -> !returning.contains(disk.snapshotId())).count());
+        snapshots.stream().filter(disk -> !refilledSnapshots.contains(disk.snapshotId())).count());
   }
 
-  private Optional<RetainedVersions> kept(ImageNameId id) {
-    ImageVersions named = new ImageVersions(state(), id);
-    return named.rule().map(rule -> RetainedVersions.of(named, rule));
+  private Optional<RetainedVersions> retainedVersions(ImageNameId id) {
+    ImageVersions versions = new ImageVersions(state(), id);
+    return versions.rule().map(rule -> RetainedVersions.of(versions, rule));
   }
 
   /**
    * Whether a replication rule will copy the lost image again. False if keys were lost and the copy
    * needs a customer's key.
    */
-  private static boolean refills(RetainedVersions kept, Image image, FailureCode loss) {
+  private static boolean willRefill(RetainedVersions retained, Image image, FailureCode code) {
     RegionId region = image.region();
     KeyReference key =
-        kept.rule().covers(region) ? kept.rule().keyIn(region) : image.keyReference();
-    return kept.wants(image.version(), region)
-        && kept.named().images(image.version()).anyMatch(kept.named()::isUsable)
-        && !(key.isCustomerKey() && loss == FailureCode.KEY_NOT_FOUND);
+        retained.rule().covers(region) ? retained.rule().keyIn(region) : image.keyReference();
+    return retained.wants(image.version(), region)
+        && retained.versions().images(image.version()).anyMatch(retained.versions()::isUsable)
+        && !(key.isCustomerKey() && code == FailureCode.KEY_NOT_FOUND);
   }
 
   /**
@@ -157,12 +159,13 @@ record DataLossRecorder(DecisionContext context) implements Decider {
         hosts.isEmpty()
             ? Stream.of(
                 Remedy.of("repeat for each image", "image follow", "NAME", "--into", "PLATFORM")
-                    .after("a new machine follows no image"))
+                    .appendTo("a new machine follows no image"))
             : hosts.stream()
                 .map(
                     host ->
                         host.followCommand()
-                            .after("host %s is no longer counted".formatted(host.report().host())))
+                            .appendTo(
+                                "host %s is no longer counted".formatted(host.report().host())))
                 .limit(MAX_LINES);
     return losses instanceof Operation.KeyRingReplacement ring
         ? new Operation.KeyRingReplacement(
@@ -172,9 +175,9 @@ record DataLossRecorder(DecisionContext context) implements Decider {
                 .toList());
   }
 
-  String report(AccountId account, RegionId region, Operation.Kind kind, String result) {
+  String recordOperation(AccountId account, RegionId region, Operation.Kind kind, String result) {
     Operation operation =
-        Operation.begun(newJobId(), account, region, kind, now())
+        Operation.started(newJobId(), account, region, kind, now())
             .withTrace(changes().cause())
             .succeeded(result, now());
     changes().put(operation);

@@ -28,25 +28,25 @@ public record JournalLossDetector(DecisionContext context) implements Decider {
    * The length of the random id of a term, the period in which one coordinator owns the engine. It
    * holds about 50 bits. Sites send the id each minute, so it is short.
    */
-  private static final int TERM_CHARACTERS = 10;
+  private static final int TERM_ID_LENGTH = 10;
 
   /**
    * Starts a new term, the period in which one coordinator owns the engine. If the journal lacks
-   * {@code marked}, it is treated as a restored backup.
+   * {@code lastSeen}, it is treated as a restored backup.
    *
-   * @param marked the newest journal position that this coordinator has ever seen
+   * @param lastSeen the newest journal position that this coordinator has ever seen
    */
-  public void startTerm(JournalPosition marked, String coordinatorId) {
+  public void startTerm(JournalPosition lastSeen, String coordinatorId) {
     JournalHistory before = JournalRevision.history(state());
-    if (before.lacks(marked)) {
+    if (before.lacks(lastSeen)) {
       suspend(
-          marked,
+          lastSeen,
           "The head office has lost decisions: Kafka's files have fewer than coordinator %s has seen, so they are damaged or old."
               .formatted(coordinatorId));
     }
     String id = ids().next();
     JournalHistory after =
-        before.inNewTerm(id.substring(Math.max(0, id.length() - TERM_CHARACTERS)));
+        before.inNewTerm(id.substring(Math.max(0, id.length() - TERM_ID_LENGTH)));
     changes().put(new PastEngineTerms(after.earlier()));
     changes().put(new JournalRevision(after.end().term(), after.end().revision()));
   }
@@ -59,7 +59,7 @@ public record JournalLossDetector(DecisionContext context) implements Decider {
     boolean isProof =
         JournalRevision.history(state()).lacks(seen.position())
             && context
-                .signatures()
+                .verifier()
                 .verifies(SignedJournalPosition.PURPOSE, seen.position().text(), seen.signature());
     if (isProof) {
       suspend(
@@ -70,10 +70,11 @@ public record JournalLossDetector(DecisionContext context) implements Decider {
     return isProof;
   }
 
-  private void suspend(JournalPosition lost, String reason) {
-    PostRestoreRecords mark = new PostRestoreRecords();
-    state().entities().forEach((key, entity) -> mark.read(key, Optional.of(entity)));
-    mark.suspension(Restore.timeAfter(lost.journal(), now()), Optional.of(reason))
+  private void suspend(JournalPosition lostPosition, String reason) {
+    PostRestoreRecords records = new PostRestoreRecords();
+    state().entities().forEach((key, entity) -> records.read(key, Optional.of(entity)));
+    records
+        .suspensionRecords(Restore.timeAfter(lostPosition.journal(), now()), Optional.of(reason))
         .forEach(
             (key, entity) -> entity.ifPresentOrElse(changes()::put, () -> changes().remove(key)));
   }
@@ -82,17 +83,17 @@ public record JournalLossDetector(DecisionContext context) implements Decider {
    * Records the highest version number of a name that a site reports during a rebuild, so that it
    * is never reused. The report must carry a coordinator's signature.
    */
-  public void numberSeen(ReportMessage.NumberSeen report) {
-    if (!state().work().isRebuilding(report.region())
-        || !new SignedImage(report.entry(), report.signature()).isSignedBy(context.signatures())) {
+  public void recordHighestNumber(ReportMessage.NumberSeen report) {
+    if (!state().openWork().isRebuilding(report.region())
+        || !new SignedImage(report.entry(), report.signature()).isSignedBy(context.verifier())) {
       return;
     }
     SiteImage.parse(report.entry())
         .map(
-            entry ->
+            siteImage ->
                 new HighestUsedVersion(
-                    new ImageNameId(entry.image().owner(), entry.image().name()),
-                    entry.highestNumber()))
+                    new ImageNameId(siteImage.image().owner(), siteImage.image().name()),
+                    siteImage.highestNumber()))
         .filter(used -> used.number() > HighestUsedVersion.of(state(), used.id()))
         .filter(used -> used.number() > new ImageVersions(state(), used.id()).highestNumber())
         .ifPresent(changes()::put);

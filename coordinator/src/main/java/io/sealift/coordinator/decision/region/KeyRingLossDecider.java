@@ -50,46 +50,46 @@ public record KeyRingLossDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Marks all keys of the ring (if {@code whole}) or only its missing keys as lost, with the images
-   * that need them. Returns the id of the operation that lists the losses.
+   * Marks all keys of the ring (if {@code isWholeRing}) or only its missing keys as lost, with the
+   * images that need them. Returns the id of the operation that lists the losses.
    */
-  String giveUp(AccountId account, RegionId region, Effect effect, boolean whole) {
+  String giveUp(AccountId account, RegionId region, Effect effect, boolean isWholeRing) {
     ClusterState state = state();
     KeyRingRecord ring = KeyRingRecord.of(state, region);
-    BatchChanges.Savepoint before = changes().savepoint();
-    DataLossRecorder loss = new DataLossRecorder(context);
+    BatchChanges.Savepoint savepoint = changes().savepoint();
+    DataLossRecorder recorder = new DataLossRecorder(context);
     DataLossRecorder.LostImages losses =
-        loss.lose(
+        recorder.markLost(
             region,
-            snapshot -> whole || UnusableReason.lacksKey(state, snapshot),
+            snapshot -> isWholeRing || UnusableReason.lacksKey(state, snapshot),
             FailureCode.KEY_NOT_FOUND,
             "a key");
     List<RegionKey> keys =
         state.references().keysIn(region).stream()
-            .filter(key -> !key.isDestroyed() && (whole || !key.missingVersions().isEmpty()))
+            .filter(key -> !key.isDestroyed() && (isWholeRing || !key.missingVersions().isEmpty()))
             .toList();
-    keys.forEach(key -> giveUp(key, whole));
+    keys.forEach(key -> giveUp(key, isWholeRing));
     new MissingKeyTracker(changes(), region).giveUp(now());
     changes()
         .put(
             new KeyRingRecord(
                 region,
-                whole ? Optional.empty() : ring.ringId(),
+                isWholeRing ? Optional.empty() : ring.ringId(),
                 Optional.of(now()),
                 Optional.empty(),
                 KeyRingRecord.of(state, region).storeKeys()));
-    boolean done = effect == Effect.ADD;
-    if (!done) {
-      changes().undo(before);
+    boolean isApplied = effect == Effect.ADD;
+    if (!isApplied) {
+      changes().undo(savepoint);
     }
-    String verb = done ? "is" : "would be";
+    String verb = isApplied ? "is" : "would be";
     List<String> lines =
         Stream.of(
                 ring.problem().stream()
                     .map(problem -> "agent %s: %s".formatted(problem.agentId(), problem.reason())),
                 keys.stream()
-                    .filter(key -> !key.isOfRegion())
-                    .flatMap(key -> lines(key, whole, verb))
+                    .filter(key -> !key.isRegionOwned())
+                    .flatMap(key -> lines(key, isWholeRing, verb))
                     .limit(DataLossRecorder.MAX_LINES),
                 ring.storeKeys().needed().stream().map(needed -> line(needed, verb)),
                 losses.lines(verb))
@@ -99,39 +99,41 @@ public record KeyRingLossDecider(DecisionContext context) implements Decider {
         "region %s %s %s; %s%s"
             .formatted(
                 region,
-                done ? "gave up" : "would give up",
-                whole ? "its key ring" : "the keys that its key ring lacks",
-                losses.words(done ? "are" : "would be"),
-                unlisted(ring));
-    return loss.report(account, region, new Operation.KeyRingReplacement(effect, lines), result);
+                isApplied ? "gave up" : "would give up",
+                isWholeRing ? "its key ring" : "the keys that its key ring lacks",
+                losses.summary(isApplied ? "are" : "would be"),
+                unlistedSuffix(ring));
+    return recorder.recordOperation(
+        account, region, new Operation.KeyRingReplacement(effect, lines), result);
   }
 
-  private String unlisted(KeyRingRecord ring) {
+  private String unlistedSuffix(KeyRingRecord ring) {
     return !ring.storeKeys().needed().isEmpty()
             || PreexistingSnapshotsMarker.isIn(state(), ring.region())
         ? ", besides those that only the store has"
         : "";
   }
 
-  private void giveUp(RegionKey key, boolean whole) {
-    if (isGone(key, whole)) {
+  private void giveUp(RegionKey key, boolean isWholeRing) {
+    if (isGone(key, isWholeRing)) {
       changes().remove(key.key());
-      new MissingKeyTracker(changes(), key.description().region()).gone(key.description().keyId());
-      new KeyReportDecider(context).forgetNames(key.description().keyId());
+      new MissingKeyTracker(changes(), key.description().region())
+          .markGone(key.description().keyId());
+      new KeyReportDecider(context).removeAliasesAndTags(key.description().keyId());
     } else {
-      changes().put(key.givenUp());
+      changes().put(key.withMissingVersionsLost());
     }
   }
 
-  private static boolean isGone(RegionKey key, boolean whole) {
-    return whole || key.givenUp().isDestroyed();
+  private static boolean isGone(RegionKey key, boolean isWholeRing) {
+    return isWholeRing || key.withMissingVersionsLost().isDestroyed();
   }
 
-  private static Stream<String> lines(RegionKey key, boolean whole, String verb) {
+  private static Stream<String> lines(RegionKey key, boolean isWholeRing, String verb) {
     String line =
         "key %s of account %s %s lost"
             .formatted(key.description().keyId(), key.description().owner().orElseThrow(), verb);
-    return isGone(key, whole)
+    return isGone(key, isWholeRing)
         ? Stream.of(line)
         : key.missingVersions().stream()
             .map(version -> "version %d of %s".formatted(version, line));

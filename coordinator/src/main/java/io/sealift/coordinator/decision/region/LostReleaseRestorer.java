@@ -25,36 +25,38 @@ import java.util.Optional;
  * other entries, and no entry ends a withdrawal.
  */
 public record LostReleaseRestorer(DecisionContext context, RegionId region) implements Decider {
-  public void shown(SignedImage signed) {
-    if (RebuildScheduler.isAdding(state(), region) && signed.isSignedBy(context.signatures())) {
+  public void restoreFrom(SignedImage signed) {
+    if (RebuildScheduler.isAdding(state(), region) && signed.isSignedBy(context.verifier())) {
       SiteImage.parse(signed.text()).ifPresent(this::merge);
     }
   }
 
-  private void merge(SiteImage entry) {
-    ImageJson image = entry.image();
-    ImageVersions named = new ImageVersions(state(), new ImageNameId(image.owner(), image.name()));
+  private void merge(SiteImage siteImage) {
+    ImageJson image = siteImage.image();
+    ImageVersions versions =
+        new ImageVersions(state(), new ImageNameId(image.owner(), image.name()));
     // The number may have been used again, so the content must match too.
-    Optional<Version> found =
-        named
+    Optional<Version> matched =
+        versions
             .find(image.version())
             .filter(
                 version ->
                     image.digest().isPresent()
-                        && named.digest(version.id()).equals(image.digest()));
-    if (found.isEmpty() || found.get().has(Status.WITHDRAWN)) {
+                        && versions.digest(version.id()).equals(image.digest()));
+    if (matched.isEmpty() || matched.get().has(Status.WITHDRAWN)) {
       return;
     }
-    if (entry.state().is(VersionState.RELEASED)) {
-      released(named, found.get());
-    } else if (recoveryOf(found.get()).proof() != Proof.RELEASED) {
-      unreleased(
-          found.get(),
-          !entry.state().is(VersionState.WAITING) && !entry.state().is(VersionState.CANDIDATE));
+    if (siteImage.state().is(VersionState.RELEASED)) {
+      mergeReleased(versions, matched.get());
+    } else if (recoveryOf(matched.get()).proof() != Proof.RELEASED) {
+      mergeUnreleased(
+          matched.get(),
+          !siteImage.state().is(VersionState.WAITING)
+              && !siteImage.state().is(VersionState.CANDIDATE));
     }
   }
 
-  private void released(ImageVersions named, Version version) {
+  private void mergeReleased(ImageVersions versions, Version version) {
     Recovery recovery = recoveryOf(version);
     if (version.has(Status.RELEASED) && version.recovery().isEmpty()) {
       return;
@@ -62,13 +64,13 @@ public record LostReleaseRestorer(DecisionContext context, RegionId region) impl
     Version proved = version.withRecovery(Optional.of(recovery.withProof(Proof.RELEASED)));
     changes().putIfChanged(proved);
     // A version that the journal itself has skipped may have been passed by a rollback.
-    boolean isLost =
+    boolean isReleaseLost =
         version.status().isOpen()
             || (version.has(Status.SKIPPED) && recovery.foundIn().isPresent());
-    if (isLost && (named.rule().isEmpty() || isOvertaken(named, version))) {
-      ledger().changeStatus(proved, Status.RELEASED);
-    } else if (isLost && version.has(Status.SKIPPED)) {
-      ledger().changeStatus(proved, Status.WAITING);
+    if (isReleaseLost && (versions.rule().isEmpty() || isOvertaken(versions, version))) {
+      versionLifecycle().changeStatus(proved, Status.RELEASED);
+    } else if (isReleaseLost && version.has(Status.SKIPPED)) {
+      versionLifecycle().changeStatus(proved, Status.WAITING);
     }
   }
 
@@ -76,14 +78,14 @@ public record LostReleaseRestorer(DecisionContext context, RegionId region) impl
    * Whether a newer version has been released. If not, only the rule may release this one, because
    * its regions must have a version before it becomes the latest.
    */
-  private static boolean isOvertaken(ImageVersions named, Version version) {
-    return named
+  private static boolean isOvertaken(ImageVersions versions, Version version) {
+    return versions
         .newestFirst()
         .takeWhile(other -> other.number() > version.number())
-        .anyMatch(named::isReleased);
+        .anyMatch(versions::isReleased);
   }
 
-  private void unreleased(Version version, boolean needsApproval) {
+  private void mergeUnreleased(Version version, boolean needsApproval) {
     Recovery recovery = recoveryOf(version);
     // The journal has made this release itself, so the entry is only old.
     if (version.has(Status.RELEASED)
@@ -91,14 +93,14 @@ public record LostReleaseRestorer(DecisionContext context, RegionId region) impl
             && UnconfirmedImageName.isHeld(state(), version.id().nameId()))) {
       return;
     }
-    Version shown =
+    Version updated =
         needsApproval
             ? version.withRecovery(Optional.of(recovery.withProof(Proof.UNAPPROVED)))
             : version;
-    changes().putIfChanged(shown);
+    changes().putIfChanged(updated);
     if (version.has(Status.RELEASED)) {
       // Its manifest is from before release 0.3.0, and did not say that the version was waiting.
-      ledger().changeStatus(shown, Status.WAITING);
+      versionLifecycle().changeStatus(updated, Status.WAITING);
     }
   }
 

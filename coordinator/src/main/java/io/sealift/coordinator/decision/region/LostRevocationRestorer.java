@@ -40,29 +40,33 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
    * @param isOutdated whether the site knows that its list may lack revocations. It then does not
    *     count as a witness that nothing else was revoked
    */
-  public void shown(SignedRevocations proof, boolean isOutdated) {
+  public void restoreFrom(SignedRevocations proof, boolean isOutdated) {
     if (RebuildScheduler.isAdding(state(), region)
         && context
-            .signatures()
+            .verifier()
             .verifies(SignedRevocations.PURPOSE, proof.text(), proof.signature())) {
-      Revocations.parse(proof.text()).ifPresent(proved -> merge(proved, isOutdated));
+      Revocations.parse(proof.text())
+          .ifPresent(siteRevocations -> merge(siteRevocations, isOutdated));
     }
   }
 
-  private void merge(Revocations proved, boolean isOutdated) {
-    BatchChanges.Savepoint before = changes().savepoint();
-    for (Entry entry : proved.entries()) {
-      Revocations own = Revocations.of(state(), proved.name());
-      Optional<Entry> known = own.find(entry.kind(), entry.id());
-      boolean isNewer = known.isEmpty() || known.get().stamp().isBefore(entry.stamp());
+  private void merge(Revocations siteRevocations, boolean isOutdated) {
+    BatchChanges.Savepoint savepoint = changes().savepoint();
+    for (Entry entry : siteRevocations.entries()) {
+      Revocations recorded = Revocations.of(state(), siteRevocations.name());
+      Optional<Entry> existing = recorded.find(entry.kind(), entry.id());
+      boolean isNewer = existing.isEmpty() || existing.get().stamp().isBefore(entry.stamp());
       // The list keeps only its newest entries. Skip an entry so old that it would be dropped at
       // once: a later entry that cancelled it might have been dropped too.
-      if (isNewer && own.with(entry).entries().contains(entry)) {
+      if (isNewer && recorded.with(entry).entries().contains(entry)) {
         changes()
-            .put(own.with(entry.with(apply(proved.name(), entry, known.flatMap(Entry::recovery)))));
+            .put(
+                recorded.with(
+                    entry.with(
+                        apply(siteRevocations.name(), entry, existing.flatMap(Entry::recovery)))));
       }
     }
-    rights().failUnauthorized(lifecycle(), changes().withLostRights(before));
+    permissions().failUnauthorized(lifecycle(), changes().withLostRights(savepoint));
     Restore.of(state())
         .filter(any -> !isOutdated)
         .ifPresent(restore -> changes().putIfChanged(restore.plusWitness(region)));
@@ -75,20 +79,20 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
    */
   private Optional<Revocations.Recovery> apply(
       Optional<ImageNameId> name, Entry entry, Optional<Revocations.Recovery> earlier) {
-    long journal = JournalRevision.journal(state());
+    long journal = JournalRevision.journalEpoch(state());
     Optional<Revocations.Recovery> undoable =
         earlier.filter(recovery -> recovery.journal() == journal);
     if (!entry.revoked()) {
       undoable.ifPresent(any -> undo(name, entry));
       return Optional.empty();
     }
-    Optional<String> changed =
+    Optional<String> revokedSubject =
         switch (entry.kind()) {
           case ACCESS_KEY -> disable(entry.id());
           case SHARE -> unshare(name.orElseThrow(), entry.id());
           case BUILD -> withdraw(name.orElseThrow(), entry.build().orElseThrow());
         };
-    return changed
+    return revokedSubject
         .map(subject -> new Revocations.Recovery(subject, region, journal))
         .or(() -> undoable);
   }
@@ -104,22 +108,24 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
     // because a revocation that arrives late must not lock out the administrator.
     if (!isSuspended
         && (disabled.equals(owner.get())
-            || !AccountCommandValidator.isAdministeredWith(state(), disabled))) {
+            || !AccountCommandValidator.hasAdministratorAfter(state(), disabled))) {
       return Optional.empty();
     }
     changes().remove(SuspendedRight.AccessKey.key(id));
     changes().putIfChanged(disabled);
-    apply(new AccessKeyRecords(state(), disabled.accountId(), id).revoked());
-    rights().failUnauthorized(lifecycle(), List.<Entity>of(owner.get()));
+    apply(new AccessKeyRecords(state(), disabled.accountId(), id).revoke());
+    permissions().failUnauthorized(lifecycle(), List.<Entity>of(owner.get()));
     return Optional.of(id);
   }
 
   private Optional<String> unshare(ImageNameId name, String id) {
-    Share.Subject whole = Share.Subject.of(name);
+    Share.Subject nameSubject = Share.Subject.of(name);
     Optional<Share> share =
-        Stream.concat(Stream.of(whole), state().names().coveredBy(whole).map(Share.Subject::of))
+        Stream.concat(
+                Stream.of(nameSubject),
+                state().names().coveredBy(nameSubject).map(Share.Subject::of))
             .flatMap(subject -> Share.withSuspended(state(), subject).stream())
-            .filter(each -> each.id().equals(id))
+            .filter(candidate -> candidate.id().equals(id))
             .findAny();
     share.ifPresent(new ShareDecider(context)::end);
     return share.map(ended -> new SuspendedRight.SuspendedShare(ended).name());
@@ -130,27 +136,37 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
    * build, because their numbers might have been reused since. Returns the version as {@code
    * name:number}, or empty if the build was withdrawn already.
    */
-  private Optional<String> withdraw(ImageNameId name, ImageNameRecord.WithdrawnBuild proved) {
+  private Optional<String> withdraw(
+      ImageNameId name, ImageNameRecord.WithdrawnBuild withdrawnBuild) {
     ImageNameRecord record = ImageNameRecord.of(state(), name);
-    if (record.withdrawnAs(proved.build()).findAny().isPresent()) {
+    if (record.withdrawnAs(withdrawnBuild.build()).findAny().isPresent()) {
       return Optional.empty();
     }
-    ImageVersions named = new ImageVersions(state(), name);
+    ImageVersions imageVersions = new ImageVersions(state(), name);
     List<Version> versions =
-        named
+        imageVersions
             .newestFirst()
-            .filter(version -> named.claimedBuilds(version.id()).anyMatch(proved.build()::isSameAs))
+            .filter(
+                version ->
+                    imageVersions
+                        .claimedBuilds(version.id())
+                        .anyMatch(withdrawnBuild.build()::isSameAs))
             .toList();
-    versions.forEach(version -> ledger().changeStatus(version, Version.Status.WITHDRAWN));
+    versions.forEach(version -> versionLifecycle().changeStatus(version, Version.Status.WITHDRAWN));
     if (!versions.isEmpty()) {
       return Optional.of(name + ":" + versions.get(0).number());
     }
     // No version has this build now. Record the withdrawal anyway, because another site's rebuild
     // or a new import may bring the build back.
     boolean isTaken =
-        named.find(proved.number()).isPresent() || record.hasWithdrawn(proved.number());
-    int number = isTaken ? VersionNumbering.next(state(), name).number() : proved.number();
-    changes().put(record.withWithdrawn(number, Stream.of(proved.build())).afterDecision(now(), 0));
+        imageVersions.find(withdrawnBuild.number()).isPresent()
+            || record.hasWithdrawn(withdrawnBuild.number());
+    int number = isTaken ? VersionNumbering.next(state(), name).number() : withdrawnBuild.number();
+    changes()
+        .put(
+            record
+                .withWithdrawn(number, Stream.of(withdrawnBuild.build()))
+                .afterDecision(now(), 0));
     changes()
         .putIfChanged(
             new HighestUsedVersion(name, Math.max(number, HighestUsedVersion.of(state(), name))));
@@ -159,19 +175,19 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
 
   private void undo(Optional<ImageNameId> name, Entry entry) {
     if (entry.build().isPresent()) {
-      ImageVersions named = new ImageVersions(state(), name.orElseThrow());
+      ImageVersions versions = new ImageVersions(state(), name.orElseThrow());
       for (int number :
-          ImageNameRecord.of(state(), named.id())
+          ImageNameRecord.of(state(), versions.id())
               .withdrawnAs(entry.build().get().build())
               .toList()) {
-        named
+        versions
             .find(number)
             .ifPresent(
                 version ->
-                    ledger()
+                    versionLifecycle()
                         .changeStatus(
-                            version, ImageNameRecord.of(state(), named.id()).firstStatus()));
-        ledger().noteWithdrawal(named.id().version(number));
+                            version, ImageNameRecord.of(state(), versions.id()).firstStatus()));
+        versionLifecycle().updateWithdrawnBuilds(versions.id().version(number));
       }
       return;
     }
@@ -183,7 +199,7 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
               Restore.isUnconfirmed(state())
                   ? new SuspendedRight.AccessKey(account, entry.id())
                   : owner.get().withKeyEnabled(entry.id(), true));
-      apply(new AccessKeyRecords(state(), account, entry.id()).reinstated());
+      apply(new AccessKeyRecords(state(), account, entry.id()).reinstate());
     }
   }
 }

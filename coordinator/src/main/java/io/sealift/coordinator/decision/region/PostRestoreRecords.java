@@ -35,13 +35,13 @@ import java.util.function.Consumer;
  * Confined to one thread.
  */
 public final class PostRestoreRecords {
-  private static final String ADMINISTRATOR = Account.KIND + Account.FIRST_ADMINISTRATOR;
+  private static final String ADMINISTRATOR_KEY = Account.KIND + Account.FIRST_ADMINISTRATOR;
 
   /**
    * The backup's records of earlier restores and of the first administrator. They tell when the
    * backed-up journal began, so that this restore can be dated later.
    */
-  private final ClusterState beginnings = new ClusterState();
+  private final ClusterState journalStartRecords = new ClusterState();
 
   private final Map<String, Entity> affected = new TreeMap<>();
   private int highestVersion;
@@ -53,16 +53,16 @@ public final class PostRestoreRecords {
   public void read(String key, Optional<Entity> entity) {
     if (entity.orElse(null) instanceof Image image) {
       highestVersion = Math.max(highestVersion, image.version().number());
-    } else if (entity.orElse(null) instanceof ImageNameRecord named) {
-      highestVersion = Math.max(highestVersion, named.deletedUpTo());
+    } else if (entity.orElse(null) instanceof ImageNameRecord nameRecord) {
+      highestVersion = Math.max(highestVersion, nameRecord.deletedUpTo());
     } else if (entity.orElse(null) instanceof HighestUsedVersion used) {
       highestVersion = Math.max(highestVersion, used.number());
     }
-    if (List.of(Restore.KEY, FinishedRestore.KEY, ADMINISTRATOR).contains(key)) {
-      beginnings.apply(key, entity.orElse(null));
+    if (List.of(Restore.KEY, FinishedRestore.KEY, ADMINISTRATOR_KEY).contains(key)) {
+      journalStartRecords.apply(key, entity.orElse(null));
     }
     affected.remove(key);
-    entity.filter(PostRestoreRecords::isAffected).ifPresent(found -> affected.put(key, found));
+    entity.filter(PostRestoreRecords::isAffected).ifPresent(value -> affected.put(key, value));
   }
 
   private static boolean isAffected(Entity entity) {
@@ -84,17 +84,19 @@ public final class PostRestoreRecords {
    */
   public Map<String, Optional<Entity>> records(StoredAccessKey administratorKey, Instant now) {
     Map<String, Optional<Entity>> records =
-        suspension(Restore.timeAfter(JournalRevision.journal(beginnings), now), Optional.empty());
+        suspensionRecords(
+            Restore.timeAfter(JournalRevision.journalEpoch(journalStartRecords), now),
+            Optional.empty());
     Account administrator =
         records
-            .getOrDefault(ADMINISTRATOR, Optional.empty())
+            .getOrDefault(ADMINISTRATOR_KEY, Optional.empty())
             .map(Account.class::cast)
             .orElse(
                 new Account(
                     Account.FIRST_ADMINISTRATOR, AccountRole.ADMINISTRATOR, List.of(), now));
     List<StoredAccessKey> keys = new ArrayList<>(administrator.accessKeys());
     keys.add(administratorKey);
-    records.put(ADMINISTRATOR, Optional.of(administrator.withAccessKeys(keys)));
+    records.put(ADMINISTRATOR_KEY, Optional.of(administrator.withAccessKeys(keys)));
     return records;
   }
 
@@ -104,7 +106,7 @@ public final class PostRestoreRecords {
    *
    * @param loss describes the detected loss of journal records; empty if a backup was restored
    */
-  Map<String, Optional<Entity>> suspension(Instant now, Optional<String> loss) {
+  Map<String, Optional<Entity>> suspensionRecords(Instant now, Optional<String> loss) {
     Map<String, Optional<Entity>> records = new LinkedHashMap<>();
     Consumer<Entity> put = entity -> records.put(entity.key(), Optional.of(entity));
     put.accept(new Restore(now, List.of(), false, highestVersion, loss));

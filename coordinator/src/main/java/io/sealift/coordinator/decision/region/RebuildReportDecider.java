@@ -31,36 +31,38 @@ public record RebuildReportDecider(DecisionContext context) implements Decider {
    * Compares one page of the agent's listing of the store with the catalogue. A repeated page
    * changes nothing, and a page after a gap is ignored.
    */
-  public void page(ManifestPage page, Optional<Operation> asked) {
-    Optional<Operation> operation = asked.filter(found -> continues(found, page.after()));
+  public void onPage(ManifestPage page, Optional<Operation> runningOperation) {
+    Optional<Operation> operation =
+        runningOperation.filter(candidate -> hasComparedUpTo(candidate, page.after()));
     if (operation.isEmpty()) {
       changes().countFenced();
       return;
     }
-    compare(operation.get(), comparison -> comparison.page(page));
+    compare(operation.get(), reconciler -> reconciler.reconcilePage(page));
   }
 
   /**
    * Ends the rebuild after the agent has sent the last page of its listing of the store. If a page
    * is missing, the task runs again.
    */
-  public void read(ManifestsRead read, Optional<Operation> asked) {
-    Optional<AgentTask> task = state().task(read.head().taskId());
-    if (asked.filter(found -> continues(found, read.last())).isEmpty() || task.isEmpty()) {
+  public void onManifestsRead(ManifestsRead report, Optional<Operation> runningOperation) {
+    Optional<AgentTask> task = state().task(report.head().taskId());
+    if (runningOperation.filter(candidate -> hasComparedUpTo(candidate, report.last())).isEmpty()
+        || task.isEmpty()) {
       changes().countFenced();
       return;
     }
-    Operation ended = compare(asked.get(), StoreListingReconciler::end);
+    Operation ended = compare(runningOperation.get(), StoreListingReconciler::end);
     Operation.Rebuild rebuild = (Operation.Rebuild) ended.kind();
-    List<String> unused =
+    List<String> unadoptedIds =
         rebuild.adopt().stream().filter(id -> !id.equals(RecoveryApi.Rebuild.ALL)).toList();
     changes()
         .put(
-            unused.isEmpty()
-                ? ended.succeeded(words(rebuild), now())
+            unadoptedIds.isEmpty()
+                ? ended.succeeded(summary(rebuild), now())
                 : ended.failed(
                     "no unsigned entry %s can be adopted: it has changed, or is in the catalogue already; %s"
-                        .formatted(String.join(", ", unused), words(rebuild)),
+                        .formatted(String.join(", ", unadoptedIds), summary(rebuild)),
                     now()));
     changes().remove(task.get().key());
     if (rebuild.effect() == Operation.Effect.ADD
@@ -69,14 +71,14 @@ public record RebuildReportDecider(DecisionContext context) implements Decider {
       // reads only manifests.
       new ScrubScheduler(context).startNow(ended.region());
     }
-    new RestoreDecider(context).compared(ended);
+    new RestoreDecider(context).onCompared(ended);
   }
 
   /**
    * Whether the operation is a rebuild that has already compared all snapshots with ids up to
    * {@code last}.
    */
-  private static boolean continues(Operation operation, Optional<SnapshotId> last) {
+  private static boolean hasComparedUpTo(Operation operation, Optional<SnapshotId> last) {
     return operation.kind() instanceof Operation.Rebuild rebuild
         && last.filter(rebuild.tally()::isNew).isEmpty();
   }
@@ -87,32 +89,32 @@ public record RebuildReportDecider(DecisionContext context) implements Decider {
    */
   private Operation compare(Operation operation, Consumer<StoreListingReconciler> step) {
     Operation.Rebuild rebuild = (Operation.Rebuild) operation.kind();
-    BatchChanges.Savepoint before = changes().savepoint();
-    StoreListingReconciler comparison = new StoreListingReconciler(context, operation);
-    step.accept(comparison);
+    BatchChanges.Savepoint savepoint = changes().savepoint();
+    StoreListingReconciler reconciler = new StoreListingReconciler(context, operation);
+    step.accept(reconciler);
     if (rebuild.effect() == Operation.Effect.TELL) {
-      changes().undo(before);
-    } else if ((comparison.tally().added() > rebuild.tally().added()
+      changes().undo(savepoint);
+    } else if ((reconciler.progress().added() > rebuild.tally().added()
             || awaitsKey(operation.region()))
         && !rebuild.automatic()
         && Restore.of(state()).isEmpty()) {
       // Record a restore, so that rules release and delete nothing until an administrator confirms
       // it. The manifests just read do not say which versions were pinned or withdrawn. The step is
       // repeated after that, so that the versions which it finds belong to this restore.
-      changes().undo(before);
+      changes().undo(savepoint);
       changes()
           .put(
               new Restore(
-                  Restore.timeAfter(JournalRevision.journal(state()), now()),
+                  Restore.timeAfter(JournalRevision.journalEpoch(state()), now()),
                   state().regions().stream().sorted().toList(),
                   false,
                   FinishedRestore.highestVersion(state()),
                   Optional.empty()));
       return compare(operation, step);
     }
-    Operation further = operation.withKind(comparison.progress());
-    changes().putIfChanged(further);
-    return further;
+    Operation updated = operation.withKind(reconciler.updatedRebuild());
+    changes().putIfChanged(updated);
+    return updated;
   }
 
   /**
@@ -124,16 +126,18 @@ public record RebuildReportDecider(DecisionContext context) implements Decider {
         && !UnreadableSnapshotsMarker.of(state(), region).keys().isEmpty();
   }
 
-  private static String words(Operation.Rebuild rebuild) {
-    RebuildProgress tally = rebuild.tally();
+  private static String summary(Operation.Rebuild rebuild) {
+    RebuildProgress progress = rebuild.tally();
     return "%ssnapshots: %d added, %d known, %d lost, %d skipped; keys: %d added%s"
         .formatted(
             rebuild.effect() == Operation.Effect.ADD ? "" : "dry run, nothing was changed; ",
-            tally.added(),
-            tally.known(),
-            tally.lost().count(),
-            tally.leftAlone(),
-            tally.keys(),
-            tally.unlisted() == 0 ? "" : "; %d lines are not shown".formatted(tally.unlisted()));
+            progress.added(),
+            progress.known(),
+            progress.lost().count(),
+            progress.leftAlone(),
+            progress.keys(),
+            progress.unlisted() == 0
+                ? ""
+                : "; %d lines are not shown".formatted(progress.unlisted()));
   }
 }

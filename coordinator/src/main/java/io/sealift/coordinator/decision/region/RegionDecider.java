@@ -56,7 +56,7 @@ import java.util.stream.Stream;
 
 /** Adds, changes and removes regions, and lets machines join them. */
 public record RegionDecider(DecisionContext context) implements Decider {
-  private static final List<String> OF_REGION =
+  private static final List<String> PER_REGION_KINDS =
       List.of(
           RegionStore.KIND,
           KeyRingRecord.KIND,
@@ -75,14 +75,14 @@ public record RegionDecider(DecisionContext context) implements Decider {
    * configured regions, and removes a region again if the journal has lost its removal.
    */
   public void reconcile() {
-    for (Region known : policy().knownRegions()) {
-      Optional<Region> recorded = Region.of(state(), known.region());
+    for (Region knownRegion : policy().knownRegions()) {
+      Optional<Region> recorded = Region.of(state(), knownRegion.region());
       if (recorded.isEmpty()) {
-        changes().put(known);
-      } else if (known.isRemoved()
-          && known.generation() >= recorded.get().generation()
-          && !known.equals(recorded.get())) {
-        remove(known);
+        changes().put(knownRegion);
+      } else if (knownRegion.isRemoved()
+          && knownRegion.generation() >= recorded.get().generation()
+          && !knownRegion.equals(recorded.get())) {
+        remove(knownRegion);
       }
     }
   }
@@ -103,7 +103,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
         Restore.of(state())
             .filter(restore -> !restore.compared().contains(add.region()))
             .ifPresent(restore -> changes().put(restore.plusCompared(add.region())));
-        tell("added", add.region());
+        emitRegionEvent("added", add.region());
       }
       return add.region().value();
     }
@@ -134,20 +134,20 @@ public record RegionDecider(DecisionContext context) implements Decider {
   private String replace(AccountId caller, RegionCommand.ReplaceMachine command) {
     RegionId region =
         RequestFieldValidator.region("region", command.region().value(), state().regions());
-    Region record = Region.active(state(), region).orElseThrow();
+    Region regionRecord = Region.active(state(), region).orElseThrow();
     if (roster().mayHaveAgent(region, engineTime())) {
       throw new RefusedException(RefusalReason.AGENT_RUNS, "region", region);
     }
     Optional<KeyRingId> ring = KeyRingRecord.of(state(), region).ringId();
     boolean keepsRing = ring.isPresent() && ring.equals(command.keyRingId());
-    if (record.replacedAt().isPresent()
+    if (regionRecord.replacedAt().isPresent()
         && RegionStore.of(state(), region).isEmpty()
         && (keepsRing || ring.isEmpty())) {
       // The region already waits for a new machine, so its data is already marked as lost. Still
       // revoke its access again: a thief might have joined with the previous join token.
-      endAccess(record, command);
+      revokeAccess(regionRecord, command);
       return new DataLossRecorder(context)
-          .report(
+          .recordOperation(
               caller,
               region,
               new Operation.StoreReplacement(List.of()),
@@ -156,37 +156,37 @@ public record RegionDecider(DecisionContext context) implements Decider {
     if (!command.force()) {
       new RegionRemovalCheck(state(), region).requireOtherCopies();
     }
-    String operation =
+    String operationId =
         keepsRing
             ? new StoreAssignmentDecider(context)
                 .giveUp(caller, region, "keeps its key ring, and gave up its store")
             : new KeyRingLossDecider(context).giveUp(caller, region, Operation.Effect.ADD, true);
     Stream.of(RegionStore.KIND, PreexistingSnapshotsMarker.KIND, UnreadableSnapshotsMarker.KIND)
         .forEach(kind -> changes().remove(kind + region));
-    Operation losses = state().operation(new CopyJobId(operation)).orElseThrow();
+    Operation losses = state().operation(new CopyJobId(operationId)).orElseThrow();
     changes().put(losses.withKind(DataLossRecorder.withCommandsOf(hostsIn(region), losses.kind())));
-    endAccess(record, command);
-    return operation;
+    revokeAccess(regionRecord, command);
+    return operationId;
   }
 
   /** Revokes the logins and the certificates of all machines that have joined so far. */
-  private void endAccess(Region record, RegionCommand.ReplaceMachine command) {
-    forgetMachines(record.region());
-    changes().put(record.replaced(command.generation(), now()));
-    tell("replaced", record.region());
+  private void revokeAccess(Region regionRecord, RegionCommand.ReplaceMachine command) {
+    removeMachines(regionRecord.region());
+    changes().put(regionRecord.replaced(command.generation(), now()));
+    emitRegionEvent("replaced", regionRecord.region());
   }
 
   /**
    * Disables the access keys of the region's joined machines, and removes the reports of its hosts.
    * A host that still works reports again within an hour.
    */
-  private void forgetMachines(RegionId region) {
+  private void removeMachines(RegionId region) {
     JoinedMachineAccessKeys keys = new JoinedMachineAccessKeys(state(), region);
     for (String id : keys.ids()) {
-      new RevocationLog(context).accessKey(id, true);
+      new RevocationLog(context).recordAccessKey(id, true);
       apply(
           new AccessKeyRecords(state(), state().accessKeys().ownerOf(id).orElseThrow(), id)
-              .revoked());
+              .revoke());
     }
     apply(keys.disable());
     hostsIn(region).forEach(host -> changes().remove(host.key()));
@@ -198,14 +198,14 @@ public record RegionDecider(DecisionContext context) implements Decider {
   }
 
   private void change(RegionId region, RegionChange change) {
-    BatchChanges.Savepoint before = changes().savepoint();
-    new ScrubScheduler(context).set(region, change);
-    RegionSettings settings = RegionSettingsValidator.changed(state(), region, change);
+    BatchChanges.Savepoint savepoint = changes().savepoint();
+    new ScrubScheduler(context).configure(region, change);
+    RegionSettings settings = RegionSettingsValidator.applyChange(state(), region, change);
     if (!settings.equals(RegionSettings.of(state(), region))) {
       changes().put(settings);
     }
-    if (!changes().savepoint().equals(before)) {
-      tell("changed", region);
+    if (!changes().savepoint().equals(savepoint)) {
+      emitRegionEvent("changed", region);
     }
   }
 
@@ -220,25 +220,25 @@ public record RegionDecider(DecisionContext context) implements Decider {
       changes().put(tokens);
       return tokens.region().value();
     }
-    CatalogChange use =
+    CatalogChange tokenUse =
         JoinTokenValidator.useToken(state(), (JoinTokenCommand.UseJoinToken) command, now());
-    if (!use.put().isEmpty()) {
-      apply(use);
-      tell("joined", new RegionId(use.subject()));
+    if (!tokenUse.put().isEmpty()) {
+      apply(tokenUse);
+      emitRegionEvent("joined", new RegionId(tokenUse.subject()));
     }
-    return use.subject();
+    return tokenUse.subject();
   }
 
-  private void tell(String what, RegionId region) {
-    changes().emit(events().region(what, region));
+  private void emitRegionEvent(String change, RegionId region) {
+    changes().emit(events().region(change, region));
   }
 
   /**
    * Removes the region and all its records from the journal. Its agents get no further task, so its
    * store stays as it is.
    */
-  void remove(Region record) {
-    RegionId region = record.region();
+  void remove(Region regionRecord) {
+    RegionId region = regionRecord.region();
     endWork(region);
     List.copyOf(state().images().in(region))
         .forEach(image -> lifecycle().removeImage(image.imageId()));
@@ -248,7 +248,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
     removeAll(
         PendingSnapshotDeletion.class,
         PendingSnapshotDeletion.KIND,
-        garbage -> garbage.region().equals(region));
+        deletion -> deletion.region().equals(region));
     removeAll(
         DigestMismatch.class, DigestMismatch.KIND, report -> report.reporter().isRegion(region));
 
@@ -259,17 +259,19 @@ public record RegionDecider(DecisionContext context) implements Decider {
       changes().remove(key.key());
     }
     new RegionRemovalCheck(state(), region)
-        .rulesNaming()
+        .namesWithAffectedRules()
         .forEach(
-            named ->
-                ledger().changeRule(named.with(named.rule().map(rule -> rule.without(region)))));
-    HubRouting.behind(state(), region)
+            nameRecord ->
+                versionLifecycle()
+                    .changeRule(
+                        nameRecord.withRule(nameRecord.rule().map(rule -> rule.without(region)))));
+    HubRouting.regionsBehind(state(), region)
         .forEach(other -> changes().put(RegionSettings.of(state(), other).withoutHub()));
-    OF_REGION.forEach(kind -> changes().remove(kind + region));
-    forgetMachines(region);
-    changes().put(record.removed());
-    Restore.of(state()).ifPresent(new RestoreDecider(context)::keepOrEnd);
-    tell("removed", region);
+    PER_REGION_KINDS.forEach(kind -> changes().remove(kind + region));
+    removeMachines(region);
+    changes().put(regionRecord.removed());
+    Restore.of(state()).ifPresent(new RestoreDecider(context)::saveOrFinish);
+    emitRegionEvent("removed", region);
   }
 
   private void endWork(RegionId region) {

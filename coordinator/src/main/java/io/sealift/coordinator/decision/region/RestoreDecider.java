@@ -38,7 +38,7 @@ import java.util.TreeSet;
  * key ring automatically. An administrator confirms the access keys and shares.
  */
 public record RestoreDecider(DecisionContext context) implements Decider {
-  private static final Duration RETRY = Duration.ofSeconds(30);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
 
   /**
    * Starts comparing the restored catalogue with the region's store, if that comparison is due. The
@@ -47,27 +47,28 @@ public record RestoreDecider(DecisionContext context) implements Decider {
    */
   public void compare(RegionId region) {
     if (!Restore.awaitsComparison(state(), region)
-        || roster().worksBefore(region, JournalRevision.journal(state()), engineTime())) {
+        || roster()
+            .hasAgentBeforeEpoch(region, JournalRevision.journalEpoch(state()), engineTime())) {
       return;
     }
-    CopyJobId id = Restore.of(state()).orElseThrow().comparisonOf(region);
-    Optional<Operation> before = state().operation(id);
+    CopyJobId id = Restore.of(state()).orElseThrow().comparisonOperationId(region);
+    Optional<Operation> previous = state().operation(id);
     // Retry a comparison RETRY after it ended. With abs(), a clock set back cannot block this.
     boolean due =
-        before.isEmpty()
-            || before
+        previous.isEmpty()
+            || previous
                 .get()
                 .endedAt()
-                .filter(ended -> Duration.between(ended, now()).abs().compareTo(RETRY) > 0)
+                .filter(ended -> Duration.between(ended, now()).abs().compareTo(RETRY_DELAY) > 0)
                 .isPresent();
     if (due) {
       lifecycle()
           .startOperation(
-              Operation.begun(
+              Operation.started(
                   id,
                   Account.FIRST_ADMINISTRATOR,
                   region,
-                  before
+                  previous
                       .map(Operation::kind)
                       .orElse(RebuildScheduler.newRebuild(Operation.Effect.ADD)),
                   now()));
@@ -78,10 +79,10 @@ public record RestoreDecider(DecisionContext context) implements Decider {
    * Resumes the region's targets if this finished rebuild was the comparison that the region
    * awaited after a restore.
    */
-  void compared(Operation rebuild) {
+  void onCompared(Operation rebuild) {
     RegionId region = rebuild.region();
     if (Restore.awaitsComparison(state(), region)) {
-      keepOrEnd(Restore.of(state()).orElseThrow().plusCompared(region));
+      saveOrFinish(Restore.of(state()).orElseThrow().plusCompared(region));
       postponeDeletions(region);
       changes().emit(events().compared(rebuild));
       state().references().targetsIn(region).toList().forEach(this::resume);
@@ -91,10 +92,10 @@ public record RestoreDecider(DecisionContext context) implements Decider {
   private void resume(TargetCopy target) {
     // If the target was cancelled after the backup, agents still refuse the tickets for its image.
     target.image(state()).ifPresent(changes()::renewRights);
-    rights()
+    permissions()
         .missingRight(target)
         .ifPresentOrElse(
-            loss -> lifecycle().fail(target, loss.code(), loss.reason()),
+            missing -> lifecycle().fail(target, missing.code(), missing.reason()),
             () -> lifecycle().restart(target));
   }
 
@@ -117,8 +118,8 @@ public record RestoreDecider(DecisionContext context) implements Decider {
     List<SuspendedRight> rights = SuspendedRight.all(state());
     requireKnown(command.except(), rights);
     Set<String> except = Set.copyOf(command.except());
-    List<Entity> weakened = new ArrayList<>();
-    List<RegionId> removed = new ArrayList<>();
+    List<Entity> accountsWithLostRights = new ArrayList<>();
+    List<RegionId> regionsToRemove = new ArrayList<>();
     boolean onlyRegions = command.onlyRegions().orElse(false);
     for (SuspendedRight right : rights) {
       if (onlyRegions && !(right instanceof SuspendedRight.SuspendedRegion)) {
@@ -127,32 +128,32 @@ public record RestoreDecider(DecisionContext context) implements Decider {
       changes().remove(right.key());
       if (right instanceof SuspendedRight.SuspendedRegion site) {
         if (except.contains(site.name())) {
-          removed.add(site.region());
+          regionsToRemove.add(site.region());
         }
       } else if (except.contains(right.name())) {
-        state().account(right.account()).ifPresent(weakened::add);
-        if (right instanceof SuspendedRight.SuspendedShare held) {
-          new RevocationLog(context).share(held.share());
+        state().account(right.account()).ifPresent(accountsWithLostRights::add);
+        if (right instanceof SuspendedRight.SuspendedShare suspendedShare) {
+          new RevocationLog(context).recordShare(suspendedShare.share());
         } else {
-          new RevocationLog(context).accessKey(right.name(), true);
-          apply(new AccessKeyRecords(state(), right.account(), right.name()).revoked());
+          new RevocationLog(context).recordAccessKey(right.name(), true);
+          apply(new AccessKeyRecords(state(), right.account(), right.name()).revoke());
         }
       } else {
-        giveBack(right);
+        reinstate(right);
       }
     }
-    removed.forEach(
+    regionsToRemove.forEach(
         region -> new RegionDecider(context).remove(Region.active(state(), region).orElseThrow()));
     if (onlyRegions) {
       return since.get().toString();
     }
-    rights().failUnauthorized(lifecycle(), weakened);
+    permissions().failUnauthorized(lifecycle(), accountsWithLostRights);
     List.copyOf(state().byPrefix(UnconfirmedImageName.KIND).keySet()).forEach(changes()::remove);
     Restore.of(state())
         .filter(restore -> !restore.confirmed())
         .ifPresent(
             restore -> {
-              keepOrEnd(restore.withConfirmed(true));
+              saveOrFinish(restore.withConfirmed(true));
               restore.compared().forEach(this::postponeDeletions);
             });
     changes().emit(events().confirmed(caller));
@@ -166,12 +167,12 @@ public record RestoreDecider(DecisionContext context) implements Decider {
   private void requireKnown(List<String> except, List<SuspendedRight> rights) {
     Set<String> unknown = new TreeSet<>(except);
     rights.forEach(right -> unknown.remove(right.name()));
-    for (Revocations list : Revocations.all(state())) {
-      for (Revocations.Entry proved : list.recovered(state()).toList()) {
+    for (Revocations revocations : Revocations.all(state())) {
+      for (Revocations.Entry entry : revocations.recovered(state()).toList()) {
         // `except` names a right that is revoked only because a site's list said so. Revoke it with
         // a new timestamp, so that another site's later list cannot make it valid again.
-        if (unknown.remove(proved.recovery().orElseThrow().subject())) {
-          new RevocationLog(context).renew(list.name(), proved);
+        if (unknown.remove(entry.recovery().orElseThrow().subject())) {
+          new RevocationLog(context).renew(revocations.name(), entry);
         }
       }
     }
@@ -186,11 +187,11 @@ public record RestoreDecider(DecisionContext context) implements Decider {
     }
   }
 
-  private void giveBack(SuspendedRight right) {
-    if (right instanceof SuspendedRight.SuspendedShare held) {
-      if (state().find(held.share().key()).isEmpty()) {
-        changes().put(held.share());
-        changes().renewRights(held.share());
+  private void reinstate(SuspendedRight right) {
+    if (right instanceof SuspendedRight.SuspendedShare suspendedShare) {
+      if (state().find(suspendedShare.share().key()).isEmpty()) {
+        changes().put(suspendedShare.share());
+        changes().renewRights(suspendedShare.share());
       }
     } else {
       Account account = state().account(right.account()).orElseThrow();
@@ -206,15 +207,18 @@ public record RestoreDecider(DecisionContext context) implements Decider {
     if (Restore.isUnconfirmed(state())) {
       return;
     }
-    Instant earliest = now().plus(Duration.ofDays(KeyChangePlanner.LEAST_DELETION_DAYS));
+    Instant earliest = now().plus(Duration.ofDays(KeyChangePlanner.MIN_DELETION_DAYS));
     for (RegionKey key : List.copyOf(state().references().keysIn(region))) {
-      if (!key.isDestroyed() && !state().work().isChanging(key.description().keyId())) {
-        changes().putIfChanged(key.described(key.description().notDeletedBefore(earliest)));
+      if (!key.isDestroyed()
+          && !state().openWork().hasRunningKeyChange(key.description().keyId())) {
+        changes()
+            .putIfChanged(
+                key.withReportedDescription(key.description().notDeletedBefore(earliest)));
       }
     }
   }
 
-  void keepOrEnd(Restore restore) {
+  void saveOrFinish(Restore restore) {
     if (restore.confirmed() && restore.compared().containsAll(state().regions())) {
       changes().remove(Restore.KEY);
       changes()

@@ -30,16 +30,17 @@ record RevokedRightsValidator(ClusterState state) {
 
   boolean isWithdrawn(String name) {
     String[] parts = name.split(":", -1);
-    String last = parts[parts.length - 1];
+    String lastPart = parts[parts.length - 1];
     if (parts.length == 1) {
-      return state.accessKeys().ownerOf(last).flatMap(state::account).stream()
+      return state.accessKeys().ownerOf(lastPart).flatMap(state::account).stream()
           .flatMap(account -> account.accessKeys().stream())
-          .anyMatch(key -> key.id().equals(last) && !key.enabled());
+          .anyMatch(key -> key.id().equals(lastPart) && !key.enabled());
     }
     if (parts[0].equals("region")) {
-      return state.find(Region.class, Region.KIND + last).filter(Region::isRemoved).isPresent();
+      return state.find(Region.class, Region.KIND + lastPart).filter(Region::isRemoved).isPresent();
     }
-    return state.find(Account.class, Account.KIND + last).isPresent() && isUnshared(parts[0], name);
+    return state.find(Account.class, Account.KIND + lastPart).isPresent()
+        && isUnshared(parts[0], name);
   }
 
   private boolean isUnshared(String object, String name) {
@@ -47,18 +48,18 @@ record RevokedRightsValidator(ClusterState state) {
     if (path.length != 2 || path[1].isEmpty()) {
       return state
           .image(object)
-          .filter(image -> hasNone(Share.Subject.of(image.imageId()), name))
+          .filter(image -> hasNoShare(Share.Subject.of(image.imageId()), name))
           .isPresent();
     }
     return state
         .find(Account.class, Account.KIND + path[0])
         .map(owner -> new ImageNameId(owner.accountId(), path[1]))
         .filter(nameId -> state.names().numbers(nameId).findAny().isPresent())
-        .filter(nameId -> hasNone(Share.Subject.of(nameId), name))
+        .filter(nameId -> hasNoShare(Share.Subject.of(nameId), name))
         .isPresent();
   }
 
-  private boolean hasNone(Share.Subject subject, String name) {
+  private boolean hasNoShare(Share.Subject subject, String name) {
     return Share.under(state, subject).stream()
         .noneMatch(share -> new SuspendedRight.SuspendedShare(share).name().equals(name));
   }

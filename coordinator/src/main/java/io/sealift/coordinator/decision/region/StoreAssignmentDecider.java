@@ -24,35 +24,39 @@ import java.util.Optional;
  */
 public record StoreAssignmentDecider(DecisionContext context) implements Decider {
   public boolean accepts(AgentRegistered agent) {
-    Optional<RegionStore> known = RegionStore.of(state(), agent.region());
-    if (known.isEmpty()) {
+    Optional<RegionStore> recordedStore = RegionStore.of(state(), agent.region());
+    if (recordedStore.isEmpty()) {
       // No store is recorded, so the journal was lost while the agent kept running. Treat the
       // agent's store as the region's first.
       return accept(agent.region(), agent.store());
     }
-    boolean same = known.get().storeId().equals(agent.store().storeId());
-    if (same) {
-      changes().putIfChanged(known.get().present());
+    boolean isSameStore = recordedStore.get().storeId().equals(agent.store().storeId());
+    if (isSameStore) {
+      changes().putIfChanged(recordedStore.get().present());
     }
-    return same;
+    return isSameStore;
   }
 
   /**
    * Handles a starting agent's report of the store that it has found, if any. Confirms that store,
    * or records that the region's store is missing.
    */
-  public void offered(StoreOffered offer) {
-    roster().left(offer.name());
-    Optional<RegionStore> known = RegionStore.of(state(), offer.region());
-    Optional<StoreId> found = offer.store().map(StoreIdentity::storeId);
-    if (known.isEmpty()) {
+  public void onStoreOffered(StoreOffered offer) {
+    roster().recordDeparture(offer.qualifiedId());
+    Optional<RegionStore> recordedStore = RegionStore.of(state(), offer.region());
+    Optional<StoreId> foundStoreId = offer.store().map(StoreIdentity::storeId);
+    if (recordedStore.isEmpty()) {
       offer.store().ifPresent(store -> accept(offer.region(), store));
-    } else if (found.equals(Optional.of(known.get().storeId()))) {
+    } else if (foundStoreId.equals(Optional.of(recordedStore.get().storeId()))) {
       // Journaled even without a change, because the agent waits for this record as its answer.
-      changes().put(known.get().present());
+      changes().put(recordedStore.get().present());
     } else if (!hasAgent(offer.region())
-        && known.get().missing().filter(missing -> missing.found().equals(found)).isEmpty()) {
-      changes().put(known.get().missing(found, now()));
+        && recordedStore
+            .get()
+            .missing()
+            .filter(missing -> missing.found().equals(foundStoreId))
+            .isEmpty()) {
+      changes().put(recordedStore.get().missing(foundStoreId, now()));
     }
   }
 
@@ -62,23 +66,25 @@ public record StoreAssignmentDecider(DecisionContext context) implements Decider
    * again, so then this cluster takes over the store's cluster id.
    */
   private boolean accept(RegionId region, StoreIdentity store) {
-    Collection<RegionStore> others = state().all(RegionStore.class, RegionStore.KIND);
-    Optional<ClusterId> cluster = others.stream().map(RegionStore::clusterId).findFirst();
-    boolean foreign =
+    Collection<RegionStore> stores = state().all(RegionStore.class, RegionStore.KIND);
+    Optional<ClusterId> cluster = stores.stream().map(RegionStore::clusterId).findFirst();
+    boolean isForeign =
         cluster.isPresent() && store.clusterId().isPresent() && !cluster.equals(store.clusterId());
-    if (foreign && !state().snapshots().isEmpty()) {
+    if (isForeign && !state().snapshots().isEmpty()) {
       return false;
     }
-    ClusterId own =
+    ClusterId clusterId =
         store
             .clusterId()
             .or(() -> cluster)
             .orElseGet(() -> new ClusterId(ClusterId.PREFIX + ids().next()));
-    if (foreign) {
-      List.copyOf(others).forEach(other -> changes().put(other.withClusterId(own)));
+    if (isForeign) {
+      List.copyOf(stores).forEach(other -> changes().put(other.withClusterId(clusterId)));
     }
     changes()
-        .put(new RegionStore(region, store.storeId(), own, Optional.empty(), Optional.empty()));
+        .put(
+            new RegionStore(
+                region, store.storeId(), clusterId, Optional.empty(), Optional.empty()));
     return true;
   }
 
@@ -92,13 +98,14 @@ public record StoreAssignmentDecider(DecisionContext context) implements Decider
    */
   public String replace(AccountId account, RegionId region) {
     new AccountScopedLookup(state(), account).requireAdministrator();
-    StoreId found = found(region);
-    String operation = giveUp(account, region, "now uses another store");
-    RegionStore lost = RegionStore.of(state(), region).orElseThrow();
+    StoreId foundStoreId = requireFoundStore(region);
+    String operationId = giveUp(account, region, "now uses another store");
+    RegionStore lostStore = RegionStore.of(state(), region).orElseThrow();
     changes()
         .put(
-            new RegionStore(region, found, lost.clusterId(), Optional.empty(), Optional.of(now())));
-    return operation;
+            new RegionStore(
+                region, foundStoreId, lostStore.clusterId(), Optional.empty(), Optional.of(now())));
+    return operationId;
   }
 
   /**
@@ -107,17 +114,17 @@ public record StoreAssignmentDecider(DecisionContext context) implements Decider
    * @param result continues "region NAME" in the operation's summary, as in "gave up its store"
    */
   String giveUp(AccountId account, RegionId region, String result) {
-    DataLossRecorder loss = new DataLossRecorder(context);
+    DataLossRecorder recorder = new DataLossRecorder(context);
     DataLossRecorder.LostImages losses =
-        loss.lose(region, snapshot -> true, FailureCode.STORE_FAILED, "the store");
-    return loss.report(
+        recorder.markLost(region, snapshot -> true, FailureCode.STORE_FAILED, "the store");
+    return recorder.recordOperation(
         account,
         region,
         new Operation.StoreReplacement(losses.lines("is").toList()),
-        "region %s %s; %s".formatted(region, result, losses.words("are")));
+        "region %s %s; %s".formatted(region, result, losses.summary("are")));
   }
 
-  private StoreId found(RegionId region) {
+  private StoreId requireFoundStore(RegionId region) {
     Optional<RegionStore.Missing> missing =
         RegionStore.of(state(), region).flatMap(RegionStore::missing);
     if (missing.isEmpty()) {

@@ -37,22 +37,22 @@ import java.util.stream.Stream;
 final class StoreListingReconciler implements Decider {
   private final DecisionContext context;
   private final Operation operation;
-  private final CatalogEntryVerifier trust;
-  private final CatalogEntryRestorer additions;
+  private final CatalogEntryVerifier verifier;
+  private final CatalogEntryRestorer restorer;
 
-  private RebuildProgress tally;
+  private RebuildProgress progress;
 
   StoreListingReconciler(DecisionContext context, Operation operation) {
     this.context = context;
     this.operation = operation;
 
-    this.trust =
+    this.verifier =
         new CatalogEntryVerifier(context, operation.region(), (Operation.Rebuild) operation.kind());
-    this.additions =
+    this.restorer =
         new CatalogEntryRestorer(
-            context, operation.region(), trust, line -> tally = tally().withNote(line));
+            context, operation.region(), verifier, line -> progress = progress().withNote(line));
 
-    this.tally = ((Operation.Rebuild) operation.kind()).tally();
+    this.progress = ((Operation.Rebuild) operation.kind()).tally();
   }
 
   @Override
@@ -60,72 +60,77 @@ final class StoreListingReconciler implements Decider {
     return context;
   }
 
-  RebuildProgress tally() {
-    return tally;
+  RebuildProgress progress() {
+    return progress;
   }
 
   /** Returns the rebuild with its progress so far. */
-  Operation.Rebuild progress() {
+  Operation.Rebuild updatedRebuild() {
     return ((Operation.Rebuild) operation.kind())
-        .withTally(tally)
-        .withAdopt(trust.adopt())
-        .withFoundUnsigned(trust.foundUnsigned());
+        .withTally(progress)
+        .withAdopt(verifier.idsToAdopt())
+        .withFoundUnsigned(verifier.foundUnsigned());
   }
 
-  void page(ManifestPage page) {
+  void reconcilePage(ManifestPage page) {
     // No coordinator signs a key's owner, so a region could invent accounts. Create missing owners
     // only if the administrator trusts the region (--adopt all).
     page.keys().stream()
-        .filter(key -> trust.adoptsAll() && key.region().equals(operation.region()))
+        .filter(key -> verifier.adoptsAll() && key.region().equals(operation.region()))
         .flatMap(key -> key.owner().stream())
-        .forEach(additions::account);
-    tally = new KeyRingReconciler(changes()).page(tally, page);
-    Map<SnapshotId, Runnable> inOrder = new TreeMap<>();
-    page.snapshots().forEach(found -> inOrder.put(found.snapshotId(), () -> found(found)));
+        .forEach(restorer::ensureAccount);
+    progress = new KeyRingReconciler(changes()).reconcilePage(progress, page);
+    Map<SnapshotId, Runnable> stepsById = new TreeMap<>();
+    page.snapshots()
+        .forEach(
+            discovered ->
+                stepsById.put(discovered.snapshotId(), () -> reconcileDiscovered(discovered)));
     page.problems()
         .forEach(
             problem ->
-                inOrder.put(
+                stepsById.put(
                     problem.snapshotId(),
-                    () -> problem(problem, problem.reason().by(operation.region()))));
-    inOrder.forEach(
+                    () ->
+                        reconcileProblem(
+                            problem, problem.reason().attributedTo(operation.region()))));
+    stepsById.forEach(
         (id, step) -> {
-          if (tally.isNew(id)) {
-            absent(uncompared().headMap(Snapshot.KIND + id));
+          if (progress.isNew(id)) {
+            reconcileAbsent(uncompared().headMap(Snapshot.KIND + id));
             step.run();
-            tally = tally.upTo(id);
+            progress = progress.upTo(id);
           }
         });
   }
 
   void end() {
-    absent(uncompared());
+    reconcileAbsent(uncompared());
     if (Restore.awaitsComparison(state(), operation.region())) {
       endPartlyFinished();
     }
     if (PreexistingSnapshotsMarker.isIn(state(), operation.region())) {
       // Keep the marker, which stops rules from copying here, while unsigned snapshots await
       // adoption by an administrator. Otherwise their version numbers could be reused.
-      if (trust.foundUnsigned()) {
-        tally =
-            tally.withLine(
+      if (verifier.foundUnsigned()) {
+        progress =
+            progress.withLine(
                 "the store stays unknown, and rules copy nothing to it: adopt its unsigned"
                     + " snapshots, or move them out of the store and rebuild again");
       } else {
         changes().remove(PreexistingSnapshotsMarker.KIND + operation.region());
       }
     }
-    int count = tally.lost().count();
-    for (SnapshotId id : tally.lost().unreported()) {
-      state().snapshot(id).filter(Snapshot::isLost).ifPresent(this::takeOlderDisk);
+    int lostCount = progress.lost().count();
+    for (SnapshotId id : progress.lost().unreported()) {
+      state().snapshot(id).filter(Snapshot::isLost).ifPresent(this::restorePredecessor);
       Optional<Snapshot> lost = state().snapshot(id).filter(snapshot -> !wasRepaired(snapshot));
       if (lost.isPresent()) {
         boolean mayBeUnread =
             UnreadableSnapshotsMarker.of(state(), operation.region())
-                .need(lost.get().keyReference());
-        tally =
-            tally.withLine(
-                words(lost.get())
+                .needsKey(lost.get().keyReference());
+        progress =
+            progress.withLine(
+                describe(lost.get())
                     + (mayBeUnread
                         ? " was not found, but may be a skipped snapshot: make its key usable"
                         : " is lost: the store does not have it"));
@@ -134,62 +139,66 @@ final class StoreListingReconciler implements Decider {
             .snapshot(id)
             .filter(Snapshot::isLost)
             .ifPresent(old -> lifecycle().discard(old.region(), id));
-        count--;
+        lostCount--;
       }
     }
-    tally = tally.withLost(new RebuildProgress.LostSnapshots(count, List.of()));
+    progress = progress.withLost(new RebuildProgress.LostSnapshots(lostCount, List.of()));
   }
 
   /**
    * Returns the snapshot records of all regions whose ids sort after the last compared snapshot.
    */
   private NavigableMap<String, Entity> uncompared() {
-    NavigableMap<String, Entity> all = state().byPrefix(Snapshot.KIND);
-    return tally.after().map(last -> all.tailMap(Snapshot.KIND + last, false)).orElse(all);
+    NavigableMap<String, Entity> snapshots = state().byPrefix(Snapshot.KIND);
+    return progress
+        .after()
+        .map(last -> snapshots.tailMap(Snapshot.KIND + last, false))
+        .orElse(snapshots);
   }
 
-  private void absent(Map<String, Entity> snapshots) {
+  private void reconcileAbsent(Map<String, Entity> snapshots) {
     List<SnapshotId> ids =
         snapshots.values().stream()
             .map(Snapshot.class::cast)
-            .filter(this::isHere)
+            .filter(this::isInRegion)
             .map(Snapshot::snapshotId)
             .toList();
     // Look each snapshot up again, because ending a target also removes its other snapshots.
-    ids.forEach(id -> state().snapshot(id).ifPresent(this::absent));
+    ids.forEach(id -> state().snapshot(id).ifPresent(this::reconcileAbsent));
   }
 
-  private void absent(Snapshot snapshot) {
+  private void reconcileAbsent(Snapshot snapshot) {
     if (snapshot.status() != Snapshot.Status.CREATING) {
-      lose(snapshot);
+      markLost(snapshot);
     } else if (snapshot.prepared().isPresent()) {
-      giveUp(
+      failTarget(
           snapshot,
           FailureCode.STORE_FAILED,
           "its files are gone; it may have been cancelled after the backup");
     }
   }
 
-  private void found(DiscoveredSnapshot found) {
-    SnapshotId id = found.snapshotId();
-    Optional<Snapshot> known = state().snapshot(id);
-    if (known.filter(snapshot -> !isHere(snapshot)).isPresent()) {
-      tally = tally.countLeftAlone(id, "it belongs to another region");
+  private void reconcileDiscovered(DiscoveredSnapshot discovered) {
+    SnapshotId id = discovered.snapshotId();
+    Optional<Snapshot> existing = state().snapshot(id);
+    if (existing.filter(snapshot -> !isInRegion(snapshot)).isPresent()) {
+      progress = progress.countSkipped(id, "it belongs to another region");
       return;
     }
-    if (known.isEmpty() || (known.get().isLost() && known.get().committed().isEmpty())) {
-      boolean hasAdvised = trust.foundUnsigned();
-      Optional<String> refusal = additions.add(found);
-      if (trust.foundUnsigned() && !hasAdvised) {
-        tally = tally.withLine(trust.advice());
+    if (existing.isEmpty() || (existing.get().isLost() && existing.get().committed().isEmpty())) {
+      boolean hasAdvised = verifier.foundUnsigned();
+      Optional<String> refusal = restorer.add(discovered);
+      if (verifier.foundUnsigned() && !hasAdvised) {
+        progress = progress.withLine(verifier.advice());
       }
-      tally = refusal.isPresent() ? tally.countLeftAlone(id, refusal.get()) : tally.countAdded();
+      progress =
+          refusal.isPresent() ? progress.countSkipped(id, refusal.get()) : progress.countAdded();
       if (refusal.isEmpty() && ((Operation.Rebuild) operation.kind()).automatic()) {
         holdNamesOf(id);
       }
-    } else if (!known.get().digest().equals(found.digest())) {
+    } else if (!existing.get().digest().equals(discovered.digest())) {
       String reason = "its manifest has another digest than the catalogue";
-      problem(
+      reconcileProblem(
           new ManifestProblem(
               id,
               FailureCode.SOURCE_CORRUPT,
@@ -197,10 +206,10 @@ final class StoreListingReconciler implements Decider {
               Optional.empty(),
               Optional.empty()),
           reason);
-    } else if (isInterrupted(known.get())) {
-      finish(known.get(), found);
+    } else if (isInterrupted(existing.get())) {
+      finish(existing.get(), discovered);
     } else {
-      tally = tally.countKnown();
+      progress = progress.countKnown();
       if (Restore.awaitsComparison(state(), operation.region())) {
         // Announce that these images may be read. If one was deleted after the backup was made,
         // agents still remember that revocation and would refuse its tickets.
@@ -209,78 +218,79 @@ final class StoreListingReconciler implements Decider {
             .usingSnapshot(id)
             .forEach(image -> state().image(image).ifPresent(changes()::renewRights));
       }
-      if (known.get().isLost()) {
-        known
+      if (existing.get().isLost()) {
+        existing
             .get()
             .damage()
             .ifPresentOrElse(
-                harm -> health().markDamaged(known.get(), harm.reason()),
-                () -> health().markIntact(known.get()));
-        tally = tally.withNote("lost %s was found".formatted(words(known.get())));
+                damage -> health().markDamaged(existing.get(), damage.reason()),
+                () -> health().markIntact(existing.get()));
+        progress = progress.withNote("lost %s was found".formatted(describe(existing.get())));
       }
     }
-    found
+    discovered
         .damage()
-        .map(why -> why.by(operation.region()))
-        .ifPresent(reason -> state().snapshot(id).ifPresent(disk -> damage(disk, reason)));
+        .map(cause -> cause.attributedTo(operation.region()))
+        .ifPresent(reason -> state().snapshot(id).ifPresent(disk -> markDamaged(disk, reason)));
   }
 
   private void holdNamesOf(SnapshotId id) {
     state()
         .imagesOf(id)
         .map(image -> new UnconfirmedImageName(image.version().nameId(), operation.createdAt()))
-        .filter(held -> state().find(held.key()).isEmpty())
+        .filter(marker -> state().find(marker.key()).isEmpty())
         .toList()
         .forEach(changes()::put);
   }
 
   /** Completes a snapshot that was unfinished in the backup, from its manifest in the store. */
-  private void finish(Snapshot snapshot, DiscoveredSnapshot found) {
-    TargetCopy target = state().work().openTargetOf(snapshot.snapshotId()).orElseThrow();
-    changes().put(snapshot.prepared(found.prepared()));
-    if (!lifecycle().committed(target, List.of(found.committed()))) {
-      giveUp(snapshot, FailureCode.INTERNAL, "its manifest does not fit the size of the disk");
+  private void finish(Snapshot snapshot, DiscoveredSnapshot discovered) {
+    TargetCopy target = state().openWork().openTargetOf(snapshot.snapshotId()).orElseThrow();
+    changes().put(snapshot.prepared(discovered.prepared()));
+    if (!lifecycle().recordCommit(target, List.of(discovered.committed()))) {
+      failTarget(snapshot, FailureCode.INTERNAL, "its manifest does not fit the size of the disk");
       return;
     }
-    tally = tally.countAdded();
-    if (state().work().openTargetOf(snapshot.snapshotId()).isEmpty()) {
-      tally = tally.withNote("%s was finished after the backup".formatted(words(snapshot)));
+    progress = progress.countAdded();
+    if (state().openWork().openTargetOf(snapshot.snapshotId()).isEmpty()) {
+      progress =
+          progress.withNote("%s was finished after the backup".formatted(describe(snapshot)));
     }
   }
 
   /** Handles an unusable manifest. The caller must quote any agent's text in {@code reason}. */
-  private void problem(ManifestProblem problem, String reason) {
+  private void reconcileProblem(ManifestProblem problem, String reason) {
     FailureCode code = problem.code();
-    Optional<Snapshot> known = state().snapshot(problem.snapshotId()).filter(this::isHere);
-    if (known.isEmpty() || (isInterrupted(known.get()) && code != FailureCode.SOURCE_GONE)) {
-      known.ifPresent(
+    Optional<Snapshot> existing = state().snapshot(problem.snapshotId()).filter(this::isInRegion);
+    if (existing.isEmpty() || (isInterrupted(existing.get()) && code != FailureCode.SOURCE_GONE)) {
+      existing.ifPresent(
           snapshot ->
-              giveUp(
+              failTarget(
                   snapshot,
                   code,
                   "it was finished after the backup, but cannot be read: " + reason));
       skip(problem, reason);
-    } else if (known.get().status() == Snapshot.Status.CREATING) {
-      tally = tally.countKnown();
-    } else if (known.get().isLost()) {
+    } else if (existing.get().status() == Snapshot.Status.CREATING) {
+      progress = progress.countKnown();
+    } else if (existing.get().isLost()) {
       skip(problem, reason);
     } else {
-      tally = tally.countKnown();
+      progress = progress.countKnown();
       if (code == FailureCode.SOURCE_GONE) {
-        damage(known.get(), "its manifest is missing");
+        markDamaged(existing.get(), "its manifest is missing");
       } else if (code == FailureCode.SOURCE_CORRUPT) {
-        damage(known.get(), reason);
+        markDamaged(existing.get(), reason);
       }
     }
   }
 
   private void skip(ManifestProblem problem, String reason) {
     String advice =
-        new MissingKeyTracker(changes(), operation.region()).skipped(problem)
+        new MissingKeyTracker(changes(), operation.region()).recordIfKeyMissing(problem)
             ? "; put the newest key ring back, or run: sealift region accept-key-ring "
                 + operation.region()
             : "";
-    tally = tally.countLeftAlone(problem.snapshotId(), reason + advice);
+    progress = progress.countSkipped(problem.snapshotId(), reason + advice);
     // Note the key, so that another rebuild starts once it is usable. Skip a key that is usable
     // already: that rebuild would start at once, and fail in the same way.
     problem
@@ -293,7 +303,7 @@ final class StoreListingReconciler implements Decider {
                         UnreadableSnapshotsMarker.of(state(), operation.region()).with(key)));
   }
 
-  private void lose(Snapshot snapshot) {
+  private void markLost(Snapshot snapshot) {
     // If a damaged snapshot is missing, leave it DAMAGED: LOST snapshots get no automatic repair.
     // After a restore, however, mark it LOST, because its owner may have deleted it.
     boolean awaitsRepair =
@@ -303,51 +313,51 @@ final class StoreListingReconciler implements Decider {
       return;
     }
     health().markLost(snapshot);
-    tally = tally.withLost(tally.lost().with(snapshot.snapshotId()));
+    progress = progress.withLost(progress.lost().with(snapshot.snapshotId()));
   }
 
   /** Replaces a lost snapshot with its predecessor from before a repair, if the store has it. */
-  private void takeOlderDisk(Snapshot lost) {
-    inSamePlace(lost)
+  private void restorePredecessor(Snapshot lost) {
+    repairCounterparts(lost)
         .filter(other -> state().images().usingSnapshot(other.snapshotId()).isEmpty())
         .findFirst()
-        .ifPresent(older -> health().replace(lost.snapshotId(), older.snapshotId()));
+        .ifPresent(predecessor -> health().replace(lost.snapshotId(), predecessor.snapshotId()));
   }
 
   private boolean wasRepaired(Snapshot snapshot) {
     return state().images().usingSnapshot(snapshot.snapshotId()).isEmpty()
-        && inSamePlace(snapshot).findAny().isPresent();
+        && repairCounterparts(snapshot).findAny().isPresent();
   }
 
   /**
    * Returns the snapshots that this one has replaced or was replaced by in a repair. They share its
    * content, region and job id.
    */
-  private Stream<Snapshot> inSamePlace(Snapshot snapshot) {
+  private Stream<Snapshot> repairCounterparts(Snapshot snapshot) {
     return state()
         .health()
         .copiesOf(snapshot, Snapshot.Status.AVAILABLE)
-        .filter(other -> isHere(other) && other.jobId().equals(snapshot.jobId()));
+        .filter(other -> isInRegion(other) && other.jobId().equals(snapshot.jobId()));
   }
 
-  private void damage(Snapshot snapshot, String reason) {
+  private void markDamaged(Snapshot snapshot, String reason) {
     if (snapshot.status() == Snapshot.Status.AVAILABLE && !isNewer(snapshot)) {
       health().markDamaged(snapshot, reason);
-      tally = tally.withLine("%s is damaged: %s".formatted(words(snapshot), reason));
+      progress = progress.withLine("%s is damaged: %s".formatted(describe(snapshot), reason));
     }
   }
 
-  private void giveUp(Snapshot snapshot, FailureCode code, String reason) {
+  private void failTarget(Snapshot snapshot, FailureCode code, String reason) {
     if (isInterrupted(snapshot)) {
-      TargetCopy target = state().work().openTargetOf(snapshot.snapshotId()).orElseThrow();
-      giveUp(target, Optional.of(snapshot.snapshotId()), code, reason);
+      TargetCopy target = state().openWork().openTargetOf(snapshot.snapshotId()).orElseThrow();
+      failTarget(target, Optional.of(snapshot.snapshotId()), code, reason);
     }
   }
 
-  private void giveUp(
+  private void failTarget(
       TargetCopy target, Optional<SnapshotId> missing, FailureCode code, String reason) {
     new InterruptedTargetCleanup(context).end(target, missing, code, reason);
-    tally = tally.withLine("job %s failed: %s".formatted(target.jobId(), reason));
+    progress = progress.withLine("job %s failed: %s".formatted(target.jobId(), reason));
   }
 
   /**
@@ -359,7 +369,7 @@ final class StoreListingReconciler implements Decider {
     for (TargetCopy target : state().references().targetsIn(operation.region()).toList()) {
       if (lifecycle().isPartlyCommitted(target)
           && !(target.state() instanceof TargetState.Committing)) {
-        giveUp(
+        failTarget(
             target,
             Optional.empty(),
             FailureCode.STORE_FAILED,
@@ -373,7 +383,7 @@ final class StoreListingReconciler implements Decider {
     return ((Operation.Rebuild) operation.kind()).newer().contains(snapshot.snapshotId());
   }
 
-  private boolean isHere(Snapshot snapshot) {
+  private boolean isInRegion(Snapshot snapshot) {
     return snapshot.region().equals(operation.region());
   }
 
@@ -383,7 +393,7 @@ final class StoreListingReconciler implements Decider {
         && Restore.awaitsComparison(state(), snapshot.region());
   }
 
-  private String words(Snapshot snapshot) {
+  private String describe(Snapshot snapshot) {
     return state()
         .imagesOf(snapshot.snapshotId())
         .findFirst()

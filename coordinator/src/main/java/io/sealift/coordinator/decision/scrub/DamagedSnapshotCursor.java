@@ -17,22 +17,22 @@ import org.jspecify.annotations.Nullable;
  * engine's thread.
  */
 public final class DamagedSnapshotCursor {
-  private static final int AT_ONCE = 20;
+  private static final int BATCH_SIZE = 20;
 
-  private final Map<RegionId, SnapshotId> last = new HashMap<>();
+  private final Map<RegionId, SnapshotId> lastByRegion = new HashMap<>();
 
   public List<Snapshot> next(ClusterState state, RegionId region) {
-    NavigableSet<SnapshotId> all = state.health().damaged(region);
-    @Nullable SnapshotId before = last.remove(region);
-    List<Snapshot> next = new ArrayList<>();
+    NavigableSet<SnapshotId> damaged = state.health().damaged(region);
+    @Nullable SnapshotId lastReturned = lastByRegion.remove(region);
+    List<Snapshot> batch = new ArrayList<>();
     // Use a loop, because a stream over tailSet() would first count all its elements.
-    for (SnapshotId id : before == null ? all : all.tailSet(before, false)) {
-      state.snapshot(id).ifPresent(next::add);
-      if (next.size() == AT_ONCE) {
-        last.put(region, id);
+    for (SnapshotId id : lastReturned == null ? damaged : damaged.tailSet(lastReturned, false)) {
+      state.snapshot(id).ifPresent(batch::add);
+      if (batch.size() == BATCH_SIZE) {
+        lastByRegion.put(region, id);
         break;
       }
     }
-    return next;
+    return batch;
   }
 }

@@ -33,18 +33,19 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
    * another source. The number grows with each switch, because switching is useless if the target's
    * own agent is outdated.
    */
-  private static final int FEWEST_TRIES = 4;
+  private static final int MIN_TRIES = 4;
 
-  private static final int MOST_TRIES = 12;
+  private static final int MAX_TRIES = 12;
 
   /**
    * Handles a failed copy task. If the source is at fault and another source is available, the copy
    * switches to that source. Otherwise the target fails.
    */
-  public void failed(TargetCopy target, AgentTask task, FailureCode code, String reason) {
+  public void onTaskFailed(TargetCopy target, AgentTask task, FailureCode code, String reason) {
     List<Snapshot> sources = sources(target, task);
     int segment = task.work() instanceof AgentTask.Segment work ? work.segment() : 0;
-    sources.forEach(source -> checks().suspect(source.region(), source.snapshotId(), segment));
+    sources.forEach(
+        source -> integrityChecks().checkSuspect(source.region(), source.snapshotId(), segment));
     if (sources.isEmpty() || !code.blamesSource()) {
       lifecycle().fail(target, code, reason);
       return;
@@ -56,7 +57,7 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
               target,
               code,
               "region %s cannot send %s correctly, and no other copy is within reach: %s"
-                  .formatted(faulty.region(), name(target, faulty), reason));
+                  .formatted(faulty.region(), describeSource(target, faulty), reason));
     }
   }
 
@@ -65,7 +66,7 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
    * Returns false if there is none.
    */
   public boolean reportAndFailOver(TargetCopy target, AgentTask task) {
-    sources(target, task).forEach(source -> record(source, target.reporter()));
+    sources(target, task).forEach(source -> recordMismatch(source, target.reporter()));
     return new SourceFailover(context).switchToBest(target);
   }
 
@@ -76,9 +77,9 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
    */
   public boolean tryNextSource(AgentTask task) {
     Optional<TargetCopy> target =
-        state().target(task.targetId()).filter(open -> !open.state().isEnd());
+        state().target(task.targetId()).filter(candidate -> !candidate.state().isTerminal());
     if (target.isEmpty()
-        || task.dispatch() < Math.min(MOST_TRIES, FEWEST_TRIES + target.get().failedAttempts())
+        || task.dispatch() < Math.min(MAX_TRIES, MIN_TRIES + target.get().failedAttempts())
         || !(task.work() instanceof AgentTask.Segment
             || task.work() instanceof AgentTask.Prepare)) {
       return false;
@@ -103,7 +104,7 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
   /**
    * Describes the source for a message. Names its image only if the target's account may see it.
    */
-  private String name(TargetCopy target, Snapshot source) {
+  private String describeSource(TargetCopy target, Snapshot source) {
     return state()
         .imagesOf(source.snapshotId())
         .filter(image -> state().images().relation(target.account(), image).isPresent())
@@ -116,20 +117,20 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
    * Records a client's report that a snapshot's data does not match its digest, and has the
    * snapshot checked. The API has checked that the access key may read the snapshot.
    */
-  public String reported(AccountId account, SnapshotRepairCommand.ReportMismatch report) {
+  public String onMismatchReported(AccountId account, SnapshotRepairCommand.ReportMismatch report) {
     DigestMismatch.Reporter reporter = DigestMismatch.Reporter.ofKey(account, report.accessKeyId());
     state()
         .snapshot(report.snapshotId())
         .filter(source -> !reporter.distrusts(state(), source.snapshotId()))
         .ifPresent(
             source -> {
-              record(source, reporter);
-              checks().suspect(source);
+              recordMismatch(source, reporter);
+              integrityChecks().checkSuspect(source);
             });
     return report.snapshotId().value();
   }
 
-  private void record(Snapshot source, DigestMismatch.Reporter reporter) {
+  private void recordMismatch(Snapshot source, DigestMismatch.Reporter reporter) {
     if (reporter.distrusts(state(), source.snapshotId())) {
       return;
     }
@@ -141,7 +142,7 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
     changes().put(new DigestMismatch(source.snapshotId(), reporter, now()));
   }
 
-  private IntegrityCheckDecider checks() {
+  private IntegrityCheckDecider integrityChecks() {
     return new IntegrityCheckDecider(context);
   }
 }

@@ -29,15 +29,15 @@ import java.util.Optional;
  */
 public record IntegrityCheckDecider(DecisionContext context) implements Decider {
   /** The placeholder job id of the tasks that check suspected damage. */
-  private static final CopyJobId SUSPICION = new CopyJobId("j-suspicion");
+  private static final CopyJobId SUSPICION_JOB_ID = new CopyJobId("j-suspicion");
 
   /**
    * The maximum number of pending checks of suspected damage in a region. Further suspicions are
    * dropped, because another region could invent any number.
    */
-  private static final int SUSPICIONS_PER_REGION = 32;
+  private static final int MAX_SUSPICIONS_PER_REGION = 32;
 
-  private static final String DAMAGED =
+  private static final String DAMAGED_MESSAGE =
       "the image is damaged (%s); Sealift repairs it if another region has a healthy copy";
 
   /**
@@ -57,31 +57,32 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
   }
 
   /** Starts a check of a snapshot's manifest and one segment, even if the scrub is off. */
-  public void suspect(RegionId region, SnapshotId id, int segment) {
+  public void checkSuspect(RegionId region, SnapshotId id, int segment) {
     state()
         .snapshot(id)
         .filter(snapshot -> snapshot.region().equals(region))
-        .ifPresent(snapshot -> suspect(snapshot, segment, segment + 1));
+        .ifPresent(snapshot -> checkSuspect(snapshot, segment, segment + 1));
   }
 
   /** Starts a check of a whole snapshot. */
-  void suspect(Snapshot snapshot) {
-    snapshot.committed().ifPresent(data -> suspect(snapshot, 0, data.segments().length()));
+  void checkSuspect(Snapshot snapshot) {
+    snapshot.committed().ifPresent(data -> checkSuspect(snapshot, 0, data.segments().length()));
   }
 
-  private void suspect(Snapshot snapshot, int first, int end) {
+  private void checkSuspect(Snapshot snapshot, int firstSegment, int endSegment) {
     if (snapshot.status() != Snapshot.Status.AVAILABLE
         || snapshot.committed().isEmpty()
         || !mayRun(state(), snapshot.region())) {
       return;
     }
-    SnapshotVerificationRange part =
-        SnapshotVerificationRange.of(snapshot.committed().get(), snapshot.digest(), first, end);
-    var check = new AgentTask.Check(List.of(part), Optional.empty(), Optional.empty());
-    TargetId queue = new TargetId(SUSPICION, snapshot.region());
-    Collection<AgentTask> open = state().work().tasksOf(queue);
-    if (open.size() < SUSPICIONS_PER_REGION
-        && open.stream().noneMatch(task -> task.work().equals(check))) {
+    SnapshotVerificationRange range =
+        SnapshotVerificationRange.of(
+            snapshot.committed().get(), snapshot.digest(), firstSegment, endSegment);
+    var check = new AgentTask.Check(List.of(range), Optional.empty(), Optional.empty());
+    TargetId queue = new TargetId(SUSPICION_JOB_ID, snapshot.region());
+    Collection<AgentTask> openTasks = state().openWork().tasksOf(queue);
+    if (openTasks.size() < MAX_SUSPICIONS_PER_REGION
+        && openTasks.stream().noneMatch(task -> task.work().equals(check))) {
       lifecycle().startTask(queue, check);
     }
   }
@@ -92,42 +93,42 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
    *
    * @param operation the running operation that the report names
    */
-  public void verified(SnapshotsVerified report, Optional<Operation> operation) {
+  public void applyVerification(SnapshotsVerified report, Optional<Operation> operation) {
     Optional<AgentTask> task = state().task(report.head().taskId());
     if (task.isPresent() && task.get().work() instanceof AgentTask.Check check) {
       long unchecked = 0;
-      for (SnapshotVerificationRange part : check.snapshots()) {
-        List<SnapshotVerificationProblem> problems = record(part.snapshotId(), report);
-        if (problems.isEmpty() && isWhole(part)) {
-          check.reached().ifPresent(pass -> passed(part.snapshotId(), pass.startedAt()));
+      for (SnapshotVerificationRange range : check.snapshots()) {
+        List<SnapshotVerificationProblem> problems = recordDamage(range.snapshotId(), report);
+        if (problems.isEmpty() && coversWholeSnapshot(range)) {
+          check.reached().ifPresent(pass -> onCheckPassed(range.snapshotId(), pass.startedAt()));
         }
         // A snapshot can span several tasks, so count it as unchecked only at segment 0. But count
         // a pass's first failure at any segment, or the pass could claim to have checked all.
         boolean isFirst = unchecked + check.reached().map(Scrub.Pass::unchecked).orElse(0L) == 0;
-        if ((part.firstSegment() == 0 || isFirst)
+        if ((range.firstSegment() == 0 || isFirst)
             && !problems.isEmpty()
             && problems.stream().noneMatch(SnapshotVerificationProblem::damage)) {
           unchecked++;
         }
       }
-      ended(task.get(), check, unchecked);
+      endCheck(task.get(), check, unchecked);
     } else if (operation.isPresent()
         && operation.get().kind() instanceof Operation.Verification verification) {
-      changes().put(verified(operation.get(), verification, report));
-      task.ifPresent(done -> changes().remove(done.key()));
+      changes().put(applyVerification(operation.get(), verification, report));
+      task.ifPresent(finishedTask -> changes().remove(finishedTask.key()));
     } else {
       changes().countFenced();
     }
   }
 
-  private Operation verified(
+  private Operation applyVerification(
       Operation operation, Operation.Verification verification, SnapshotsVerified report) {
-    boolean isWhole = true;
+    boolean allDisksPresent = true;
     for (SnapshotId id : verification.snapshots()) {
-      isWhole &= finished(id).isPresent();
-      if (record(id, report).isEmpty()) {
+      allDisksPresent &= findFinished(id).isPresent();
+      if (recordDamage(id, report).isEmpty()) {
         Instant started = verification.startedAt().orElse(operation.createdAt());
-        passed(id, started);
+        onCheckPassed(id, started);
         // Clear the digest mismatches reported before this verification. Scrubs never clear them,
         // or a hostile region could erase them by claiming to pass its regular checks.
         DigestMismatch.of(state(), id).stream()
@@ -135,13 +136,13 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
             .forEach(mismatch -> changes().remove(mismatch.key()));
       }
     }
-    if (!isWhole) {
+    if (!allDisksPresent) {
       return operation.failed(
           "a disk of the image was deleted, lost or repaired during the check", now());
     }
     if (report.problems().isEmpty()
         && verification.snapshots().stream()
-            .anyMatch(id -> finished(id).flatMap(Snapshot::damage).isPresent())) {
+            .anyMatch(id -> findFinished(id).flatMap(Snapshot::damage).isPresent())) {
       return operation.failed("other work found damage during the check; verify it again", now());
     }
     if (report.problems().isEmpty()) {
@@ -149,17 +150,17 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
           "%d blocks verified, %d bytes".formatted(report.blocks(), report.plainBytes()), now());
     }
     String reasons =
-        UntrustedText.allBy(
+        UntrustedText.allAttributedTo(
             report.region(),
             report.problems().stream().map(SnapshotVerificationProblem::reason).toList());
     boolean isDamaged = report.problems().stream().anyMatch(SnapshotVerificationProblem::damage);
-    return operation.failed(isDamaged ? DAMAGED.formatted(reasons) : reasons, now());
+    return operation.failed(isDamaged ? DAMAGED_MESSAGE.formatted(reasons) : reasons, now());
   }
 
-  private boolean isWhole(SnapshotVerificationRange part) {
-    return finished(part.snapshotId())
-        .flatMap(Snapshot::wholeCheck)
-        .filter(part::equals)
+  private boolean coversWholeSnapshot(SnapshotVerificationRange range) {
+    return findFinished(range.snapshotId())
+        .flatMap(Snapshot::fullVerificationRange)
+        .filter(range::equals)
         .isPresent();
   }
 
@@ -168,8 +169,8 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
    * recorded before the check started. Later damage may be in a block that the check had already
    * passed.
    */
-  private void passed(SnapshotId id, Instant started) {
-    finished(id)
+  private void onCheckPassed(SnapshotId id, Instant started) {
+    findFinished(id)
         .filter(
             snapshot ->
                 snapshot.damage().filter(damage -> !damage.since().isAfter(started)).isPresent())
@@ -177,7 +178,7 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
   }
 
   /** Records the damage of one snapshot, if there is any. Returns all its problems. */
-  private List<SnapshotVerificationProblem> record(SnapshotId id, SnapshotsVerified report) {
+  private List<SnapshotVerificationProblem> recordDamage(SnapshotId id, SnapshotsVerified report) {
     List<SnapshotVerificationProblem> problems =
         report.problems().stream().filter(problem -> problem.snapshotId().equals(id)).toList();
     problems.stream()
@@ -185,14 +186,16 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
         .findFirst()
         .ifPresent(
             damage ->
-                finished(id)
+                findFinished(id)
                     .ifPresent(
                         snapshot ->
-                            health().markDamaged(snapshot, damage.reason().by(report.region()))));
+                            health()
+                                .markDamaged(
+                                    snapshot, damage.reason().attributedTo(report.region()))));
     return problems;
   }
 
-  private Optional<Snapshot> finished(SnapshotId id) {
+  private Optional<Snapshot> findFinished(SnapshotId id) {
     return state()
         .snapshot(id)
         .filter(
@@ -206,7 +209,7 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
    *
    * @param unchecked how many of these snapshots could not be checked
    */
-  public void ended(AgentTask task, AgentTask.Check check, long unchecked) {
+  public void endCheck(AgentTask task, AgentTask.Check check, long unchecked) {
     changes().remove(task.key());
     check
         .reached()

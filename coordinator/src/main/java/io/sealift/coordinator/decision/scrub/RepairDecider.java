@@ -47,12 +47,12 @@ public record RepairDecider(DecisionContext context) implements Decider {
   private static final int MAX_CANDIDATES = 200;
 
   public void startDue(List<Snapshot> damaged) {
-    for (Snapshot broken : damaged) {
-      if (Repair.running(state(), broken).isEmpty() && keyLoss(broken).isEmpty()) {
-        sources(broken, Optional.empty())
-            .filter(source -> hasAgent(source.region()) && isDue(broken, source))
+    for (Snapshot snapshot : damaged) {
+      if (Repair.runningTarget(state(), snapshot).isEmpty() && keyProblem(snapshot).isEmpty()) {
+        sources(snapshot, Optional.empty())
+            .filter(source -> hasAgent(source.region()) && isDue(snapshot, source))
             .findFirst()
-            .ifPresent(source -> start(broken, source));
+            .ifPresent(source -> start(snapshot, source));
       }
     }
   }
@@ -61,21 +61,21 @@ public record RepairDecider(DecisionContext context) implements Decider {
    * Whether a repair from this source may start now. After a failed repair, an untried source may
    * be used at once, but an already tried source only after a backoff.
    */
-  private boolean isDue(Snapshot broken, Snapshot source) {
-    Optional<Repair> repair = Repair.of(state(), broken.snapshotId());
-    Optional<CopyJob> last = repair.flatMap(tried -> state().job(tried.jobId()));
-    if (last.isEmpty()) {
+  private boolean isDue(Snapshot damaged, Snapshot source) {
+    Optional<Repair> repair = Repair.of(state(), damaged.snapshotId());
+    Optional<CopyJob> lastJob = repair.flatMap(previous -> state().job(previous.jobId()));
+    if (lastJob.isEmpty()) {
       return true;
     }
-    Duration pause = Duration.ZERO;
-    if (last.get().state() == JobState.CANCELLED) {
-      pause = Backoff.REPAIR.longest();
-    } else if (tried(broken).contains(source.snapshotId())
+    Duration delay = Duration.ZERO;
+    if (lastJob.get().state() == JobState.CANCELLED) {
+      delay = Backoff.REPAIR.maxDelay();
+    } else if (triedSources(damaged).contains(source.snapshotId())
         || repair.get().sources().size() == MAX_CANDIDATES) {
-      pause = Backoff.REPAIR.after(repair.get().tries());
+      delay = Backoff.REPAIR.delayAfter(repair.get().tries());
     }
-    Duration passed = Duration.between(last.get().finishedAt().orElse(now()), now()).abs();
-    return passed.compareTo(pause) >= 0;
+    Duration elapsed = Duration.between(lastJob.get().finishedAt().orElse(now()), now()).abs();
+    return elapsed.compareTo(delay) >= 0;
   }
 
   /**
@@ -84,11 +84,11 @@ public record RepairDecider(DecisionContext context) implements Decider {
    * @throws RefusedException if the image or region is unknown, or with {@code CONFLICT} if the
    *     image is neither damaged nor lost, its store or key is unusable, or no source exists
    */
-  public String requested(AccountId account, SnapshotRepairCommand.RepairImage request) {
+  public String startRequested(AccountId account, SnapshotRepairCommand.RepairImage request) {
     Image image =
         new AccountScopedLookup(state(), account)
             .requireImage(Optional.empty(), request.imageId().value());
-    Optional<RegionId> from =
+    Optional<RegionId> sourceRegion =
         request
             .from()
             .map(region -> RequestFieldValidator.region("from", region, state().regions()));
@@ -101,47 +101,50 @@ public record RepairDecider(DecisionContext context) implements Decider {
           "the store of region %s is missing, or not yet compared after a restore"
               .formatted(image.region()));
     }
-    List<String> jobs = new ArrayList<>();
+    List<String> jobIds = new ArrayList<>();
     for (SnapshotId id : new LinkedHashSet<>(image.snapshots())) {
       Snapshot disk =
           state()
               .snapshot(id)
               .orElseThrow(() -> refusal(image, "snapshot %s was deleted".formatted(id)));
       if (disk.status() != Snapshot.Status.AVAILABLE) {
-        jobs.add(repair(image, disk, from).value());
+        jobIds.add(repair(image, disk, sourceRegion).value());
       }
     }
-    return String.join(",", jobs);
+    return String.join(",", jobIds);
   }
 
-  private CopyJobId repair(Image image, Snapshot broken, Optional<RegionId> from) {
-    Optional<TargetCopy> running = Repair.running(state(), broken);
-    Optional<CopyJob> same =
+  private CopyJobId repair(Image image, Snapshot damaged, Optional<RegionId> sourceRegion) {
+    Optional<TargetCopy> running = Repair.runningTarget(state(), damaged);
+    Optional<CopyJob> matchingJob =
         running
             .flatMap(target -> state().job(target.jobId()))
-            .filter(job -> from.isEmpty() || from.equals(job.sourceRegion()));
-    if (same.isPresent()) {
+            .filter(job -> sourceRegion.isEmpty() || sourceRegion.equals(job.sourceRegion()));
+    if (matchingJob.isPresent()) {
       running
           .filter(target -> target.state() instanceof TargetState.Paused)
           .ifPresent(lifecycle()::resume);
-      return same.get().jobId();
+      return matchingJob.get().jobId();
     }
-    Optional<TargetPermissionChecker.MissingRight> loss = keyLoss(broken);
-    if (loss.isPresent()) {
-      throw refusal(image, loss.get().reason());
+    Optional<TargetPermissionChecker.MissingRight> keyProblem = keyProblem(damaged);
+    if (keyProblem.isPresent()) {
+      throw refusal(image, keyProblem.get().reason());
     }
     Snapshot source =
-        sources(broken, from).findFirst().orElseThrow(() -> refusal(image, noSource(broken, from)));
+        sources(damaged, sourceRegion)
+            .findFirst()
+            .orElseThrow(() -> refusal(image, noSourceMessage(damaged, sourceRegion)));
     running.ifPresent(lifecycle()::cancel);
-    return start(broken, source);
+    return start(damaged, source);
   }
 
-  private String noSource(Snapshot broken, Optional<RegionId> from) {
-    String copy = "healthy copy of snapshot %s with a usable key".formatted(broken.snapshotId());
-    return from.map(region -> "region %s has no %s".formatted(region, copy))
+  private String noSourceMessage(Snapshot damaged, Optional<RegionId> sourceRegion) {
+    String copy = "healthy copy of snapshot %s with a usable key".formatted(damaged.snapshotId());
+    return sourceRegion
+        .map(region -> "region %s has no %s".formatted(region, copy))
         .or(
             () ->
-                RegionSettings.of(state(), broken.region())
+                RegionSettings.of(state(), damaged.region())
                     .via()
                     .map(
                         hub ->
@@ -155,21 +158,21 @@ public record RepairDecider(DecisionContext context) implements Decider {
         "imageId", "cannot repair image %s: %s".formatted(image.imageId(), reason));
   }
 
-  private Optional<TargetPermissionChecker.MissingRight> keyLoss(Snapshot broken) {
-    KeyReference key = broken.keyReference();
-    return rights()
-        .ofKey(broken.account(), key)
+  private Optional<TargetPermissionChecker.MissingRight> keyProblem(Snapshot damaged) {
+    KeyReference key = damaged.keyReference();
+    return permissions()
+        .checkKey(damaged.account(), key)
         .or(
             () ->
                 state()
                     .key(key)
-                    .filter(known -> !known.missingVersions().isEmpty())
+                    .filter(regionKey -> !regionKey.missingVersions().isEmpty())
                     .map(
-                        known ->
+                        regionKey ->
                             new TargetPermissionChecker.MissingRight(
                                 FailureCode.KEY_NOT_FOUND,
                                 "the key ring of region %s is outdated"
-                                    .formatted(broken.region()))));
+                                    .formatted(damaged.region()))));
   }
 
   /**
@@ -179,32 +182,35 @@ public record RepairDecider(DecisionContext context) implements Decider {
    * prefers a region with agents, then a working link, then the least recently tried copy, then the
    * same region, then an open source.
    */
-  private Stream<Snapshot> sources(Snapshot broken, Optional<RegionId> from) {
+  private Stream<Snapshot> sources(Snapshot snapshot, Optional<RegionId> sourceRegion) {
     DigestMismatch.Reporter reporter =
-        DigestMismatch.Reporter.ofRegion(broken.account(), broken.region());
-    List<Snapshot> healthy = sources(broken, from, Snapshot.Status.AVAILABLE).toList();
+        DigestMismatch.Reporter.ofRegion(snapshot.account(), snapshot.region());
+    List<Snapshot> healthy = sources(snapshot, sourceRegion, Snapshot.Status.AVAILABLE).toList();
     List<Snapshot> trusted =
         healthy.stream().filter(copy -> !reporter.distrusts(state(), copy.snapshotId())).toList();
     Stream<Snapshot> damaged =
-        broken.isLost() ? Stream.empty() : sources(broken, from, Snapshot.Status.DAMAGED);
+        snapshot.isLost()
+            ? Stream.empty()
+            : sources(snapshot, sourceRegion, Snapshot.Status.DAMAGED);
     return (trusted.isEmpty() ? Stream.concat(damaged, healthy.stream()) : trusted.stream())
         .sorted(
             Comparator.<Snapshot, Boolean>comparing(source -> !hasAgent(source.region()))
-                .thenComparing(source -> roster().isLinkDown(source.region(), broken.region()))
-                .thenComparing(source -> tried(broken).indexOf(source.snapshotId()))
-                .thenComparing(source -> !source.region().equals(broken.region()))
-                .thenComparing(source -> roster().link(source.region(), broken.region())));
+                .thenComparing(source -> roster().isLinkDown(source.region(), snapshot.region()))
+                .thenComparing(source -> triedSources(snapshot).indexOf(source.snapshotId()))
+                .thenComparing(source -> !source.region().equals(snapshot.region()))
+                .thenComparing(source -> roster().link(source.region(), snapshot.region())));
   }
 
   private Stream<Snapshot> sources(
-      Snapshot broken, Optional<RegionId> from, Snapshot.Status status) {
+      Snapshot damaged, Optional<RegionId> sourceRegion, Snapshot.Status status) {
     return roster()
-        .openFirst(() -> state().health().copiesOf(broken, status), broken.region())
+        .openFirst(() -> state().health().copiesOf(damaged, status), damaged.region())
         .filter(
             source ->
-                from.map(source.region()::equals)
+                sourceRegion
+                    .map(source.region()::equals)
                     .orElseGet(
-                        () -> HubRouting.isDirect(state(), source.region(), broken.region())))
+                        () -> HubRouting.isDirect(state(), source.region(), damaged.region())))
         .filter(
             source ->
                 state().regions().contains(source.region())
@@ -215,22 +221,27 @@ public record RepairDecider(DecisionContext context) implements Decider {
         .limit(MAX_CANDIDATES);
   }
 
-  private List<SnapshotId> tried(Snapshot broken) {
-    return Repair.of(state(), broken.snapshotId()).map(Repair::sources).orElse(List.of());
+  private List<SnapshotId> triedSources(Snapshot damaged) {
+    return Repair.of(state(), damaged.snapshotId()).map(Repair::sources).orElse(List.of());
   }
 
-  private CopyJobId start(Snapshot broken, Snapshot source) {
+  private CopyJobId start(Snapshot damaged, Snapshot source) {
     TransferMode transfer =
-        policy().catalog().transfer(broken.account(), source.region(), broken.region());
-    CopyJobId job = jobs().repair(broken, source, transfer);
-    Optional<Repair> before = Repair.of(state(), broken.snapshotId());
-    List<SnapshotId> tried = new ArrayList<>(tried(broken));
-    tried.remove(source.snapshotId());
-    if (tried.size() < MAX_CANDIDATES) {
-      tried.add(source.snapshotId());
+        policy().catalog().transfer(damaged.account(), source.region(), damaged.region());
+    CopyJobId job = jobs().repair(damaged, source, transfer);
+    Optional<Repair> previous = Repair.of(state(), damaged.snapshotId());
+    List<SnapshotId> triedSources = new ArrayList<>(triedSources(damaged));
+    triedSources.remove(source.snapshotId());
+    if (triedSources.size() < MAX_CANDIDATES) {
+      triedSources.add(source.snapshotId());
     }
     changes()
-        .put(new Repair(broken.snapshotId(), job, tried, before.map(Repair::tries).orElse(0) + 1));
+        .put(
+            new Repair(
+                damaged.snapshotId(),
+                job,
+                triedSources,
+                previous.map(Repair::tries).orElse(0) + 1));
     return job;
   }
 }

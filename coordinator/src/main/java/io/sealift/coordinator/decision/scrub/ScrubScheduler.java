@@ -24,7 +24,7 @@ import java.util.Optional;
  */
 public record ScrubScheduler(DecisionContext context) implements Decider {
   private static final long MIN_BYTES_PER_SECOND = 1 << 20;
-  private static final Duration MAX_EVERY = Duration.ofDays(366);
+  private static final Duration MAX_INTERVAL = Duration.ofDays(366);
 
   /**
    * The intended duration of one scrub task, in seconds. A change of the scrub's rate takes effect
@@ -33,25 +33,25 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
   private static final int STEP_SECONDS = 10;
 
   /** The factor by which a scrub is slowed down while copies are using the region. */
-  private static final int BEHIND_COPIES = 8;
+  private static final int BUSY_SLOWDOWN_FACTOR = 8;
 
   private static final int SEGMENTS_PER_STEP = 64;
   private static final int SNAPSHOTS_PER_STEP = 32;
-  private static final int SKIPPED_PER_STEP = 1_000;
+  private static final int MAX_SKIPPED_PER_STEP = 1_000;
 
   /**
    * Changes the interval and the rate of a region's scrub.
    *
    * @throws RefusedException with {@code INVALID} if either value is out of range
    */
-  public void set(RegionId region, RegionChange wanted) {
+  public void configure(RegionId region, RegionChange change) {
     Scrub scrub = Scrub.of(state(), region);
-    long every = wanted.scrubEverySeconds().orElse(scrub.everySeconds());
-    if (every < 0 || every > MAX_EVERY.toSeconds()) {
+    long intervalSeconds = change.scrubEverySeconds().orElse(scrub.everySeconds());
+    if (intervalSeconds < 0 || intervalSeconds > MAX_INTERVAL.toSeconds()) {
       throw RefusedException.invalid(
-          "scrubEverySeconds", "must be at most %d days".formatted(MAX_EVERY.toDays()));
+          "scrubEverySeconds", "must be at most %d days".formatted(MAX_INTERVAL.toDays()));
     }
-    long rate = wanted.scrubBytesPerSecond().orElse(scrub.bytesPerSecond());
+    long rate = change.scrubBytesPerSecond().orElse(scrub.bytesPerSecond());
     if (rate < MIN_BYTES_PER_SECOND) {
       throw RefusedException.invalid("scrubBytesPerSecond", "must be at least 1 MiB per second");
     }
@@ -59,19 +59,19 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
         .putIfChanged(
             new Scrub(
                 scrub.region(),
-                every,
+                intervalSeconds,
                 rate,
-                every > 0 ? scrub.pass() : Optional.empty(),
+                intervalSeconds > 0 ? scrub.pass() : Optional.empty(),
                 scrub.last()));
   }
 
   public void advance(RegionId region) {
     Scrub scrub = Scrub.of(state(), region);
-    if (state().work().hasStep(scrub)) {
+    if (state().openWork().hasScrubTask(scrub)) {
       return;
     }
     if (scrub.pass().isPresent()) {
-      step(scrub, scrub.pass().get());
+      startStep(scrub, scrub.pass().get());
     } else if (state().health().dueAt(scrub).filter(due -> isDue(scrub, due)).isPresent()) {
       startNow(region);
       advance(region);
@@ -101,18 +101,18 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
    * interval.
    */
   private boolean isDue(Scrub scrub, Instant due) {
-    Instant recent = now().minusSeconds(scrub.everySeconds());
+    Instant intervalStart = now().minusSeconds(scrub.everySeconds());
     boolean hasRun =
         scrub
             .last()
             .map(Scrub.FinishedPass::startedAt)
-            .filter(at -> at.isAfter(recent) && at.isBefore(future()))
+            .filter(at -> at.isAfter(intervalStart) && at.isBefore(futureThreshold()))
             .isPresent();
     return !due.isAfter(now())
-        || (due.minusSeconds(scrub.everySeconds()).isAfter(future()) && !hasRun);
+        || (due.minusSeconds(scrub.everySeconds()).isAfter(futureThreshold()) && !hasRun);
   }
 
-  private Instant future() {
+  private Instant futureThreshold() {
     return now().plus(Duration.ofDays(1));
   }
 
@@ -120,73 +120,79 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
    * Returns the next snapshot to check. Skips snapshots that were created after this scrub pass
    * began, unless their creation time is in the future because of a wrong clock.
    */
-  private Optional<Snapshot> next(RegionId region, Scrub.Pass pass, Scrub.Position position) {
-    Optional<Snapshot> found = state().health().at(region, position);
-    return found
+  private Optional<Snapshot> nextSnapshot(
+      RegionId region, Scrub.Pass pass, Scrub.Position position) {
+    Optional<Snapshot> candidate = state().health().atScrubPosition(region, position);
+    return candidate
         .filter(
-            next ->
-                next.createdAt().isAfter(pass.startedAt()) && next.createdAt().isBefore(future()))
+            snapshot ->
+                snapshot.createdAt().isAfter(pass.startedAt())
+                    && snapshot.createdAt().isBefore(futureThreshold()))
         .map(
             newer ->
-                state().health().at(region, new Scrub.Position(future(), newer.snapshotId(), 0)))
-        .orElse(found);
+                state()
+                    .health()
+                    .atScrubPosition(
+                        region, new Scrub.Position(futureThreshold(), newer.snapshotId(), 0)))
+        .orElse(candidate);
   }
 
-  private void step(Scrub scrub, Scrub.Pass from) {
+  private void startStep(Scrub scrub, Scrub.Pass pass) {
     long rate = rate(scrub);
     List<SnapshotVerificationRange> checks = new ArrayList<>();
-    Scrub.Position next = from.next();
+    Scrub.Position position = pass.next();
     long bytes = 0;
     int segments = 0;
     int skipped = 0;
     while (bytes / STEP_SECONDS < rate
         && segments < SEGMENTS_PER_STEP
         && checks.size() < SNAPSHOTS_PER_STEP
-        && skipped < SKIPPED_PER_STEP) {
-      Optional<Snapshot> found = next(scrub.region(), from, next);
-      if (found.isEmpty()) {
+        && skipped < MAX_SKIPPED_PER_STEP) {
+      Optional<Snapshot> candidate = nextSnapshot(scrub.region(), pass, position);
+      if (candidate.isEmpty()) {
         break;
       }
-      Snapshot snapshot = found.get();
+      Snapshot snapshot = candidate.get();
       int end = snapshot.geometry().segmentCount();
       if (!IntegrityCheckDecider.isReadable(state(), snapshot)) {
         skipped++;
       } else if (snapshot.damage().isPresent()) {
         // A damaged snapshot is checked in one step, because only a check of all its files can
         // clear the damage.
-        checks.add(snapshot.wholeCheck().orElseThrow());
+        checks.add(snapshot.fullVerificationRange().orElseThrow());
         bytes += snapshot.committed().orElseThrow().plainBytes();
       } else {
         CommittedSnapshot committed = snapshot.committed().orElseThrow();
-        int first = snapshot.snapshotId().equals(next.snapshotId()) ? next.segment() : 0;
-        BitSet data = committed.segments();
-        long each = committed.plainBytes() / Math.max(1, data.cardinality());
-        int segment = data.nextSetBit(first);
+        int first = snapshot.snapshotId().equals(position.snapshotId()) ? position.segment() : 0;
+        BitSet dataSegments = committed.segments();
+        long bytesPerSegment = committed.plainBytes() / Math.max(1, dataSegments.cardinality());
+        int segment = dataSegments.nextSetBit(first);
         for (;
             segment >= 0 && bytes / STEP_SECONDS < rate && segments < SEGMENTS_PER_STEP;
             segments++) {
-          bytes += each;
-          segment = data.nextSetBit(segment + 1);
+          bytes += bytesPerSegment;
+          segment = dataSegments.nextSetBit(segment + 1);
         }
         end = segment < 0 ? end : segment;
         checks.add(SnapshotVerificationRange.of(committed, snapshot.digest(), first, end));
       }
-      next = Scrub.Position.of(snapshot, end);
+      position = Scrub.Position.of(snapshot, end);
     }
-    Scrub.Pass reached = new Scrub.Pass(from.startedAt(), next, from.unchecked() + skipped);
+    Scrub.Pass reached = new Scrub.Pass(pass.startedAt(), position, pass.unchecked() + skipped);
     if (!checks.isEmpty()) {
       lifecycle()
           .startTask(
-              new TargetId(SnapshotVerificationRange.SCRUB, scrub.region()),
+              new TargetId(SnapshotVerificationRange.SCRUB_JOB_ID, scrub.region()),
               new AgentTask.Check(checks, Optional.of(rate), Optional.of(reached)));
     } else {
-      changes().put(skipped == SKIPPED_PER_STEP ? scrub.at(reached) : scrub.ended(reached, now()));
+      changes()
+          .put(skipped == MAX_SKIPPED_PER_STEP ? scrub.at(reached) : scrub.ended(reached, now()));
     }
   }
 
   private long rate(Scrub scrub) {
     return state().references().isBusy(scrub.region())
-        ? Math.max(MIN_BYTES_PER_SECOND, scrub.bytesPerSecond() / BEHIND_COPIES)
+        ? Math.max(MIN_BYTES_PER_SECOND, scrub.bytesPerSecond() / BUSY_SLOWDOWN_FACTOR)
         : scrub.bytesPerSecond();
   }
 

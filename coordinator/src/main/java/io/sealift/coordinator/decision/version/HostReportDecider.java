@@ -41,7 +41,7 @@ public record HostReportDecider(
 
   private static final int MAX_BYTES_PER_REGION = 640 << 10;
 
-  private static final int MOST_IMAGE_CHARACTERS = 256;
+  private static final int MAX_IMAGE_CHARACTERS = 256;
 
   /**
    * Stores a host's report, and returns the image's name.
@@ -50,10 +50,10 @@ public record HostReportDecider(
    *     of another access key
    */
   public String record(HostReport report) {
-    ImageNameId nameId = ImageReference.require(state(), account, report.image()).named().id();
+    ImageNameId nameId = ImageReference.require(state(), account, report.image()).versions().id();
     RegionId region =
         RequestFieldValidator.region("region", report.region().value(), state().regions());
-    if (report.image().length() > MOST_IMAGE_CHARACTERS) {
+    if (report.image().length() > MAX_IMAGE_CHARACTERS) {
       throw RefusedException.invalid("image", "must be a name without a version");
     }
     requireName("host", report.host());
@@ -71,9 +71,9 @@ public record HostReportDecider(
     if (previous.filter(this::isOwn).isEmpty()) {
       requireFreeSlot(host, region);
     }
-    requireRoom(
+    requireByteQuota(
         host, host.bytes() - previous.filter(this::isOwn).map(FollowingHost::bytes).orElse(0L));
-    changes().put(host.heard(engineTime(), report.hasTimer()));
+    changes().put(host.reportedAt(engineTime(), report.hasTimer()));
     return nameId.name();
   }
 
@@ -103,7 +103,7 @@ public record HostReportDecider(
 
   private void requireFreeSlot(FollowingHost host, RegionId region) {
     List<FollowingHost> others =
-        in(host.nameId(), region)
+        hostsIn(host.nameId(), region)
             .filter(other -> !other.key().equals(host.key()))
             .filter(state().accessKeys()::isValid)
             .toList();
@@ -118,7 +118,7 @@ public record HostReportDecider(
     }
   }
 
-  private void requireRoom(FollowingHost host, long addedBytes) {
+  private void requireByteQuota(FollowingHost host, long addedBytes) {
     RegionId region = host.report().region();
     if (addedBytes <= 0 || hasRoom(region, addedBytes)) {
       return;
@@ -144,9 +144,9 @@ public record HostReportDecider(
   }
 
   private boolean hasRoom(RegionId region, long addedBytes) {
-    Map<Optional<String>, Long> used = state().counts().reportBytes(account, region);
-    return used.getOrDefault(accessKeyId, 0L) + addedBytes <= MAX_BYTES_PER_KEY
-        && used.values().stream().mapToLong(Long::longValue).sum() + addedBytes
+    Map<Optional<String>, Long> usedBytes = state().counts().reportBytes(account, region);
+    return usedBytes.getOrDefault(accessKeyId, 0L) + addedBytes <= MAX_BYTES_PER_KEY
+        && usedBytes.values().stream().mapToLong(Long::longValue).sum() + addedBytes
             <= MAX_BYTES_PER_REGION;
   }
 
@@ -163,7 +163,7 @@ public record HostReportDecider(
     }
   }
 
-  private Stream<FollowingHost> in(ImageNameId nameId, RegionId region) {
+  private Stream<FollowingHost> hostsIn(ImageNameId nameId, RegionId region) {
     return FollowingHost.of(state(), account, nameId).stream()
         .filter(follower -> follower.report().region().equals(region));
   }
@@ -173,20 +173,21 @@ public record HostReportDecider(
    *
    * @throws RefusedException if there is no such report, or it belongs to another access key
    */
-  public String remove(HostRemoval host) {
-    ImageNameId nameId = ImageReference.require(state(), account, host.image()).named().id();
-    List<FollowingHost> found =
-        in(nameId, host.region())
-            .filter(it -> it.report().host().equals(host.host()))
-            .filter(it -> host.entry().map(it.report().entry()::equals).orElse(true))
+  public String remove(HostRemoval removal) {
+    ImageNameId nameId = ImageReference.require(state(), account, removal.image()).versions().id();
+    List<FollowingHost> matches =
+        hostsIn(nameId, removal.region())
+            .filter(candidate -> candidate.report().host().equals(removal.host()))
+            .filter(
+                candidate -> removal.entry().map(candidate.report().entry()::equals).orElse(true))
             .toList();
-    if (found.isEmpty()) {
+    if (matches.isEmpty()) {
       throw RefusedException.notFound(
-              "host", "no such host in %s follows %s".formatted(host.region(), host.image()))
-          .remedy("to see all", "image list", host.image(), "--json");
+              "host", "no such host in %s follows %s".formatted(removal.region(), removal.image()))
+          .remedy("to see all", "image list", removal.image(), "--json");
     }
-    found.forEach(this::requireMayChange);
-    found.forEach(follower -> changes().remove(follower.key()));
+    matches.forEach(this::requireMayChange);
+    matches.forEach(follower -> changes().remove(follower.key()));
     return nameId.name();
   }
 }

@@ -16,40 +16,40 @@ import java.util.List;
 import java.util.Optional;
 
 /** Gives a rule's pilots the newest complete version, and releases it after their test. */
-record PilotDecider(DecisionContext context, ImageVersions named, ReplicationRule rule)
+record PilotDecider(DecisionContext context, ImageVersions versions, ReplicationRule rule)
     implements Decider {
 
   /** Does all that is due. The rule must have pilots. */
   void advance() {
-    if (UnconfirmedImageName.isHeld(state(), named.id())) {
+    if (UnconfirmedImageName.isHeld(state(), versions.id())) {
 
       return;
     }
-    List<Version> complete = new ReleasableVersions(named, rule).complete();
+    List<Version> complete = new ReleasableVersions(versions, rule).fullyReplicated();
     // Release first, so that a new build cannot replace a version that has passed.
-    PilotVersion.of(named, rule)
+    PilotVersion.of(versions, rule)
         .filter(pilot -> complete.contains(pilot.version()) && hasPassed(pilot))
-        .ifPresent(pilot -> ledger().changeStatus(pilot.version(), Status.RELEASED));
+        .ifPresent(pilot -> versionLifecycle().changeStatus(pilot.version(), Status.RELEASED));
     complete.stream()
         .filter(Version::isTrusted)
         .findFirst()
-        .filter(newest -> newest.number() > offered())
-        .ifPresent(newest -> ledger().changeStatus(newest, Status.READY));
+        .filter(newest -> newest.number() > offeredNumber())
+        .ifPresent(newest -> versionLifecycle().changeStatus(newest, Status.READY));
     // Skip replaced versions, so that a rollback cannot bring the pilots to one that has failed.
-    UnsettledVersions.of(named)
+    UnsettledVersions.of(versions)
         .newestFirst()
-        .filter(version -> version.has(Status.READY) && version.number() < offered())
+        .filter(version -> version.has(Status.READY) && version.number() < offeredNumber())
         .toList()
-        .forEach(version -> ledger().changeStatus(version, Status.SKIPPED));
-    named
+        .forEach(version -> versionLifecycle().changeStatus(version, Status.SKIPPED));
+    versions
         .ready()
         .filter(version -> version.pilotSince().isEmpty())
         .map(version -> version.withReadyAt(Optional.of(version.readyAt().orElse(now()))))
         .ifPresent(version -> changes().put(version.withPilotSince(Optional.of(engineTime()))));
   }
 
-  private int offered() {
-    return named.ready().or(named::latest).map(Version::number).orElse(0);
+  private int offeredNumber() {
+    return versions.ready().or(versions::latest).map(Version::number).orElse(0);
   }
 
   private boolean hasPassed(PilotVersion pilot) {
@@ -63,7 +63,7 @@ record PilotDecider(DecisionContext context, ImageVersions named, ReplicationRul
     return rule.releaseAfterSeconds()
         .flatMap(
             seconds ->
-                named
+                versions
                     .ready()
                     .flatMap(Version::pilotSince)
                     .map(since -> since.plusSeconds(seconds)));
@@ -76,6 +76,6 @@ record PilotDecider(DecisionContext context, ImageVersions named, ReplicationRul
             end ->
                 end.isAfter(engineTime())
                     ? Duration.between(engineTime(), end)
-                    : ReplicationReconciler.PAUSE);
+                    : ReplicationReconciler.POLL_INTERVAL);
   }
 }

@@ -54,50 +54,51 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
    * The polling interval for a replication rule that waits for an external condition, such as a
    * running agent or a usable key.
    */
-  public static final Duration PAUSE = Duration.ofSeconds(3);
+  public static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
-  private static final int DELETED_AT_ONCE = 50;
+  private static final int DELETE_BATCH_SIZE = 50;
 
   /**
    * Applies the name's replication rule once. Returns the delay until the next run, or empty if
    * none is needed until the name changes.
    */
   public Optional<Duration> reconcile(ImageNameId id) {
-    ImageVersions named = new ImageVersions(state(), id);
-    if (named.rule().isEmpty()) {
+    ImageVersions versions = new ImageVersions(state(), id);
+    if (versions.rule().isEmpty()) {
       return Optional.empty();
     }
-    ReplicationRule rule = named.rule().get();
-    ReplicationPlanner copies =
+    ReplicationRule rule = versions.rule().get();
+    ReplicationPlanner planner =
         new ReplicationPlanner(
-            named, rule, policy().catalog(), this::hasAgent, roster()::link, now());
-    VersionReleaseDecider releases = new VersionReleaseDecider(context, named);
-    noteLongAbsences(rule);
-    boolean moves = true;
-    while (moves) {
-      moves = releases.advance(copies);
+            versions, rule, policy().catalog(), this::hasAgent, roster()::link, now());
+    VersionReleaseDecider releases = new VersionReleaseDecider(context, versions);
+    recordLongAbsences(rule);
+    boolean hasAdvanced = true;
+    while (hasAdvanced) {
+      hasAdvanced = releases.advance(planner);
     }
-    RetainedVersions kept = RetainedVersions.withoutSettled(named);
+    RetainedVersions retained = RetainedVersions.withoutSettled(versions);
     List<Image> running =
-        UnsettledVersions.of(named)
+        UnsettledVersions.of(versions)
             .newestFirst()
-            .flatMap(version -> named.images(version.id()))
+            .flatMap(version -> versions.images(version.id()))
             .filter(image -> image.isBeingCreated() && image.source().isPresent())
             .toList();
-    boolean waits = UnconfirmedImageName.isHeld(state(), named.id());
+    boolean mustPoll = UnconfirmedImageName.isHeld(state(), versions.id());
     for (RegionId region : state().regions()) {
-      waits |=
-          fill(
-              copies,
-              kept.wantedIn(region),
+      mustPoll |=
+          fillRegion(
+              planner,
+              retained.wantedIn(region),
               region,
               running.stream().filter(image -> image.region().equals(region)).toList());
     }
-    Optional<Duration> retention = retain(named, rule, kept);
-    return waits
-        ? Optional.of(PAUSE)
+    Optional<Duration> retentionDelay = applyRetention(versions, rule, retained);
+    return mustPoll
+        ? Optional.of(POLL_INTERVAL)
         : Stream.concat(
-                retention.stream(), new PilotDecider(context, named, rule).nextCheck().stream())
+                retentionDelay.stream(),
+                new PilotDecider(context, versions, rule).nextCheck().stream())
             .min(Comparator.naturalOrder());
   }
 
@@ -106,7 +107,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
    * rule's maximum wait. A release can then go ahead without the region at once, instead of minutes
    * later at the next periodic update.
    */
-  private void noteLongAbsences(ReplicationRule rule) {
+  private void recordLongAbsences(ReplicationRule rule) {
     AwaitedRegions.of(state(), rule).stream()
         .flatMap(region -> RegionAbsence.onRouteTo(state(), region))
         .map(absence -> absence.notedAt(engineTime()))
@@ -119,21 +120,24 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
    * Starts copying the next wanted version to the region, unless a copy of this name already runs
    * there. Returns whether the region still lacks a wanted version.
    */
-  private boolean fill(
-      ReplicationPlanner copies, List<VersionId> wanted, RegionId region, List<Image> running) {
+  private boolean fillRegion(
+      ReplicationPlanner planner,
+      List<VersionId> wantedVersions,
+      RegionId region,
+      List<Image> running) {
     if (Restore.awaitsComparison(state(), region)) {
-      return !wanted.isEmpty();
+      return !wantedVersions.isEmpty();
     }
-    boolean lacks = false;
+    boolean lacksVersion = false;
     Optional<VersionId> next = Optional.empty();
-    for (VersionId version : wanted) {
-      ReplicaStatus step = copies.status(version, region);
-      if (step instanceof Present) {
-        record(version, region, Optional.empty());
+    for (VersionId version : wantedVersions) {
+      ReplicaStatus status = planner.status(version, region);
+      if (status instanceof Present) {
+        recordCopy(version, region, Optional.empty());
         continue;
       }
-      lacks = true;
-      if (step instanceof ReadyToStart || step instanceof Running) {
+      lacksVersion = true;
+      if (status instanceof ReadyToStart || status instanceof Running) {
         next = Optional.of(version);
         break;
       }
@@ -144,21 +148,21 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
       // Keep copying a version that is no longer wanted if it is newer than the region's images: a
       // slow region can then use it as the base for the newest version.
       boolean isNeeded =
-          wanted.contains(image.version())
-              || RetainedVersions.advancesRegion(copies.named(), image)
-              || !HoldValidator.needing(state(), image).isEmpty();
-      if (isOfRule(image) && (!isNeeded || isStuck(copies, image, target, next))) {
-        record(image.version(), region, Optional.empty());
+          wantedVersions.contains(image.version())
+              || RetainedVersions.advancesRegion(planner.versions(), image)
+              || !HoldValidator.holdsOn(state(), image).isEmpty();
+      if (isRuleCopy(image) && (!isNeeded || isStuck(planner, image, target, next))) {
+        recordCopy(image.version(), region, Optional.empty());
         lifecycle().cancel(target);
       } else {
         isBusy = true;
-        improveSource(copies, image, target);
+        improveSource(planner, image, target);
       }
     }
     if (!isBusy && hasAgent(region)) {
-      next.ifPresent(version -> start(copies, version, region));
+      next.ifPresent(version -> startCopy(planner, version, region));
     }
-    return lacks;
+    return lacksVersion;
   }
 
   /**
@@ -166,7 +170,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
    * has led to a closed link, or if an open region can replace a relayed one. The segments copied
    * so far are kept.
    */
-  private void improveSource(ReplicationPlanner copies, Image image, TargetCopy target) {
+  private void improveSource(ReplicationPlanner planner, Image image, TargetCopy target) {
     boolean isClosed =
         target.hubCopy().isPresent()
             && roster().isLinkDown(target.hop().orElseThrow().via(), image.region());
@@ -176,9 +180,9 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
             && roster().link(sourceOf(image, target), image.region()) == Reachability.RELAYED;
     Predicate<Reachability> isBetter =
         link -> isGone ? link != Reachability.CLOSED : link == Reachability.OPEN;
-    if (isOfRule(image)
+    if (isRuleCopy(image)
         && (isGone || isRelayed)
-        && copies.sources(image.version(), image.region()).stream()
+        && planner.sources(image.version(), image.region()).stream()
             .anyMatch(
                 source ->
                     isBetter.test(roster().link(source.region(), image.region()))
@@ -195,7 +199,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
     return target.hop().map(CopySourceOverride::via).orElse(image.source().orElseThrow().region());
   }
 
-  private boolean isOfRule(Image image) {
+  private boolean isRuleCopy(Image image) {
     return Version.of(state(), image.version())
         .copyTo(image.region())
         .filter(copy -> copy.jobId().equals(image.jobId()))
@@ -208,14 +212,14 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
    * the copy is paused or has stored data, so no work is lost.
    */
   private boolean isStuck(
-      ReplicationPlanner copies, Image image, TargetCopy target, Optional<VersionId> next) {
-    List<Image> sources = copies.sources(image.version(), image.region());
+      ReplicationPlanner planner, Image image, TargetCopy target, Optional<VersionId> next) {
+    List<Image> sources = planner.sources(image.version(), image.region());
     boolean hasOtherSource =
         !sources.isEmpty()
             && sources.stream()
                 .map(Image::region)
                 .noneMatch(image.source().orElseThrow().region()::equals)
-            && state().work().tasksOf(target.id()).stream().anyMatch(AgentTask::isBlocked);
+            && state().openWork().tasksOf(target.id()).stream().anyMatch(AgentTask::isBlocked);
     return state().segments().plainBytes(target.snapshots()) == 0
         && !(target.state() instanceof TargetState.Paused)
         && (hasOtherSource
@@ -223,15 +227,16 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
                 && (!hasAgent(image.region()) || hasAbsentSource(image, target))));
   }
 
-  private void start(ReplicationPlanner copies, VersionId version, RegionId region) {
-    if (copies.status(version, region) instanceof ReadyToStart start) {
+  private void startCopy(ReplicationPlanner planner, VersionId version, RegionId region) {
+    if (planner.status(version, region) instanceof ReadyToStart start) {
       RequestToken token = new RequestToken(CopyJob.RULE_TOKEN_PREFIX + ids().next());
       CopyJob job = jobs().copy(version.nameId().account(), start.plan().withToken(token), token);
-      record(version, region, Optional.of(new Version.Copy(region, job.jobId(), start.tries())));
+      recordCopy(
+          version, region, Optional.of(new Version.Copy(region, job.jobId(), start.tries())));
     }
   }
 
-  private void record(VersionId id, RegionId region, Optional<Version.Copy> copy) {
+  private void recordCopy(VersionId id, RegionId region, Optional<Version.Copy> copy) {
     Version version = Version.of(state(), id);
     if (!version.copyTo(region).equals(copy)) {
       changes().put(version.withCopy(region, copy));
@@ -242,19 +247,19 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
    * Restarts a copy that a user has cancelled, if the replication rule still requires the copy.
    * Idempotent.
    *
-   * @param only if present, the copy is restarted only if its target is this region
+   * @param onlyRegion if present, the copy is restarted only if its target is this region
    * @return the job that makes or has made the copy, or the cancelled job if the copy cannot start
    *     yet. Empty if no rule wants the copy
    */
-  public Optional<CopyJobId> retry(CopyJob job, Optional<RegionId> only) {
+  public Optional<CopyJobId> retry(CopyJob job, Optional<RegionId> onlyRegion) {
     RegionId region = job.targets().get(0);
-    if (only.filter(named -> !named.equals(region)).isPresent()
-        || !ReplicationRetryPolicy.isWanted(state(), job)) {
+    if (onlyRegion.filter(requested -> !requested.equals(region)).isPresent()
+        || !ReplicationRetryPolicy.isRequiredByRule(state(), job)) {
       return Optional.empty();
     }
     VersionId version = job.imageVersion().orElseThrow();
-    if (ReplicationRetryPolicy.isAwaited(state(), version, region)) {
-      record(version, region, Optional.empty());
+    if (ReplicationRetryPolicy.awaitsManualRetry(state(), version, region)) {
+      recordCopy(version, region, Optional.empty());
       Optional<Duration> unused = reconcile(version.nameId());
     }
     return Optional.of(
@@ -270,15 +275,18 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
    * Deletes expired versions after their grace period, as measured by the engine's clock. A restore
    * may have lost pins, so each grace period starts again when the restore is confirmed.
    */
-  private Optional<Duration> retain(
-      ImageVersions named, ReplicationRule rule, RetainedVersions kept) {
-    boolean isHeld = UnconfirmedImageName.isHeld(state(), named.id());
-    List<Duration> pauses = new ArrayList<>();
+  private Optional<Duration> applyRetention(
+      ImageVersions versions, ReplicationRule rule, RetainedVersions retained) {
+    boolean isHeld = UnconfirmedImageName.isHeld(state(), versions.id());
+    List<Duration> delays = new ArrayList<>();
     List<Image> due = new ArrayList<>();
-    for (Version version : UnsettledVersions.of(named).newestFirst().toList()) {
+    for (Version version : UnsettledVersions.of(versions).newestFirst().toList()) {
       Map<RegionId, Instant> expiredAt = new HashMap<>();
       for (Image image :
-          named.images(version.id()).filter(each -> !isHeld && kept.isExpired(each)).toList()) {
+          versions
+              .images(version.id())
+              .filter(candidate -> !isHeld && retained.isExpired(candidate))
+              .toList()) {
         Instant since =
             Optional.ofNullable(version.expiredAt().get(image.region()))
                 .filter(engineTime()::isAfter)
@@ -286,8 +294,8 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
         expiredAt.put(image.region(), since);
         Instant end = since.plusSeconds(rule.graceSeconds());
         if (end.isAfter(engineTime())) {
-          pauses.add(Duration.between(engineTime(), end));
-        } else if (!RetainedVersions.isNewestOfRegion(named, image)) {
+          delays.add(Duration.between(engineTime(), end));
+        } else if (!RetainedVersions.isNewestOfRegion(versions, image)) {
           due.add(image);
         }
       }
@@ -296,10 +304,12 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
       }
     }
     due.stream()
-        .filter(image -> RetainedVersions.protection(named, image).isEmpty())
-        .limit(DELETED_AT_ONCE)
+        .filter(image -> RetainedVersions.protectionReason(versions, image).isEmpty())
+        .limit(DELETE_BATCH_SIZE)
         .toList()
         .forEach(new ImageRemover(context)::expire);
-    return due.isEmpty() ? pauses.stream().min(Comparator.naturalOrder()) : Optional.of(PAUSE);
+    return due.isEmpty()
+        ? delays.stream().min(Comparator.naturalOrder())
+        : Optional.of(POLL_INTERVAL);
   }
 }

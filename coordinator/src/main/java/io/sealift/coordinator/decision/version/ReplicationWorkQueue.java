@@ -22,21 +22,21 @@ import java.util.stream.Stream;
  */
 public final class ReplicationWorkQueue {
 
-  private static final int AT_ONCE = 100;
+  private static final int MAX_BATCH_NAMES = 100;
 
   /**
    * Limits a batch of names with long histories, as after a takeover, so that commands need not
    * wait.
    */
-  private static final int VERSIONS_AT_ONCE = 1_000;
+  private static final int MAX_BATCH_VERSIONS = 1_000;
 
   private final Set<ImageNameId> changed = new LinkedHashSet<>();
-  private final Map<ImageNameId, TimestampedId<ImageNameId>> waiting = new HashMap<>();
+  private final Map<ImageNameId, TimestampedId<ImageNameId>> scheduled = new HashMap<>();
   private final NavigableSet<TimestampedId<ImageNameId>> byTime = new TreeSet<>();
-  private boolean knowsAll;
+  private boolean hasQueuedAll;
 
   public void reset() {
-    knowsAll = false;
+    hasQueuedAll = false;
   }
 
   /**
@@ -46,12 +46,12 @@ public final class ReplicationWorkQueue {
    *     change to the name's records
    */
   public void scheduleAt(ImageNameId nameId, Optional<Instant> time) {
-    Optional.ofNullable(waiting.remove(nameId)).ifPresent(byTime::remove);
+    Optional.ofNullable(scheduled.remove(nameId)).ifPresent(byTime::remove);
     time.map(at -> new TimestampedId<>(at, nameId))
         .ifPresent(
-            visit -> {
-              waiting.put(nameId, visit);
-              byTime.add(visit);
+            entry -> {
+              scheduled.put(nameId, entry);
+              byTime.add(entry);
             });
   }
 
@@ -59,9 +59,9 @@ public final class ReplicationWorkQueue {
    * Removes and returns the image names that are due for reconciliation, the changed ones first.
    */
   public List<ImageNameId> next(ClusterState state, Instant time) {
-    if (!knowsAll) {
+    if (!hasQueuedAll) {
       changed.addAll(state.names().withRules());
-      knowsAll = true;
+      hasQueuedAll = true;
     }
     changed.addAll(state.names().takeChanged());
     List<ImageNameId> next =
@@ -70,25 +70,25 @@ public final class ReplicationWorkQueue {
                 batch(
                     state,
                     byTime.stream()
-                        .takeWhile(visit -> !visit.at().isAfter(time))
+                        .takeWhile(entry -> !entry.at().isAfter(time))
                         .map(TimestampedId::id)))
             .distinct()
             .toList();
     for (ImageNameId nameId : next) {
       changed.remove(nameId);
       // Schedule a retry, in case the reconciliation of this name fails or is skipped.
-      scheduleAt(nameId, Optional.of(time.plus(ReplicationReconciler.PAUSE)));
+      scheduleAt(nameId, Optional.of(time.plus(ReplicationReconciler.POLL_INTERVAL)));
     }
     return next;
   }
 
   private static Stream<ImageNameId> batch(ClusterState state, Stream<ImageNameId> due) {
-    List<ImageNameId> first = due.limit(AT_ONCE).toList();
+    List<ImageNameId> candidates = due.limit(MAX_BATCH_NAMES).toList();
     int count = 0;
-    int versions = 0;
-    while (count < first.size() && versions < VERSIONS_AT_ONCE) {
-      versions += state.unsettled().cost(first.get(count++));
+    int versionCount = 0;
+    while (count < candidates.size() && versionCount < MAX_BATCH_VERSIONS) {
+      versionCount += state.unsettled().cost(candidates.get(count++));
     }
-    return first.stream().limit(count);
+    return candidates.stream().limit(count);
   }
 }

@@ -51,7 +51,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     if (command instanceof ImageVersionCommand.Replicate replicate) {
       return replicate(replicate.change());
     } else if (command instanceof ImageVersionCommand.StopReplication stop) {
-      return stop(own(stop.name()).named());
+      return stopReplication(requireOwn(stop.name()).versions());
     } else if (command instanceof ImageVersionCommand.ChangeVersion change) {
       return change(change);
     } else if (command instanceof ImageVersionCommand.SignVersion sign) {
@@ -66,51 +66,51 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     return delete((ImageVersionCommand.DeleteVersions) command);
   }
 
-  private ImageReference own(String text) {
+  private ImageReference requireOwn(String text) {
     return ImageReference.requireOwn(state(), account, text);
   }
 
-  private VersionReleaseDecider releases(ImageVersions named) {
-    return new VersionReleaseDecider(context, named);
+  private VersionReleaseDecider releases(ImageVersions versions) {
+    return new VersionReleaseDecider(context, versions);
   }
 
   private String replicate(RuleChange request) {
-    ImageNameRecord wanted =
+    ImageNameRecord nameRecord =
         new ReplicationRuleValidator(state(), policy().catalog(), account).check(request);
-    ImageVersions named = new ImageVersions(state(), wanted.id());
-    if (!wanted.rule().equals(named.rule())) {
-      if (UnconfirmedImageName.isHeld(state(), named.id())
-          && !named.pilots().containsAll(wanted.rule().orElseThrow().pilotRegions())) {
+    ImageVersions versions = new ImageVersions(state(), nameRecord.id());
+    if (!nameRecord.rule().equals(versions.rule())) {
+      if (UnconfirmedImageName.isHeld(state(), versions.id())
+          && !versions.pilots().containsAll(nameRecord.rule().orElseThrow().pilotRegions())) {
         // The new pilot must get no version before the confirmation, which makes it ready again.
-        named
+        versions
             .newestFirst()
             .filter(version -> version.has(Status.READY))
             .toList()
-            .forEach(version -> ledger().changeStatus(version, Status.WAITING));
+            .forEach(version -> versionLifecycle().changeStatus(version, Status.WAITING));
       }
-      ledger().changeRule(wanted);
-      if (!named.pilots().isEmpty()) {
+      versionLifecycle().changeRule(nameRecord);
+      if (!versions.pilots().isEmpty()) {
         // At once, so that no view offers the pilots a version that the new keys have not signed.
-        releases(named).followSignatures();
+        releases(versions).syncSignatureStatus();
       }
-      for (Version version : named.newestFirst().toList()) {
+      for (Version version : versions.newestFirst().toList()) {
         // Make a version that is still being imported wait for its release, so that it does not
         // become the latest before the rule's regions have it.
-        Version next =
-            version.has(Status.RELEASED) && !named.isFinished(version)
+        Version updated =
+            version.has(Status.RELEASED) && !versions.isFinished(version)
                 ? version.withStatus(Status.WAITING)
                 : version;
         // Forget failed copies, so that they are retried at once: the changed rule may have fixed
         // their problem.
         for (Version.Copy copy : version.copies()) {
-          next = hasFailed(copy) ? next.withCopy(copy.region(), Optional.empty()) : next;
+          updated = hasFailed(copy) ? updated.withCopy(copy.region(), Optional.empty()) : updated;
         }
-        if (!next.equals(version)) {
-          changes().put(next);
+        if (!updated.equals(version)) {
+          changes().put(updated);
         }
       }
     }
-    return wanted.id().name();
+    return nameRecord.id().name();
   }
 
   private boolean hasFailed(Version.Copy copy) {
@@ -121,55 +121,55 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
    * Removes the name's replication rule. Afterwards no version waits for other regions, but an
    * unsigned version must still be released manually. Running copies go on as ordinary jobs.
    */
-  private String stop(ImageVersions named) {
-    if (named.rule().isEmpty()) {
-      return named.id().name();
+  private String stopReplication(ImageVersions versions) {
+    if (versions.rule().isEmpty()) {
+      return versions.id().name();
     }
-    releases(named).followSignatures();
+    releases(versions).syncSignatureStatus();
     Optional<Version> untested =
-        named
+        versions
             .newestFirst()
-            .takeWhile(version -> !named.isReleased(version))
-            .filter(version -> version.status().isOpen() && named.isFinished(version))
+            .takeWhile(version -> !versions.isReleased(version))
+            .filter(version -> version.status().isOpen() && versions.isFinished(version))
             .findFirst();
     if (untested
-        .filter(version -> !named.pilots().isEmpty() || version.needsApproval())
+        .filter(version -> !versions.pilots().isEmpty() || version.needsApproval())
         .isPresent()) {
       throw RefusedException.conflict(
               "name",
               "without the rule, all regions would use the unapproved " + untested.get().id())
           .remedy("release it first, or run", "image rollback", untested.get().id());
     }
-    changes().put(ImageNameRecord.of(state(), named.id()).with(Optional.empty()));
+    changes().put(ImageNameRecord.of(state(), versions.id()).withRule(Optional.empty()));
     for (Version version :
-        named.newestFirst().sorted(Comparator.comparing(Version::number)).toList()) {
-      Version plain = version.withExpiredAt(Map.of()).withCopies(List.of());
-      boolean isOpen = plain.status().isOpen();
-      if (isOpen && named.isFinished(plain)) {
-        releases(named).requireConfirmed();
-        ledger().changeStatus(plain, Status.RELEASED);
-      } else if (isOpen || !plain.equals(version)) {
-        changes().put(isOpen ? plain.withStatus(Status.RELEASED) : plain);
+        versions.newestFirst().sorted(Comparator.comparing(Version::number)).toList()) {
+      Version cleared = version.withExpiredAt(Map.of()).withCopies(List.of());
+      boolean isOpen = cleared.status().isOpen();
+      if (isOpen && versions.isFinished(cleared)) {
+        releases(versions).requireConfirmed();
+        versionLifecycle().changeStatus(cleared, Status.RELEASED);
+      } else if (isOpen || !cleared.equals(version)) {
+        changes().put(isOpen ? cleared.withStatus(Status.RELEASED) : cleared);
       }
     }
-    return named.id().name();
+    return versions.id().name();
   }
 
   private String sign(ImageVersionCommand.SignVersion sign) {
-    ImageReference reference = own(sign.image());
+    ImageReference reference = requireOwn(sign.image());
     VersionId id = reference.version().id();
     Build build =
         reference
-            .named()
+            .versions()
             .claimedBuilds(id)
             .findFirst()
             .orElseThrow(
                 () ->
                     RefusedException.conflict(FIELD, "the import of %s has failed".formatted(id)));
-    ledger()
+    versionLifecycle()
         .sign(
             id,
-            new PublisherSignatureValidator(reference.named())
+            new PublisherSignatureValidator(reference.versions())
                 .check(id.statement(build), sign.signature()));
     return id.nameId().name();
   }
@@ -200,23 +200,23 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
           .endWithdrawal(deleted.get().number());
       return deleted.get().toString();
     }
-    ImageReference reference = own(change.image());
+    ImageReference reference = requireOwn(change.image());
     if (reference.number().isEmpty()
         && change.action() != ImageVersionCommand.VersionAction.ROLLBACK) {
-      throw RefusedException.invalid(FIELD, "name the version: " + reference.numbers());
+      throw RefusedException.invalid(FIELD, "name the version: " + reference.describeVersions());
     }
     if (reference.number().isEmpty()) {
-      requireNoPilotVersion(reference.named());
+      requireNoPilotVersion(reference.versions());
     }
     if (change.action() == ImageVersionCommand.VersionAction.WITHDRAW
         && change.force()
         && reference.number().equals(Optional.of(0))
         && name.flatMap(ImageName::digest).isPresent()) {
       ImageDigest digest = new ImageDigest(name.get().digest().orElseThrow());
-      return deleted.orElseGet(() -> withdrawUnknown(reference.named(), digest)).toString();
+      return deleted.orElseGet(() -> withdrawUnknown(reference.versions(), digest)).toString();
     }
     Version version = reference.version();
-    VersionReleaseDecider releases = releases(reference.named());
+    VersionReleaseDecider releases = releases(reference.versions());
     switch (change.action()) {
       case ROLLBACK -> releases.rollBack(version, change.force());
       case WITHDRAW -> releases.withdraw(version, change.force());
@@ -234,9 +234,9 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
   }
 
   /** A user who means the pilots' version must not withdraw the good one of all other regions. */
-  private static void requireNoPilotVersion(ImageVersions named) {
-    Optional<VersionId> ready = named.ready().map(Version::id);
-    if (!named.pilots().isEmpty() && ready.isPresent()) {
+  private static void requireNoPilotVersion(ImageVersions versions) {
+    Optional<VersionId> ready = versions.ready().map(Version::id);
+    if (!versions.pilots().isEmpty() && ready.isPresent()) {
       throw RefusedException.conflict(
               FIELD, "name the version, because the pilots use " + ready.get())
           .remedy("to take the pilots back", "image rollback", ready.get());
@@ -248,37 +248,39 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
    * version and its withdrawal. Uses up the next version number as a deleted, withdrawn version.
    * Withdrawals apply to builds, so the digest is paired with all boot facts used under this name.
    */
-  private VersionId withdrawUnknown(ImageVersions named, ImageDigest digest) {
-    VersionId id = VersionNumbering.next(state(), named.id());
-    ImageNameRecord record = ImageNameRecord.of(state(), named.id());
+  private VersionId withdrawUnknown(ImageVersions versions, ImageDigest digest) {
+    VersionId id = VersionNumbering.next(state(), versions.id());
+    ImageNameRecord record = ImageNameRecord.of(state(), versions.id());
     Stream<Build> builds =
-        named
+        versions
             .newestFirst()
-            .flatMap(version -> named.claimedBuilds(version.id()))
+            .flatMap(version -> versions.claimedBuilds(version.id()))
             .map(
                 other ->
                     new Build(digest, other.bootMode(), other.architecture(), other.platform()));
-    Build plain = new Build(digest, Optional.empty(), Optional.empty(), Optional.empty());
+    Build buildWithoutBootFacts =
+        new Build(digest, Optional.empty(), Optional.empty(), Optional.empty());
     changes()
         .put(
             new ImageNameRecord(
-                    named.id(), id.number(), record.rule(), record.withdrawn(), record.decided())
-                .withWithdrawn(id.number(), Stream.concat(Stream.of(plain), builds)));
-    new RevocationLog(context).version(id, true);
+                    versions.id(), id.number(), record.rule(), record.withdrawn(), record.decided())
+                .withWithdrawn(
+                    id.number(), Stream.concat(Stream.of(buildWithoutBootFacts), builds)));
+    new RevocationLog(context).recordVersion(id, true);
     return id;
   }
 
   private String delete(ImageVersionCommand.DeleteVersions delete) {
-    ImageReference reference = own(delete.image());
-    ImageVersions named = reference.named();
+    ImageReference reference = requireOwn(delete.image());
+    ImageVersions imageVersions = reference.versions();
     Optional<RegionId> region =
         delete
             .region()
-            .map(given -> RequestFieldValidator.region("region", given, state().regions()));
+            .map(name -> RequestFieldValidator.region("region", name, state().regions()));
     ImageName.parse(delete.image())
         .flatMap(ImageName::digest)
-        .ifPresent(digest -> requireSingle(named, new ImageDigest(digest)));
-    List<Version> versions = chosen(reference, delete.allVersions());
+        .ifPresent(digest -> requireSingle(imageVersions, new ImageDigest(digest)));
+    List<Version> versions = selectVersions(reference, delete.allVersions());
     if (region.isEmpty()) {
       versions.stream()
           .filter(Version::pinned)
@@ -289,14 +291,14 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
                     FIELD, "%s is pinned; unpin it first".formatted(pinned.id()));
               });
       if (!delete.allVersions()) {
-        DeletionValidator.requireRuleStays(named);
-        releases(named).leave(versions.get(0), false);
+        DeletionValidator.requireRuleStays(imageVersions);
+        releases(imageVersions).stepBackIfLatest(versions.get(0), false);
       }
       versions.forEach(this::cancelCopies);
     }
     List<Image> images =
         versions.stream()
-            .flatMap(version -> named.images(version.id()))
+            .flatMap(version -> imageVersions.images(version.id()))
             .filter(image -> region.isEmpty() || region.get().equals(image.region()))
             .toList();
     if (images.isEmpty() && region.isPresent()) {
@@ -306,10 +308,10 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     for (Image image : images) {
       DeletionValidator.requireUnused(state(), image);
       if (!delete.force().orElse(false)) {
-        HoldValidator.requireNone(state(), image);
+        HoldValidator.requireNoHolds(state(), image);
       }
       if (region.isPresent()) {
-        DeletionValidator.requireNotKept(state(), image);
+        DeletionValidator.requireNotRetained(state(), image);
       }
       new ImageRemover(context).delete(image, delete.snapshots());
     }
@@ -317,13 +319,13 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
   }
 
   /**
-   * Returns the versions to delete. Unless {@code all} is set, a name without a version number is
-   * accepted only if it has exactly one version. Otherwise retrying the command would delete a
-   * second version.
+   * Returns the versions to delete. Unless {@code allVersions} is set, a name without a version
+   * number is accepted only if it has exactly one version. Otherwise retrying the command would
+   * delete a second version.
    */
-  private static List<Version> chosen(ImageReference reference, boolean all) {
+  private static List<Version> selectVersions(ImageReference reference, boolean allVersions) {
     if (reference.number().isPresent()) {
-      if (all) {
+      if (allVersions) {
         throw RefusedException.invalid("allVersions", "needs a name without a version");
       }
       return List.of(reference.version());
@@ -331,12 +333,13 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     // The oldest are deleted first, so that the latest never moves to a version that is about to be
     // deleted.
     List<Version> versions =
-        reference.named().newestFirst().sorted(Comparator.comparing(Version::number)).toList();
-    if (versions.size() > 1 && !all) {
+        reference.versions().newestFirst().sorted(Comparator.comparing(Version::number)).toList();
+    if (versions.size() > 1 && !allVersions) {
       throw RefusedException.invalid(
           FIELD,
           "%s has %d versions: name one (%s), or add --all-versions"
-              .formatted(reference.named().id().name(), versions.size(), reference.numbers()));
+              .formatted(
+                  reference.versions().id().name(), versions.size(), reference.describeVersions()));
     }
     return versions;
   }
@@ -345,9 +348,9 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
    * Refuses to delete by digest if several versions have that digest. Otherwise retrying the
    * command would delete a second version.
    */
-  private static void requireSingle(ImageVersions named, ImageDigest digest) {
+  private static void requireSingle(ImageVersions imageVersions, ImageDigest digest) {
     List<String> versions =
-        named.withDigest(digest).map(version -> version.id().toString()).toList();
+        imageVersions.withDigest(digest).map(version -> version.id().toString()).toList();
     if (versions.size() > 1) {
       throw RefusedException.invalid(
           FIELD,
@@ -359,7 +362,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
   private void cancelCopies(Version version) {
     version.copies().stream()
         .flatMap(copy -> state().target(new TargetId(copy.jobId(), copy.region())).stream())
-        .filter(target -> !target.state().isEnd())
+        .filter(target -> !target.state().isTerminal())
         .toList()
         .forEach(lifecycle()::cancel);
   }

@@ -28,74 +28,75 @@ import java.util.stream.Stream;
  * latest} moves only to a version that all required regions have, unless a user forces the release.
  * Regions that have been absent for too long are not waited for.
  */
-public record VersionReleaseDecider(DecisionContext context, ImageVersions named)
+public record VersionReleaseDecider(DecisionContext context, ImageVersions versions)
     implements Decider {
   private static final String FIELD = "imageId";
 
-  private List<RegionId> required() {
-    return named.rule().map(rule -> AwaitedRegions.of(state(), rule)).orElse(List.of());
+  private List<RegionId> requiredRegions() {
+    return versions.rule().map(rule -> AwaitedRegions.of(state(), rule)).orElse(List.of());
   }
 
-  private int latest() {
-    return named.latest().map(Version::number).orElse(0);
+  private int latestNumber() {
+    return versions.latest().map(Version::number).orElse(0);
   }
 
   /**
    * Moves one version to the status {@code READY} or {@code RELEASED}, as the replication rule
    * allows. If no version can advance, selects the next release candidate and returns false.
    */
-  boolean advance(ReplicationPlanner copies) {
-    followSignatures();
-    if (UnconfirmedImageName.isHeld(state(), named.id())) {
+  boolean advance(ReplicationPlanner planner) {
+    syncSignatureStatus();
+    if (UnconfirmedImageName.isHeld(state(), versions.id())) {
       // A restore may have lost a host's failure, so the test starts again after the confirmation.
-      ledger().restartPilotTest(named);
+      versionLifecycle().restartPilotTest(versions);
     }
-    if (required().stream().anyMatch(region -> Restore.awaitsComparison(state(), region))) {
+    if (requiredRegions().stream().anyMatch(region -> Restore.awaitsComparison(state(), region))) {
       return false;
     }
     // If the newest version is marked as skipped, the version that superseded it was deleted. Queue
     // the skipped version for release again.
-    named
+    versions
         .newestFirst()
-        .filter(version -> !named.lacksSignature(version))
+        .filter(version -> !versions.lacksSignature(version))
         .findFirst()
         .filter(newest -> newest.has(Status.SKIPPED))
-        .ifPresent(newest -> ledger().changeStatus(newest, Status.WAITING));
-    if (copies.rule().pilots().isPresent()) {
-      new PilotDecider(context, named, copies.rule()).advance();
-    } else if (advanceOne(copies.rule())) {
+        .ifPresent(newest -> versionLifecycle().changeStatus(newest, Status.WAITING));
+    if (planner.rule().pilots().isPresent()) {
+      new PilotDecider(context, versions, planner.rule()).advance();
+    } else if (advanceOne(planner.rule())) {
       return true;
     }
-    List<Version> open =
-        UnsettledVersions.of(named)
+    List<Version> openVersions =
+        UnsettledVersions.of(versions)
             .newestFirst()
             .filter(version -> version.has(Status.WAITING) || version.has(Status.CANDIDATE))
             .toList();
-    int ready =
-        UnsettledVersions.of(named)
+    int readyNumber =
+        UnsettledVersions.of(versions)
             .newestFirst()
             .filter(version -> version.has(Status.READY))
             .findFirst()
             .map(Version::number)
             .orElse(0);
-    chooseCandidate(open, Math.max(latest(), ready), copies);
+    chooseCandidate(openVersions, Math.max(latestNumber(), readyNumber), planner);
     return false;
   }
 
   private boolean advanceOne(ReplicationRule rule) {
-    ReleasableVersions due = new ReleasableVersions(named, rule);
+    ReleasableVersions releasable = new ReleasableVersions(versions, rule);
     // Advance ready versions first, then the oldest, so that each ready version is released before
     // the next one becomes ready.
     Optional<Version> next =
-        due.complete().stream()
+        releasable.fullyReplicated().stream()
             .filter(
                 version ->
-                    (due.isAutomatic() && !version.needsApproval()) || !version.has(Status.READY))
+                    (releasable.isAutomatic() && !version.needsApproval())
+                        || !version.has(Status.READY))
             .min(
                 Comparator.<Version, Boolean>comparing(version -> !version.has(Status.READY))
                     .thenComparing(Version::number));
     if (next.isPresent()) {
-      ledger()
+      versionLifecycle()
           .changeStatus(next.get(), next.get().has(Status.READY) ? Status.RELEASED : Status.READY);
       return true;
     }
@@ -106,12 +107,12 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
    * Removes versions that lack a required signature from the release queue, and requeues versions
    * that have since been signed.
    */
-  void followSignatures() {
-    for (Version version : UnsettledVersions.of(named).newestFirst().toList()) {
-      if (version.status().isOpen() && named.lacksSignature(version)) {
-        ledger().changeStatus(version, Status.UNSIGNED);
-      } else if (version.has(Status.UNSIGNED) && !named.lacksSignature(version)) {
-        ledger().changeStatus(version, Status.WAITING);
+  void syncSignatureStatus() {
+    for (Version version : UnsettledVersions.of(versions).newestFirst().toList()) {
+      if (version.status().isOpen() && versions.lacksSignature(version)) {
+        versionLifecycle().changeStatus(version, Status.UNSIGNED);
+      } else if (version.has(Status.UNSIGNED) && !versions.lacksSignature(version)) {
+        versionLifecycle().changeStatus(version, Status.WAITING);
       }
     }
   }
@@ -122,28 +123,29 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
    * complete any version. It is replaced only if its copies are stuck until a user acts, or if it
    * has no source while the newest version has one.
    */
-  private void chooseCandidate(List<Version> open, int passed, ReplicationPlanner copies) {
-    List<Version> able =
-        open.stream()
-            .filter(version -> version.number() > passed && named.isFinished(version))
+  private void chooseCandidate(
+      List<Version> openVersions, int passedNumber, ReplicationPlanner planner) {
+    List<Version> eligible =
+        openVersions.stream()
+            .filter(version -> version.number() > passedNumber && versions.isFinished(version))
             .toList();
     Optional<Version> candidate =
-        able.stream()
+        eligible.stream()
             .filter(
                 version ->
                     version.has(Status.CANDIDATE)
-                        && copies.stuckRegions(version.id(), required()).isEmpty())
+                        && planner.stuckRegions(version.id(), requiredRegions()).isEmpty())
             .filter(
                 version ->
-                    !copies.sources(version.id()).isEmpty()
-                        || copies.sources(able.get(0).id()).isEmpty())
+                    !planner.sources(version.id()).isEmpty()
+                        || planner.sources(eligible.get(0).id()).isEmpty())
             .findFirst()
-            .or(() -> able.stream().findFirst());
-    candidate.ifPresent(version -> ledger().changeStatus(version, Status.CANDIDATE));
-    int turn = candidate.map(Version::number).orElse(passed);
-    open.stream()
-        .filter(version -> version.number() < turn)
-        .forEach(version -> ledger().changeStatus(version, Status.SKIPPED));
+            .or(() -> eligible.stream().findFirst());
+    candidate.ifPresent(version -> versionLifecycle().changeStatus(version, Status.CANDIDATE));
+    int candidateNumber = candidate.map(Version::number).orElse(passedNumber);
+    openVersions.stream()
+        .filter(version -> version.number() < candidateNumber)
+        .forEach(version -> versionLifecycle().changeStatus(version, Status.SKIPPED));
   }
 
   /**
@@ -154,39 +156,39 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
    *     signature or a required region, or a restore awaits its confirmation
    */
   public void release(Version version, boolean force) {
-    boolean isUnsigned = !version.has(Status.RELEASED) && named.lacksSignature(version);
-    if ((isUnsigned || !named.isFinished(version)) && version.has(Status.WITHDRAWN)) {
+    boolean isUnsigned = !version.has(Status.RELEASED) && versions.lacksSignature(version);
+    if ((isUnsigned || !versions.isFinished(version)) && version.has(Status.WITHDRAWN)) {
       endWithdrawal(version.number());
       return;
     }
-    if (!named.isFinished(version)) {
+    if (!versions.isFinished(version)) {
       throw RefusedException.conflict(
           FIELD, "%s is not finished in any region".formatted(version.id()));
     }
-    if (isUnsigned && named.rule().orElseThrow().trust().isEmpty()) {
-      ledger().changeStatus(version, Status.WAITING);
+    if (isUnsigned && versions.rule().orElseThrow().trust().isEmpty()) {
+      versionLifecycle().changeStatus(version, Status.WAITING);
       return;
     }
     if (isUnsigned) {
       throw RefusedException.conflict(FIELD, "no key of its rule has signed it")
           .remedy("if you have built it", "image sign", version.id(), "FILE");
     }
-    if (named.rule().isPresent() && version.number() > latest()) {
+    if (versions.rule().isPresent() && version.number() > latestNumber()) {
       requireConfirmed();
-      if (!named.isComplete(version.id(), List.of())) {
+      if (!versions.isComplete(version.id(), List.of())) {
         throw RefusedException.conflict(FIELD, "no region has a usable copy of " + version.id());
       }
-      List<RegionId> lacking = named.lacking(version.id(), required());
+      List<RegionId> lackingRegions = versions.regionsLacking(version.id(), requiredRegions());
 
-      if (!lacking.isEmpty() && !force) {
-        String regions = ShortList.of(lacking);
+      if (!lackingRegions.isEmpty() && !force) {
+        String regions = ShortList.of(lackingRegions);
         throw RefusedException.conflict(
                 FIELD, "%s is not available in %s".formatted(version.id(), regions))
             .remedy("to release it anyway", "image release", version.id(), "--force");
       }
     }
     endWithdrawal(version.number());
-    bringBack(Version.of(state(), version.id()), Status.RELEASED);
+    reinstate(Version.of(state(), version.id()), Status.RELEASED);
   }
 
   /**
@@ -194,35 +196,37 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
    * replication rule, these versions wait for their release like new versions.
    */
   void endWithdrawal(int number) {
-    new RevocationLog(context).version(named.id().version(number), false);
-    ImageNameRecord record = ImageNameRecord.of(state(), named.id());
-    Stream<Integer> equal =
+    new RevocationLog(context).recordVersion(versions.id().version(number), false);
+    ImageNameRecord record = ImageNameRecord.of(state(), versions.id());
+    Stream<Integer> sameBuildNumbers =
         record.withdrawn().stream()
             .filter(entry -> entry.number() == number)
             .flatMap(entry -> record.withdrawnAs(entry.build()));
 
-    for (int each : Stream.concat(Stream.of(number), equal).distinct().toList()) {
-      named
-          .find(each)
+    for (int versionNumber :
+        Stream.concat(Stream.of(number), sameBuildNumbers).distinct().toList()) {
+      versions
+          .find(versionNumber)
           .filter(version -> version.has(Status.WITHDRAWN))
-          .ifPresent(version -> bringBack(version, record.firstStatus()));
-      ledger().noteWithdrawal(named.id().version(each));
+          .ifPresent(version -> reinstate(version, record.firstStatus()));
+      versionLifecycle().updateWithdrawnBuilds(versions.id().version(versionNumber));
     }
   }
 
-  private void bringBack(Version version, Status to) {
-    ledger().changeStatus(version, to);
-    named
+  private void reinstate(Version version, Status newStatus) {
+    versionLifecycle().changeStatus(version, newStatus);
+    versions
         .images(version.id())
         .map(image -> ExtendedImageAttributes.of(state(), image.imageId()))
-        .filter(profile -> profile.status() == ExtendedImageAttributes.Status.DEPRECATED)
+        .filter(attributes -> attributes.status() == ExtendedImageAttributes.Status.DEPRECATED)
         .toList()
         .forEach(
-            profile -> changes().put(profile.withStatus(ExtendedImageAttributes.Status.CURRENT)));
+            attributes ->
+                changes().put(attributes.withStatus(ExtendedImageAttributes.Status.CURRENT)));
   }
 
   void requireConfirmed() {
-    if (UnconfirmedImageName.isHeld(state(), named.id())) {
+    if (UnconfirmedImageName.isHeld(state(), versions.id())) {
       throw RefusedException.conflict(FIELD, "releases wait for the confirmation of a restore")
           .remedy("to confirm it", "confirm-restore");
     }
@@ -232,20 +236,20 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
     if (version.has(Status.WITHDRAWN)) {
       return;
     }
-    if (version.number() < latest()) {
+    if (version.number() < latestNumber()) {
       throw RefusedException.conflict(
               FIELD,
               "a rollback withdraws the latest version, and %s is not the latest"
                   .formatted(version.id()))
-          .remedy("to go back one version", "image rollback", named.latest().orElseThrow().id());
+          .remedy("to go back one version", "image rollback", versions.latest().orElseThrow().id());
     }
-    for (Version equal : withdrawnWith(version)) {
+    for (Version sameBuild : withdrawnWith(version)) {
       // The loop covers all versions with this build, which can include newer, unreleased ones, for
       // example after a restore. Step back only from the one that is `latest`.
-      if (equal.number() == latest()) {
-        stepBack(equal, force);
+      if (sameBuild.number() == latestNumber()) {
+        stepBack(sameBuild, force);
       }
-      markWithdrawn(equal);
+      markWithdrawn(sameBuild);
     }
   }
 
@@ -257,15 +261,15 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
    *     of a valid one
    */
   public void withdraw(Version version, boolean force) {
-    for (Version equal : withdrawnWith(version)) {
-      leave(equal, force);
-      markWithdrawn(equal);
+    for (Version sameBuild : withdrawnWith(version)) {
+      stepBackIfLatest(sameBuild, force);
+      markWithdrawn(sameBuild);
     }
   }
 
   private void markWithdrawn(Version version) {
-    ledger().changeStatus(version, Status.WITHDRAWN);
-    new RevocationLog(context).version(version.id(), true);
+    versionLifecycle().changeStatus(version, Status.WITHDRAWN);
+    new RevocationLog(context).recordVersion(version.id(), true);
   }
 
   /**
@@ -275,8 +279,9 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
    * can claim any digest.
    */
   private List<Version> withdrawnWith(Version version) {
-    List<Version> equal = named.equalTo(version);
-    Optional<Version> released = equal.stream().filter(named::isReleased).findFirst();
+    List<Version> sameBuildVersions = versions.withSameBuild(version);
+    Optional<Version> released =
+        sameBuildVersions.stream().filter(versions::isReleased).findFirst();
     if (version.has(Status.UNSIGNED) && released.isPresent()) {
       throw RefusedException.conflict(
               FIELD,
@@ -285,17 +290,17 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
           .remedy("to remove only the unsigned one", "image delete", version.id());
     }
     Optional<Version> finished =
-        equal.stream()
-            .filter(other -> named.isFinished(other) && !other.has(Status.WITHDRAWN))
+        sameBuildVersions.stream()
+            .filter(other -> versions.isFinished(other) && !other.has(Status.WITHDRAWN))
             .findFirst();
-    if (finished.isPresent() && named.builds(version.id()).findAny().isEmpty()) {
+    if (finished.isPresent() && versions.builds(version.id()).findAny().isEmpty()) {
       throw RefusedException.conflict(
               FIELD,
               "%s is unfinished, and only claims the build of %s; cancel its job"
                   .formatted(version.id(), finished.get().id()))
           .remedy("or, to withdraw both", "image withdraw", finished.get().id());
     }
-    return equal;
+    return sameBuildVersions;
   }
 
   /**
@@ -303,22 +308,24 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
    * a replication rule, steps back to an earlier release. Otherwise {@code latest} could fall to a
    * version that required regions lack.
    */
-  void leave(Version version, boolean force) {
-    if (named.rule().isPresent() && version.number() == latest() && !earlier(version).isEmpty()) {
+  void stepBackIfLatest(Version version, boolean force) {
+    if (versions.rule().isPresent()
+        && version.number() == latestNumber()
+        && !earlierReleases(version).isEmpty()) {
       stepBack(version, force);
     }
   }
 
-  private List<Version> earlier(Version version) {
-    return named
+  private List<Version> earlierReleases(Version version) {
+    return versions
         .newestFirst()
-        .filter(other -> other.number() < version.number() && named.isReleased(other))
+        .filter(other -> other.number() < version.number() && versions.isReleased(other))
         .toList();
   }
 
   private boolean canFollowRollback(Version version) {
-    return named.images(version.id()).findAny().isPresent()
-        && named.rollbackObstacles(version.id(), required()).isEmpty();
+    return versions.images(version.id()).findAny().isPresent()
+        && versions.rollbackObstacles(version.id(), requiredRegions()).isEmpty();
   }
 
   /**
@@ -326,12 +333,12 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
    * can use.
    */
   private void stepBack(Version latest, boolean force) {
-    List<Version> earlier = earlier(latest);
+    List<Version> earlier = earlierReleases(latest);
     if (earlier.stream().anyMatch(this::canFollowRollback)) {
       earlier.stream()
           .takeWhile(version -> !canFollowRollback(version))
           .toList()
-          .forEach(version -> ledger().changeStatus(version, Status.SKIPPED));
+          .forEach(version -> versionLifecycle().changeStatus(version, Status.SKIPPED));
     } else if (!force) {
       throw RefusedException.conflict(
               FIELD,
@@ -340,7 +347,8 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions named
                   : "%s has no earlier version that is complete in %s"
                       .formatted(
                           latest.id(),
-                          ShortList.of(named.rollbackObstacles(earlier.get(0).id(), required()))))
+                          ShortList.of(
+                              versions.rollbackObstacles(earlier.get(0).id(), requiredRegions()))))
           .remedy("to withdraw it anyway", "image withdraw", latest.id(), "--force");
     }
   }

@@ -59,7 +59,7 @@ public record CatalogEntry(
    * The maximum number of publisher signatures in an entry, to bound the manifest's size. The
    * oldest signatures are kept, starting with the one from the import.
    */
-  private static final int MOST_SIGNATURES = 4;
+  private static final int MAX_SIGNATURES = 4;
 
   // Unknown fields are ignored, because a newer release may have written the manifest.
   private static final JsonMessageCodec<CatalogEntry> CODEC =
@@ -67,7 +67,8 @@ public record CatalogEntry(
 
   // Matches the signature, which is the last JSON field. All the remaining text is signed,
   // including fields that this Sealift release does not know.
-  private static final Pattern SIGNATURE = Pattern.compile(",\"signature\":\"([^\"]*)\"}\\z");
+  private static final Pattern SIGNATURE_PATTERN =
+      Pattern.compile(",\"signature\":\"([^\"]*)\"}\\z");
 
   /**
    * The image that the snapshot was made for.
@@ -118,34 +119,34 @@ public record CatalogEntry(
    */
   public static CatalogEntry of(ClusterState state, Snapshot snapshot) {
     SnapshotId id = snapshot.snapshotId();
-    Snapshot place = state.references().replacedBy(snapshot).orElse(snapshot);
+    Snapshot original = state.references().replacedBy(snapshot).orElse(snapshot);
     Optional<ImageDetails> image =
         state
-            .imagesOf(place.snapshotId())
+            .imagesOf(original.snapshotId())
             .min(Comparator.comparing(Image::createdAt))
             .map(
                 first ->
-                    ofImage(state, first, disk -> disk.equals(place.snapshotId()) ? id : disk));
+                    ofImage(state, first, disk -> disk.equals(original.snapshotId()) ? id : disk));
     return new CatalogEntry(
         snapshot.account(),
         snapshot.plan(),
         snapshot.origin(),
         snapshot.sketch(),
         snapshot.keyReference(),
-        place.name(),
-        place.jobId(),
+        original.name(),
+        original.jobId(),
         snapshot.createdAt(),
         state
-            .find(SnapshotAttributes.class, SnapshotAttributes.KIND + place.snapshotId())
-            .map(profile -> profile.withSnapshotId(id)),
+            .find(SnapshotAttributes.class, SnapshotAttributes.KIND + original.snapshotId())
+            .map(attributes -> attributes.withSnapshotId(id)),
         image);
   }
 
   private static ImageDetails ofImage(
-      ClusterState state, Image image, UnaryOperator<SnapshotId> replaced) {
+      ClusterState state, Image image, UnaryOperator<SnapshotId> mapSnapshotId) {
     List<Disk> disks =
         image.snapshots().stream()
-            .map(id -> state.snapshot(replaced.apply(id)).orElseThrow())
+            .map(id -> state.snapshot(mapSnapshotId.apply(id)).orElseThrow())
             .map(disk -> new Disk(disk.snapshotId(), disk.origin(), disk.digest(), disk.geometry()))
             .toList();
     Version version = Version.of(state, image.version());
@@ -167,7 +168,7 @@ public record CatalogEntry(
             ? Optional.empty()
             : Optional.of(
                 version.signatures().stream()
-                    .limit(MOST_SIGNATURES)
+                    .limit(MAX_SIGNATURES)
                     .map(PublisherSignature::value)
                     .toList()),
         version.has(Version.Status.UNSIGNED) ? Optional.of(true) : Optional.empty(),
@@ -181,7 +182,7 @@ public record CatalogEntry(
    * Signs and serializes this entry for storage in a manifest. The signature is valid only for the
    * given region.
    */
-  public SerializedCatalogEntry signed(TextSigner signer, RegionId region) {
+  public SerializedCatalogEntry sign(TextSigner signer, RegionId region) {
     String text = new String(CODEC.encode(this), StandardCharsets.UTF_8);
     return new SerializedCatalogEntry(
         "%s,\"signature\":\"%s\"}"
@@ -190,11 +191,11 @@ public record CatalogEntry(
 
   /** Whether a coordinator has signed exactly this text for the region. */
   public static boolean isSigned(
-      SerializedCatalogEntry text, TextVerifier verifier, RegionId region) {
-    Matcher field = SIGNATURE.matcher(text.value());
-    return field.find()
+      SerializedCatalogEntry entry, TextVerifier verifier, RegionId region) {
+    Matcher matcher = SIGNATURE_PATTERN.matcher(entry.value());
+    return matcher.find()
         && verifier.verifies(
-            purpose(region), text.value().substring(0, field.start()) + "}", field.group(1));
+            purpose(region), entry.value().substring(0, matcher.start()) + "}", matcher.group(1));
   }
 
   private static String purpose(RegionId region) {
@@ -206,10 +207,11 @@ public record CatalogEntry(
    *
    * @throws MessageFormatException if it is malformed, or contains terminal control characters
    */
-  public static CatalogEntry parse(SerializedCatalogEntry text) throws MessageFormatException {
-    CatalogEntry entry = CODEC.decode(text.value().getBytes(StandardCharsets.UTF_8));
+  public static CatalogEntry parse(SerializedCatalogEntry serialized)
+      throws MessageFormatException {
+    CatalogEntry entry = CODEC.decode(serialized.value().getBytes(StandardCharsets.UTF_8));
     if (!isPrintable(StrictJson.mapper().valueToTree(entry))) {
-      throw new MessageFormatException("texts " + TextSanitizer.REFUSAL);
+      throw new MessageFormatException("texts " + TextSanitizer.UNSAFE_TEXT_MESSAGE);
     }
     return entry;
   }

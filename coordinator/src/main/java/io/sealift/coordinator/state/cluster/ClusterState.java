@@ -45,7 +45,7 @@ public final class ClusterState extends EntityLookup {
   /** Replaces the entity with this key; null removes it. */
   public void apply(String key, @Nullable Entity entity) {
     @Nullable Entity before = put(key, entity);
-    indexes.changed(key, before, entity);
+    indexes.onChange(key, before, entity);
     observer.accept(key, Optional.ofNullable(before));
   }
 
@@ -53,8 +53,8 @@ public final class ClusterState extends EntityLookup {
    * Sets the one observer, which gets the key and the previous entity after each {@link #apply}. It
    * must be fast, and must not throw.
    */
-  public void observe(BiConsumer<String, Optional<Entity>> next) {
-    observer = next;
+  public void setObserver(BiConsumer<String, Optional<Entity>> newObserver) {
+    observer = newObserver;
   }
 
   /** Returns the images that have this snapshot as a disk. */
@@ -74,7 +74,7 @@ public final class ClusterState extends EntityLookup {
     return indexes.usage();
   }
 
-  public OpenWorkIndex work() {
+  public OpenWorkIndex openWork() {
     return indexes.work();
   }
 
@@ -94,8 +94,8 @@ public final class ClusterState extends EntityLookup {
     return indexes.verifications();
   }
 
-  public PendingDeletionIndex garbage() {
-    return indexes.garbage();
+  public PendingDeletionIndex pendingDeletions() {
+    return indexes.pendingDeletions();
   }
 
   public ExpiryIndex expiry() {
@@ -130,8 +130,8 @@ public final class ClusterState extends EntityLookup {
     return indexes.health();
   }
 
-  public SnapshotSimilarityIndex contents() {
-    return indexes.contents();
+  public SnapshotSimilarityIndex similarity() {
+    return indexes.similarity();
   }
 
   public VaultProtectionIndex protection() {

@@ -38,7 +38,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
    * Orders the images of one version in one region, the best last. After a restore, a region can
    * have two of them.
    */
-  private static final Comparator<Image> MOST_USEFUL =
+  private static final Comparator<Image> BY_USEFULNESS =
       Comparator.<Image, Boolean>comparing(image -> image.status() == ImageStatus.AVAILABLE)
           .thenComparing(image -> !isFailedOrLost(image))
           .thenComparing(Image::createdAt)
@@ -87,7 +87,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
   public Optional<Image> in(VersionId version, RegionId region) {
     return state.names().images(version).stream()
         .filter(image -> image.region().equals(region) && isVisible(image))
-        .max(MOST_USEFUL);
+        .max(BY_USEFULNESS);
   }
 
   /** Returns the creation time of the version's first image. The version must exist. */
@@ -214,7 +214,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
    * the backup is too old to list it. The same holds for a version that has come back from another
    * region, if this region imported it and has had another store since.
    */
-  public boolean isRefilled(VersionId version, RegionId region) {
+  public boolean needsRefill(VersionId version, RegionId region) {
     return in(version, region)
         .map(
             image ->
@@ -239,15 +239,18 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
         .anyMatch(lost -> originRegion(lost).equals(region));
   }
 
-  /** Like {@link #lacking}, for what people are shown: it trusts a restored journal's records. */
-  public List<RegionId> seenLacking(VersionId version, List<RegionId> regions) {
+  /**
+   * Like {@link #regionsLacking}, for what people are shown: it trusts a restored journal's
+   * records.
+   */
+  public List<RegionId> regionsSeemingToLack(VersionId version, List<RegionId> regions) {
     return regions.stream()
         .filter(region -> in(version, region).filter(this::seemsUsable).isEmpty())
         .toList();
   }
 
   /** Returns those of the regions that have no usable image of the version. */
-  public List<RegionId> lacking(VersionId version, List<RegionId> regions) {
+  public List<RegionId> regionsLacking(VersionId version, List<RegionId> regions) {
     return regions.stream()
         .filter(region -> in(version, region).filter(this::isUsable).isEmpty())
         .toList();
@@ -258,7 +261,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
    * usable image must exist in at least one region.
    */
   public boolean isComplete(VersionId version, List<RegionId> required) {
-    return lacking(version, required).isEmpty() && images(version).anyMatch(this::isUsable);
+    return regionsLacking(version, required).isEmpty() && images(version).anyMatch(this::isUsable);
   }
 
   /**
@@ -270,7 +273,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
     if (images(version).noneMatch(this::isUsable)) {
       return images(version).map(Image::region).distinct().sorted().toList();
     }
-    return lacking(version, required).stream()
+    return regionsLacking(version, required).stream()
         .filter(
             region ->
                 hasReleased(region, number -> number > version.number())
@@ -278,9 +281,9 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
         .toList();
   }
 
-  private boolean hasReleased(RegionId region, IntPredicate number) {
+  private boolean hasReleased(RegionId region, IntPredicate numberFilter) {
     return newestFirst()
-        .filter(version -> number.test(version.number()) && version.has(Status.RELEASED))
+        .filter(version -> numberFilter.test(version.number()) && version.has(Status.RELEASED))
         .flatMap(version -> in(version.id(), region).stream())
         .anyMatch(this::isUsable);
   }
@@ -328,9 +331,9 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
   public Stream<PublisherSignature> signatures(Version version) {
     return version.signatures().stream()
         .filter(
-            each ->
+            signature ->
                 claimedBuilds(version.id())
-                    .allMatch(build -> each.isOf(version.id().statement(build))));
+                    .allMatch(build -> signature.matches(version.id().statement(build))));
   }
 
   /** Whether the name's rule requires a signature that the version lacks. */
@@ -342,18 +345,18 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
    * Returns this version and all other versions with the same build, including unfinished imports,
    * oldest first.
    */
-  public List<Version> equalTo(Version version) {
-    List<Build> own = normalBuilds(version.id()).toList();
+  public List<Version> withSameBuild(Version version) {
+    List<Build> versionBuilds = normalizedBuilds(version.id()).toList();
     return newestFirst()
         .filter(
             other ->
                 other.number() == version.number()
-                    || normalBuilds(other.id()).anyMatch(own::contains))
+                    || normalizedBuilds(other.id()).anyMatch(versionBuilds::contains))
         .sorted(Comparator.comparing(Version::number))
         .toList();
   }
 
-  private Stream<Build> normalBuilds(VersionId version) {
+  private Stream<Build> normalizedBuilds(VersionId version) {
     return claimedBuilds(version).map(Build::normalized).distinct();
   }
 
@@ -362,16 +365,16 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
    * imports.
    */
   public Map<VersionId, VersionId> duplicates() {
-    Map<Build, VersionId> firsts = new HashMap<>();
-    Map<VersionId, VersionId> repeats = new HashMap<>();
+    Map<Build, VersionId> firstByBuild = new HashMap<>();
+    Map<VersionId, VersionId> duplicates = new HashMap<>();
     for (VersionId version : newestFirst().map(Version::id).sorted().toList()) {
-      normalBuilds(version)
-          .map(build -> firsts.computeIfAbsent(build, same -> version))
+      normalizedBuilds(version)
+          .map(build -> firstByBuild.computeIfAbsent(build, unused -> version))
           .filter(first -> !first.equals(version))
           .min(Comparator.naturalOrder())
-          .ifPresent(first -> repeats.put(version, first));
+          .ifPresent(first -> duplicates.put(version, first));
     }
-    return repeats;
+    return duplicates;
   }
 
   /**
@@ -410,6 +413,6 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
   public boolean isAcceptedBy(ReplicationRule rule, Version version) {
     return rule.trust().isEmpty()
         ? !version.has(Version.Status.UNSIGNED)
-        : signatures(version).anyMatch(each -> rule.signerOf(each).isPresent());
+        : signatures(version).anyMatch(signature -> rule.signerOf(signature).isPresent());
   }
 }

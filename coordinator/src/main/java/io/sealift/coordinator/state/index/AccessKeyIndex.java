@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AccessKeyIndex {
   private final Map<String, AccountId> owners = new HashMap<>();
-  private final Set<AccountId> producing = new HashSet<>();
-  private final Set<AccountId> expiring = new TreeSet<>(Comparator.comparing(AccountId::value));
+  private final Set<AccountId> producerAccounts = new HashSet<>();
+  private final Set<AccountId> accountsWithExpiringKeys =
+      new TreeSet<>(Comparator.comparing(AccountId::value));
   private final Map<String, Set<String>> runningJobs = new TreeMap<>();
   private final EntityLookup state;
 
@@ -37,23 +38,23 @@ public final class AccessKeyIndex {
     this.state = state;
   }
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
     if (before instanceof Account account) {
       account.accessKeys().forEach(key -> owners.remove(key.id(), account.accountId()));
-      producing.remove(account.accountId());
-      expiring.remove(account.accountId());
+      producerAccounts.remove(account.accountId());
+      accountsWithExpiringKeys.remove(account.accountId());
     }
     if (after instanceof Account account) {
       account.accessKeys().forEach(key -> owners.put(key.id(), account.accountId()));
-      if (account.accessKeys().stream().anyMatch(Account.StoredAccessKey::produces)) {
-        producing.add(account.accountId());
+      if (account.accessKeys().stream().anyMatch(Account.StoredAccessKey::isKafkaProducer)) {
+        producerAccounts.add(account.accountId());
       }
       if (account.accessKeys().stream().anyMatch(key -> key.expiresAt().isPresent())) {
-        expiring.add(account.accountId());
+        accountsWithExpiringKeys.add(account.accountId());
       }
     }
     if (before instanceof CopyJob job && job.state() == JobState.RUNNING) {
-      job.accessKeyId().ifPresent(key -> forget(key, job));
+      job.accessKeyId().ifPresent(key -> removeRunningJob(key, job));
     }
     if (after instanceof CopyJob job && job.state() == JobState.RUNNING) {
       job.accessKeyId()
@@ -61,7 +62,7 @@ public final class AccessKeyIndex {
     }
   }
 
-  private void forget(String accessKeyId, CopyJob job) {
+  private void removeRunningJob(String accessKeyId, CopyJob job) {
     runningJobs.computeIfPresent(
         accessKeyId, (id, jobs) -> jobs.remove(job.key()) && jobs.isEmpty() ? null : jobs);
   }
@@ -117,7 +118,7 @@ public final class AccessKeyIndex {
 
   /** Returns the accounts that have an access key with an expiry date. */
   public List<AccountId> withExpiringKeys() {
-    return List.copyOf(expiring);
+    return List.copyOf(accountsWithExpiringKeys);
   }
 
   /**
@@ -125,7 +126,7 @@ public final class AccessKeyIndex {
    * valid only until the state changes.
    */
   public Set<AccountId> withProducers() {
-    return Collections.unmodifiableSet(producing);
+    return Collections.unmodifiableSet(producerAccounts);
   }
 
   /**
@@ -137,7 +138,8 @@ public final class AccessKeyIndex {
     return ownerOf(accessKeyId).isPresent()
         && AccessKeyUse.last(state, accessKeyId)
             .filter(
-                known -> Duration.between(known, at).abs().compareTo(AccessKeyUse.PRECISION) < 0)
+                lastUse ->
+                    Duration.between(lastUse, at).abs().compareTo(AccessKeyUse.PRECISION) < 0)
             .isEmpty();
   }
 }

@@ -22,7 +22,7 @@ public final class ChangedRegions {
 
   ChangedRegions() {}
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
     @Nullable Entity entity = after == null ? before : after;
     if (entity instanceof AgentTask task) {
       regions.add(task.region());
@@ -33,8 +33,8 @@ public final class ChangedRegions {
       regions.add(settings.region());
     } else if (entity instanceof Operation operation) {
       regions.add(operation.region());
-    } else if (entity instanceof PendingSnapshotDeletion garbage) {
-      regions.add(garbage.region());
+    } else if (entity instanceof PendingSnapshotDeletion deletion) {
+      regions.add(deletion.region());
     } else if (entity instanceof CopyJob job && job.state() == JobState.RUNNING) {
       // The job's rate limit may have changed, so its regions may have room for more tasks.
       regions.addAll(job.targets());
@@ -43,8 +43,8 @@ public final class ChangedRegions {
 
   /** Returns the changed regions, and clears the set. Only the engine may call this method. */
   public Set<RegionId> take() {
-    Set<RegionId> taken = regions;
+    Set<RegionId> changed = regions;
     regions = new LinkedHashSet<>();
-    return taken;
+    return changed;
   }
 }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * the set. Not thread-safe.
  */
 final class ChunkedSortedSet<T> extends AbstractCollection<T> {
-  static final int MOST_IN_CHUNK = 512;
+  static final int MAX_CHUNK_SIZE = 512;
 
   private final Comparator<T> order;
 
@@ -30,7 +30,7 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
   private final List<List<T>> chunks = new ArrayList<>();
 
   private int size;
-  private int changes;
+  private int modCount;
 
   ChunkedSortedSet(Comparator<T> order) {
     this.order = order;
@@ -39,23 +39,23 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
   /** Adds an item, or replaces the item that compares equal to it. Always returns true. */
   @Override
   public boolean add(T item) {
-    changes++;
+    modCount++;
     if (chunks.isEmpty()) {
       chunks.add(new ArrayList<>());
     }
-    int number = chunkOf(item);
-    List<T> chunk = chunks.get(number);
-    int place = placeIn(chunk, item);
-    if (place >= 0) {
-      chunk.set(place, item);
+    int chunkIndex = chunkIndexOf(item);
+    List<T> chunk = chunks.get(chunkIndex);
+    int position = binarySearch(chunk, item);
+    if (position >= 0) {
+      chunk.set(position, item);
       return true;
     }
-    chunk.add(-place - 1, item);
+    chunk.add(-position - 1, item);
     size++;
-    if (chunk.size() > MOST_IN_CHUNK) {
+    if (chunk.size() > MAX_CHUNK_SIZE) {
       int half = chunk.size() / 2;
-      chunks.set(number, new ArrayList<>(chunk.subList(0, half)));
-      chunks.add(number + 1, new ArrayList<>(chunk.subList(half, chunk.size())));
+      chunks.set(chunkIndex, new ArrayList<>(chunk.subList(0, half)));
+      chunks.add(chunkIndex + 1, new ArrayList<>(chunk.subList(half, chunk.size())));
     }
     return true;
   }
@@ -68,17 +68,17 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
       return false;
     }
     T item = (T) removed;
-    int number = chunkOf(item);
-    List<T> chunk = chunks.get(number);
-    int place = placeIn(chunk, item);
-    if (place < 0) {
+    int chunkIndex = chunkIndexOf(item);
+    List<T> chunk = chunks.get(chunkIndex);
+    int position = binarySearch(chunk, item);
+    if (position < 0) {
       return false;
     }
-    changes++;
-    chunk.remove(place);
+    modCount++;
+    chunk.remove(position);
     size--;
     if (chunk.isEmpty()) {
-      chunks.remove(number);
+      chunks.remove(chunkIndex);
     }
     return true;
   }
@@ -87,15 +87,15 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
    * Returns the index of the chunk in which the item belongs: the last chunk that starts at or
    * before the item, or 0 if there is none.
    */
-  private int chunkOf(T item) {
+  private int chunkIndexOf(T item) {
     int low = 0;
     int high = chunks.size() - 1;
     // Binary search that probes the last chunk first, because most items are appended.
-    for (int guess = high; low < high; guess = (low + high + 1) / 2) {
-      if (order.compare(chunks.get(guess).get(0), item) <= 0) {
-        low = guess;
+    for (int probe = high; low < high; probe = (low + high + 1) / 2) {
+      if (order.compare(chunks.get(probe).get(0), item) <= 0) {
+        low = probe;
       } else {
-        high = guess - 1;
+        high = probe - 1;
       }
     }
     return low;
@@ -105,7 +105,7 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
    * Returns the item's index in the chunk, or {@code -(insertion point) - 1} if it is absent, like
    * {@link Collections#binarySearch}.
    */
-  private int placeIn(List<T> chunk, T item) {
+  private int binarySearch(List<T> chunk, T item) {
     return chunk.isEmpty() || order.compare(chunk.get(chunk.size() - 1), item) < 0
         ? -chunk.size() - 1
         : Collections.binarySearch(chunk, item, order);
@@ -128,10 +128,15 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
    *     items
    */
   Optional<T> first(Predicate<T> isReached) {
-    int number = SortedLists.firstIn(chunks, chunk -> isReached.test(chunk.get(chunk.size() - 1)));
-    return number == chunks.size()
+    int chunkIndex =
+        SortedLists.firstIndexMatching(
+            chunks, chunk -> isReached.test(chunk.get(chunk.size() - 1)));
+    return chunkIndex == chunks.size()
         ? Optional.empty()
-        : Optional.of(chunks.get(number).get(SortedLists.firstIn(chunks.get(number), isReached)));
+        : Optional.of(
+            chunks
+                .get(chunkIndex)
+                .get(SortedLists.firstIndexMatching(chunks.get(chunkIndex), isReached)));
   }
 
   @Override
@@ -142,30 +147,30 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
   /**
    * Returns a view in reverse order. The view becomes invalid when the set is modified.
    *
-   * @param shown converts each item when it is read
+   * @param mapper converts each item when it is read
    */
-  List<T> reversed(UnaryOperator<T> shown) {
+  List<T> reversed(UnaryOperator<T> mapper) {
     return new AbstractList<>() {
       // Caches the position of the last read: the chunk's index, and the item count before it.
-      private int number = chunks.size();
-      private int before = size;
-      private final int knownChanges = changes;
+      private int chunkIndex = chunks.size();
+      private int itemsBefore = size;
+      private final int expectedModCount = modCount;
 
       @Override
       public T get(int index) {
-        int place = size - 1 - Objects.checkIndex(index, size());
-        while (place < before) {
-          before -= chunks.get(--number).size();
+        int position = size - 1 - Objects.checkIndex(index, size());
+        while (position < itemsBefore) {
+          itemsBefore -= chunks.get(--chunkIndex).size();
         }
-        while (place >= before + chunks.get(number).size()) {
-          before += chunks.get(number++).size();
+        while (position >= itemsBefore + chunks.get(chunkIndex).size()) {
+          itemsBefore += chunks.get(chunkIndex++).size();
         }
-        return shown.apply(chunks.get(number).get(place - before));
+        return mapper.apply(chunks.get(chunkIndex).get(position - itemsBefore));
       }
 
       @Override
       public int size() {
-        if (changes != knownChanges) {
+        if (modCount != expectedModCount) {
           throw new ConcurrentModificationException();
         }
         return size;

@@ -27,7 +27,7 @@ public final class ExpiryIndex {
   private final NavigableSet<TimestampedId<String>> outcomes = new TreeSet<>();
   private final NavigableSet<TimestampedId<String>> requests = new TreeSet<>();
   private final NavigableSet<TimestampedId<String>> ruleJobs = new TreeSet<>();
-  private final ChunkedSortedSet<TimestampedId<String>> ended =
+  private final ChunkedSortedSet<TimestampedId<String>> endedWork =
       new ChunkedSortedSet<>(TimestampedId::compareTo);
 
   /** The request tokens of running jobs, which do not expire. */
@@ -38,36 +38,36 @@ public final class ExpiryIndex {
     this.stackIndex = stackIndex;
   }
 
-  void changed(String key, @Nullable Entity before, @Nullable Entity after) {
+  void onChange(String key, @Nullable Entity before, @Nullable Entity after) {
     if (before instanceof CommandOutcome outcome) {
-      outcomes.remove(timed(outcome));
+      outcomes.remove(entryOf(outcome));
     } else if (before instanceof AcceptedRequest request) {
-      requests.remove(timed(request));
-      heldRequests.remove(timed(request));
+      requests.remove(entryOf(request));
+      heldRequests.remove(entryOf(request));
     } else if (before instanceof RosStack stack) {
-      state.job(stack.jobId()).flatMap(ExpiryIndex::end).ifPresent(ended::add);
+      state.job(stack.jobId()).flatMap(ExpiryIndex::endEntry).ifPresent(endedWork::add);
     }
-    end(key, before).ifPresent(ended::remove);
-    end(key, after).ifPresent(ended::add);
+    endEntry(key, before).ifPresent(endedWork::remove);
+    endEntry(key, after).ifPresent(endedWork::add);
     if (before instanceof CopyJob job && job.succeededForRule()) {
-      end(key, job).ifPresent(ruleJobs::remove);
+      endEntry(key, job).ifPresent(ruleJobs::remove);
     }
     if (after instanceof CopyJob job && job.succeededForRule()) {
-      end(key, job).ifPresent(ruleJobs::add);
+      endEntry(key, job).ifPresent(ruleJobs::add);
     }
     if (after instanceof CommandOutcome outcome) {
-      outcomes.add(timed(outcome));
+      outcomes.add(entryOf(outcome));
     } else if (after instanceof AcceptedRequest request) {
-      place(request);
+      indexRequest(request);
     } else if (after instanceof RosStack stack) {
-      keep(stack.jobId());
+      excludeFromExpiry(stack.jobId());
     }
     if ((after == null ? before : after) instanceof CopyJob job) {
       if (stackIndex.has(job.jobId())) {
-        keep(job.jobId());
+        excludeFromExpiry(job.jobId());
       }
       if (isRunning(before) != isRunning(after)) {
-        job.request(state).ifPresent(this::place);
+        job.request(state).ifPresent(this::indexRequest);
       }
     }
   }
@@ -80,23 +80,23 @@ public final class ExpiryIndex {
     return state.job(request.jobId()).filter(ExpiryIndex::isRunning);
   }
 
-  private void place(AcceptedRequest request) {
+  private void indexRequest(AcceptedRequest request) {
     boolean isHeld =
         runningJob(request).filter(job -> job.requestToken().equals(request.token())).isPresent();
-    (isHeld ? requests : heldRequests).remove(timed(request));
-    (isHeld ? heldRequests : requests).add(timed(request));
+    (isHeld ? requests : heldRequests).remove(entryOf(request));
+    (isHeld ? heldRequests : requests).add(entryOf(request));
   }
 
-  private void keep(CopyJobId ofStack) {
-    state.job(ofStack).flatMap(ExpiryIndex::end).ifPresent(ended::remove);
+  private void excludeFromExpiry(CopyJobId stackJobId) {
+    state.job(stackJobId).flatMap(ExpiryIndex::endEntry).ifPresent(endedWork::remove);
   }
 
-  private static Optional<TimestampedId<String>> end(CopyJob job) {
-    return end(job.key(), job);
+  private static Optional<TimestampedId<String>> endEntry(CopyJob job) {
+    return endEntry(job.key(), job);
   }
 
   // Pairs an ended job's or operation's end time with its key, passed in to avoid a second string.
-  private static Optional<TimestampedId<String>> end(String key, @Nullable Entity entity) {
+  private static Optional<TimestampedId<String>> endEntry(String key, @Nullable Entity entity) {
     if (entity instanceof CopyJob job) {
       return job.finishedAt().map(at -> new TimestampedId<>(at, key));
     }
@@ -105,11 +105,11 @@ public final class ExpiryIndex {
         : Optional.empty();
   }
 
-  private static TimestampedId<String> timed(CommandOutcome outcome) {
+  private static TimestampedId<String> entryOf(CommandOutcome outcome) {
     return new TimestampedId<>(outcome.at(), outcome.key());
   }
 
-  private static TimestampedId<String> timed(AcceptedRequest request) {
+  private static TimestampedId<String> entryOf(AcceptedRequest request) {
     return new TimestampedId<>(request.at(), request.key());
   }
 
@@ -118,7 +118,7 @@ public final class ExpiryIndex {
    * this time.
    */
   public Stream<String> outcomesBefore(Instant time) {
-    return before(outcomes, time);
+    return keysBefore(outcomes, time);
   }
 
   /**
@@ -128,7 +128,7 @@ public final class ExpiryIndex {
   public Stream<String> requestsBefore(Instant time) {
     // Filter out tokens of running jobs here too: only a job's original token is set aside in
     // heldRequests, and some jobs have a second token.
-    return before(requests, time)
+    return keysBefore(requests, time)
         .filter(key -> state.find(AcceptedRequest.class, key).flatMap(this::runningJob).isEmpty());
   }
 
@@ -137,12 +137,12 @@ public final class ExpiryIndex {
    * {@link RosStack} record still refers to.
    */
   public Stream<String> endedBefore(Instant time) {
-    return before(ended, time);
+    return keysBefore(endedWork, time);
   }
 
   /** Returns those of {@link #endedBefore} that are successful jobs of replication rules. */
   public Stream<String> ruleJobsBefore(Instant time) {
-    return before(ruleJobs, time)
+    return keysBefore(ruleJobs, time)
         .filter(
             key ->
                 state
@@ -154,12 +154,12 @@ public final class ExpiryIndex {
   /** Returns the latest timestamp among the indexed command outcomes and request tokens. */
   public Optional<Instant> newest() {
     return Stream.of(outcomes, requests, heldRequests)
-        .filter(times -> !times.isEmpty())
-        .map(times -> times.last().at())
+        .filter(entries -> !entries.isEmpty())
+        .map(entries -> entries.last().at())
         .max(Instant::compareTo);
   }
 
-  private static Stream<String> before(Collection<TimestampedId<String>> keys, Instant time) {
+  private static Stream<String> keysBefore(Collection<TimestampedId<String>> keys, Instant time) {
     return TimestampedId.before(keys, time).map(TimestampedId::id);
   }
 }

@@ -62,7 +62,7 @@ public final class ImageIndex {
    * The statuses of images with complete, undamaged data. While the region's store or key ring is
    * missing, such images show the status of that outage instead.
    */
-  private static final Set<ImageStatus> INTACT =
+  private static final Set<ImageStatus> INTACT_STATUSES =
       EnumSet.of(
           ImageStatus.AVAILABLE,
           ImageStatus.DEPRECATED,
@@ -89,16 +89,17 @@ public final class ImageIndex {
   private final EntityLookup state;
   private final ImageNameIndex nameIndex;
   private final ShareIndex shareIndex;
-  private final Map<RegionId, Map<BucketKey, ChunkedSortedSet<Image>>> regions = new TreeMap<>();
-  private final Map<NameKey, Set<ImageId>> named = new HashMap<>();
-  private final Map<SnapshotId, Set<ImageId>> users = new HashMap<>();
-  private final Map<KeyReference, Set<ImageId>> underKey = new HashMap<>();
+  private final Map<RegionId, Map<BucketKey, ChunkedSortedSet<Image>>> bucketsByRegion =
+      new TreeMap<>();
+  private final Map<NameKey, Set<ImageId>> imagesByName = new HashMap<>();
+  private final Map<SnapshotId, Set<ImageId>> imagesBySnapshot = new HashMap<>();
+  private final Map<KeyReference, Set<ImageId>> imagesByKey = new HashMap<>();
 
   /**
    * The status under which an image is indexed, if an unusable key or a withdrawn version overrides
    * its stored status.
    */
-  private final Map<ImageId, ImageStatus> otherStatuses = new HashMap<>();
+  private final Map<ImageId, ImageStatus> statusOverrides = new HashMap<>();
 
   ImageIndex(EntityLookup state, ShareIndex shareIndex, ImageNameIndex nameIndex) {
     this.state = state;
@@ -106,7 +107,7 @@ public final class ImageIndex {
     this.nameIndex = nameIndex;
   }
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
     if (before instanceof RegionKey || after instanceof RegionKey) {
       keyChanged((RegionKey) before, (RegionKey) after);
     } else if (before instanceof Share || after instanceof Share) {
@@ -114,26 +115,26 @@ public final class ImageIndex {
     } else if (after instanceof Snapshot snapshot && UnusableReason.lacksKey(state, snapshot)) {
       // Re-index the snapshot's images: a journal replay may have read them before this snapshot,
       // and its missing key changes their status.
-      reshelve(usingSnapshot(snapshot.snapshotId()));
+      reindex(usingSnapshot(snapshot.snapshotId()));
     } else if (isWithdrawn(before) != isWithdrawn(after)) {
       VersionId id = ((Version) Objects.requireNonNullElse(after, before)).id();
-      reshelve(nameIndex.images(id).stream().map(Image::imageId).toList());
+      reindex(nameIndex.images(id).stream().map(Image::imageId).toList());
     }
     if (before instanceof Image image) {
       remove(image, ExtendedImageAttributes.of(state, image.imageId()));
-    } else if (before instanceof ExtendedImageAttributes profile) {
-      imageOf(profile).ifPresent(image -> remove(image, profile));
-    } else if (after instanceof ExtendedImageAttributes profile) {
-      imageOf(profile)
-          .ifPresent(image -> remove(image, ExtendedImageAttributes.of(profile.imageId())));
+    } else if (before instanceof ExtendedImageAttributes attributes) {
+      imageOf(attributes).ifPresent(image -> remove(image, attributes));
+    } else if (after instanceof ExtendedImageAttributes firstAttributes) {
+      imageOf(firstAttributes)
+          .ifPresent(image -> remove(image, ExtendedImageAttributes.of(firstAttributes.imageId())));
     }
     if (after instanceof Image image) {
       add(image, ExtendedImageAttributes.of(state, image.imageId()));
-    } else if (after instanceof ExtendedImageAttributes profile) {
-      imageOf(profile).ifPresent(image -> add(image, profile));
-    } else if (before instanceof ExtendedImageAttributes profile) {
-      imageOf(profile)
-          .ifPresent(image -> add(image, ExtendedImageAttributes.of(profile.imageId())));
+    } else if (after instanceof ExtendedImageAttributes newAttributes) {
+      imageOf(newAttributes).ifPresent(image -> add(image, newAttributes));
+    } else if (before instanceof ExtendedImageAttributes removedAttributes) {
+      imageOf(removedAttributes)
+          .ifPresent(image -> add(image, ExtendedImageAttributes.of(removedAttributes.imageId())));
     }
   }
 
@@ -146,7 +147,7 @@ public final class ImageIndex {
     List<Image> covered =
         nameIndex.coveredBy(share.subject()).flatMap(id -> state.image(id).stream()).toList();
     covered.forEach(image -> remove(image, ExtendedImageAttributes.of(state, image.imageId())));
-    shareIndex.changed(before, after);
+    shareIndex.onChange(before, after);
     covered.forEach(image -> add(image, ExtendedImageAttributes.of(state, image.imageId())));
   }
 
@@ -156,9 +157,9 @@ public final class ImageIndex {
   }
 
   private void keyChanged(@Nullable RegionKey before, @Nullable RegionKey after) {
-    if (!effect(before).equals(effect(after))) {
+    if (!statusInputs(before).equals(statusInputs(after))) {
       RegionKey key = after == null ? Objects.requireNonNull(before) : after;
-      reshelve(underKey.getOrDefault(KeyReference.of(key.description().keyId()), Set.of()));
+      reindex(imagesByKey.getOrDefault(KeyReference.of(key.description().keyId()), Set.of()));
     }
   }
 
@@ -167,13 +168,13 @@ public final class ImageIndex {
    * list changes, the key's images can change their status. An unknown key (null) counts as
    * enabled.
    */
-  static List<Object> effect(@Nullable RegionKey key) {
+  static List<Object> statusInputs(@Nullable RegionKey key) {
     return key == null
         ? List.of(KeyState.ENABLED, List.of(), false)
         : List.of(key.description().state(), key.missingVersions(), key.isDestroyed());
   }
 
-  private void reshelve(Collection<ImageId> ids) {
+  private void reindex(Collection<ImageId> ids) {
     for (ImageId id : List.copyOf(ids)) {
       state
           .image(id)
@@ -185,55 +186,60 @@ public final class ImageIndex {
     }
   }
 
-  private Optional<Image> imageOf(ExtendedImageAttributes profile) {
-    return state.image(profile.imageId());
+  private Optional<Image> imageOf(ExtendedImageAttributes attributes) {
+    return state.image(attributes.imageId());
   }
 
-  private void add(Image image, ExtendedImageAttributes profile) {
+  private void add(Image image, ExtendedImageAttributes attributes) {
     if (image.status() == ImageStatus.AVAILABLE
         && isWithdrawn(Version.of(state, image.version()))) {
-      otherStatuses.put(image.imageId(), ImageStatus.DEPRECATED);
+      statusOverrides.put(image.imageId(), ImageStatus.DEPRECATED);
     }
     if (image.status() == ImageStatus.AVAILABLE && image.keyReference().isCustomerKey()) {
-      underKey.computeIfAbsent(image.keyReference(), key -> new HashSet<>()).add(image.imageId());
+      imagesByKey
+          .computeIfAbsent(image.keyReference(), key -> new HashSet<>())
+          .add(image.imageId());
       UnusableReason.ofKey(state, image)
-          .ifPresent(cause -> otherStatuses.put(image.imageId(), cause.status()));
+          .ifPresent(cause -> statusOverrides.put(image.imageId(), cause.status()));
     }
-    Map<BucketKey, ChunkedSortedSet<Image>> shelves =
-        regions.computeIfAbsent(image.region(), region -> new HashMap<>());
-    for (BucketKey shelf : shelves(image, profile)) {
-      shelves.computeIfAbsent(shelf, key -> new ChunkedSortedSet<>(OLDEST_FIRST)).add(image);
+    Map<BucketKey, ChunkedSortedSet<Image>> buckets =
+        bucketsByRegion.computeIfAbsent(image.region(), region -> new HashMap<>());
+    for (BucketKey bucketKey : bucketKeys(image, attributes)) {
+      buckets.computeIfAbsent(bucketKey, key -> new ChunkedSortedSet<>(OLDEST_FIRST)).add(image);
     }
-    SetMultimaps.add(named, NameKey.of(image), image.imageId());
-    image.snapshots().forEach(snapshot -> SetMultimaps.add(users, snapshot, image.imageId()));
-  }
-
-  private void remove(Image image, ExtendedImageAttributes profile) {
-    shelves(image, profile)
-        .forEach(shelf -> SetMultimaps.remove(shelvesIn(image.region()), shelf, image));
-    SetMultimaps.remove(underKey, image.keyReference(), image.imageId());
-    otherStatuses.remove(image.imageId());
-    SetMultimaps.removeAdded(named, NameKey.of(image), image.imageId());
+    SetMultimaps.add(imagesByName, NameKey.of(image), image.imageId());
     image
         .snapshots()
-        .forEach(snapshot -> SetMultimaps.removeAdded(users, snapshot, image.imageId()));
+        .forEach(snapshot -> SetMultimaps.add(imagesBySnapshot, snapshot, image.imageId()));
+  }
+
+  private void remove(Image image, ExtendedImageAttributes attributes) {
+    bucketKeys(image, attributes)
+        .forEach(bucketKey -> SetMultimaps.remove(bucketsIn(image.region()), bucketKey, image));
+    SetMultimaps.remove(imagesByKey, image.keyReference(), image.imageId());
+    statusOverrides.remove(image.imageId());
+    SetMultimaps.removeAdded(imagesByName, NameKey.of(image), image.imageId());
+    image
+        .snapshots()
+        .forEach(snapshot -> SetMultimaps.removeAdded(imagesBySnapshot, snapshot, image.imageId()));
   }
 
   /**
    * Returns the keys of the index buckets that contain the image: one for its owner, and one for
    * each account that it is shared with.
    */
-  private List<BucketKey> shelves(Image image, ExtendedImageAttributes profile) {
+  private List<BucketKey> bucketKeys(Image image, ExtendedImageAttributes attributes) {
     ImageStatus status =
-        otherStatuses.getOrDefault(image.imageId(), ImageStatusResolver.own(image, profile));
-    List<BucketKey> all = new ArrayList<>();
-    all.add(new BucketKey(image.account(), Relation.OWN, status));
+        statusOverrides.getOrDefault(
+            image.imageId(), ImageStatusResolver.intrinsicStatus(image, attributes));
+    List<BucketKey> bucketKeys = new ArrayList<>();
+    bucketKeys.add(new BucketKey(image.account(), Relation.OWN, status));
     for (Share share : sharesInEffect(image)) {
       if (!share.account().equals(image.account())) {
-        all.add(new BucketKey(share.account(), Relation.SHARED, status));
+        bucketKeys.add(new BucketKey(share.account(), Relation.SHARED, status));
       }
     }
-    return all;
+    return bucketKeys;
   }
 
   /**
@@ -245,22 +251,24 @@ public final class ImageIndex {
       RegionId region,
       Collection<Relation> relations,
       Collection<ImageStatus> statuses) {
-    List<List<Image>> found = new ArrayList<>();
+    List<List<Image>> bucketViews = new ArrayList<>();
     for (Relation relation : relations) {
-      for (ImageStatus status : stored(region, statuses)) {
+      for (ImageStatus status : indexedStatuses(region, statuses)) {
         @Nullable ChunkedSortedSet<Image> images =
-            shelvesIn(region).get(new BucketKey(viewer, relation, status));
+            bucketsIn(region).get(new BucketKey(viewer, relation, status));
         if (images != null) {
-          found.add(images.reversed(image -> image.seenBy(viewer)));
+          bucketViews.add(images.reversed(image -> image.seenBy(viewer)));
         }
       }
     }
-    return found.size() == 1 ? found.get(0) : new MergedList<>(found, NEWEST_FIRST);
+    return bucketViews.size() == 1
+        ? bucketViews.get(0)
+        : new MergedList<>(bucketViews, NEWEST_FIRST);
   }
 
   /** Returns the regions that have, or had, images. */
   public Set<RegionId> regions() {
-    return Collections.unmodifiableSet(regions.keySet());
+    return Collections.unmodifiableSet(bucketsByRegion.keySet());
   }
 
   /** Returns all images of a region, ordered by id. */
@@ -270,13 +278,13 @@ public final class ImageIndex {
 
   /** Returns all images of a region, without the cost of sorting them. */
   public Stream<Image> unorderedIn(RegionId region) {
-    return shelvesIn(region).entrySet().stream()
-        .filter(shelf -> shelf.getKey().relation() == Relation.OWN)
-        .flatMap(shelf -> shelf.getValue().stream());
+    return bucketsIn(region).entrySet().stream()
+        .filter(bucket -> bucket.getKey().relation() == Relation.OWN)
+        .flatMap(bucket -> bucket.getValue().stream());
   }
 
-  private Map<BucketKey, ChunkedSortedSet<Image>> shelvesIn(RegionId region) {
-    return regions.getOrDefault(region, Map.of());
+  private Map<BucketKey, ChunkedSortedSet<Image>> bucketsIn(RegionId region) {
+    return bucketsByRegion.getOrDefault(region, Map.of());
   }
 
   /**
@@ -284,16 +292,17 @@ public final class ImageIndex {
    * while the region's store or key ring is missing, because such an outage does not re-index
    * images.
    */
-  private Collection<ImageStatus> stored(RegionId region, Collection<ImageStatus> statuses) {
-    EnumSet<ImageStatus> stored = EnumSet.noneOf(ImageStatus.class);
-    stored.addAll(statuses);
+  private Collection<ImageStatus> indexedStatuses(
+      RegionId region, Collection<ImageStatus> statuses) {
+    EnumSet<ImageStatus> indexed = EnumSet.noneOf(ImageStatus.class);
+    indexed.addAll(statuses);
     UnusableReason.ofRegion(state, region)
         .ifPresent(
             cause -> {
-              stored.removeAll(INTACT);
-              stored.addAll(statuses.contains(cause.status()) ? INTACT : Set.of());
+              indexed.removeAll(INTACT_STATUSES);
+              indexed.addAll(statuses.contains(cause.status()) ? INTACT_STATUSES : Set.of());
             });
-    return stored;
+    return indexed;
   }
 
   public Optional<Relation> relation(AccountId viewer, Image image) {
@@ -309,7 +318,7 @@ public final class ImageIndex {
     int count = 0;
     for (ImageStatus status : ImageStatus.values()) {
       @Nullable ChunkedSortedSet<Image> images =
-          shelvesIn(region).get(new BucketKey(account, Relation.OWN, status));
+          bucketsIn(region).get(new BucketKey(account, Relation.OWN, status));
       count += images == null ? 0 : images.size();
     }
     return count;
@@ -321,23 +330,23 @@ public final class ImageIndex {
    */
   public List<Image> ownedBy(Predicate<AccountId> owners, RegionId region, ImageStatus status) {
     return new MergedList<>(
-        shelvesIn(region).entrySet().stream()
+        bucketsIn(region).entrySet().stream()
             .filter(
-                shelf ->
-                    shelf.getKey().status() == status
-                        && shelf.getKey().relation() == Relation.OWN
-                        && owners.test(shelf.getKey().viewer()))
+                bucket ->
+                    bucket.getKey().status() == status
+                        && bucket.getKey().relation() == Relation.OWN
+                        && owners.test(bucket.getKey().viewer()))
             .map(Map.Entry::getValue)
             .toList(),
         OLDEST_FIRST);
   }
 
-  public Set<ImageId> named(AccountId account, RegionId region, String name) {
-    return SetMultimaps.of(named, new NameKey(account, region, name));
+  public Set<ImageId> withName(AccountId account, RegionId region, String name) {
+    return SetMultimaps.of(imagesByName, new NameKey(account, region, name));
   }
 
   /** Returns the images that use a snapshot, ordered by id. */
   public Set<ImageId> usingSnapshot(SnapshotId snapshotId) {
-    return SetMultimaps.of(users, snapshotId);
+    return SetMultimaps.of(imagesBySnapshot, snapshotId);
   }
 }

@@ -28,49 +28,49 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ImageNameIndex {
 
-  private final Map<VersionId, List<Image>> images = new HashMap<>();
-  private final Map<ImageNameId, Set<Integer>> numbers = new HashMap<>();
-  private final Map<AccountId, ChunkedSortedSet<ImageNameId>> names = new HashMap<>();
-  private final NavigableSet<ImageNameId> withRules = new TreeSet<>();
-  private Set<ImageNameId> changed = new LinkedHashSet<>();
+  private final Map<VersionId, List<Image>> imagesByVersion = new HashMap<>();
+  private final Map<ImageNameId, Set<Integer>> numbersByName = new HashMap<>();
+  private final Map<AccountId, ChunkedSortedSet<ImageNameId>> namesByAccount = new HashMap<>();
+  private final NavigableSet<ImageNameId> namesWithRules = new TreeSet<>();
+  private Set<ImageNameId> changedNames = new LinkedHashSet<>();
 
   ImageNameIndex() {}
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
-    boolean stays =
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
+    boolean keepsVersion =
         before instanceof Image old
             && after instanceof Image image
             && old.version().equals(image.version());
-    if (before instanceof Image image && !stays) {
+    if (before instanceof Image image && !keepsVersion) {
       remove(image);
     }
     if (after instanceof Image image) {
-      put(image);
-      if (!stays) {
-        add(image);
+      putImage(image);
+      if (!keepsVersion) {
+        addVersion(image);
       }
     }
     @Nullable Entity entity = after == null ? before : after;
-    if (entity instanceof ImageNameRecord named) {
-      if (after != null && named.rule().isPresent()) {
-        withRules.add(named.id());
-        mark(named.id());
+    if (entity instanceof ImageNameRecord nameRecord) {
+      if (after != null && nameRecord.rule().isPresent()) {
+        namesWithRules.add(nameRecord.id());
+        markChanged(nameRecord.id());
       } else {
-        withRules.remove(named.id());
-        changed.remove(named.id());
+        namesWithRules.remove(nameRecord.id());
+        changedNames.remove(nameRecord.id());
       }
     } else if (entity instanceof Image image) {
-      mark(image.version().nameId());
+      markChanged(image.version().nameId());
     } else if (entity instanceof Version version) {
-      mark(version.id().nameId());
+      markChanged(version.id().nameId());
     }
   }
 
-  private void put(Image image) {
-    List<Image> all = othersOfVersion(image);
-    all.add(image);
-    all.sort(Comparator.comparing(Image::imageId));
-    images.put(image.version(), List.copyOf(all));
+  private void putImage(Image image) {
+    List<Image> versionImages = othersOfVersion(image);
+    versionImages.add(image);
+    versionImages.sort(Comparator.comparing(Image::imageId));
+    imagesByVersion.put(image.version(), List.copyOf(versionImages));
   }
 
   private List<Image> othersOfVersion(Image image) {
@@ -79,11 +79,11 @@ public final class ImageNameIndex {
     return others;
   }
 
-  private void add(Image image) {
+  private void addVersion(Image image) {
     ImageNameId nameId = image.version().nameId();
 
-    SetMultimaps.add(numbers, nameId, image.version().number());
-    names
+    SetMultimaps.add(numbersByName, nameId, image.version().number());
+    namesByAccount
         .computeIfAbsent(
             nameId.account(),
             account -> new ChunkedSortedSet<ImageNameId>(Comparator.reverseOrder()))
@@ -92,35 +92,35 @@ public final class ImageNameIndex {
 
   private void remove(Image image) {
     ImageNameId nameId = image.version().nameId();
-    images.put(image.version(), List.copyOf(othersOfVersion(image)));
-    if (images.remove(image.version(), List.of())) {
-      SetMultimaps.removeAdded(numbers, nameId, image.version().number());
+    imagesByVersion.put(image.version(), List.copyOf(othersOfVersion(image)));
+    if (imagesByVersion.remove(image.version(), List.of())) {
+      SetMultimaps.removeAdded(numbersByName, nameId, image.version().number());
     }
-    if (numbers.get(nameId) == null) {
-      SetMultimaps.remove(names, nameId.account(), nameId);
+    if (numbersByName.get(nameId) == null) {
+      SetMultimaps.remove(namesByAccount, nameId.account(), nameId);
     }
-    mark(nameId);
+    markChanged(nameId);
   }
 
-  private void mark(ImageNameId nameId) {
-    if (withRules.contains(nameId)) {
-      changed.add(nameId);
+  private void markChanged(ImageNameId nameId) {
+    if (namesWithRules.contains(nameId)) {
+      changedNames.add(nameId);
     }
   }
 
   /** Returns a version's images, ordered by id. */
   public List<Image> images(VersionId version) {
-    return images.getOrDefault(version, List.of());
+    return imagesByVersion.getOrDefault(version, List.of());
   }
 
   /** Counts the name's versions that have at least one image. */
   public int versionCount(ImageNameId nameId) {
-    return SetMultimaps.of(numbers, nameId).size();
+    return SetMultimaps.of(numbersByName, nameId).size();
   }
 
   /** Returns the name's version numbers that have at least one image, highest first. */
   public Stream<Integer> numbers(ImageNameId nameId) {
-    return SetMultimaps.descending(numbers, nameId);
+    return SetMultimaps.descending(numbersByName, nameId);
   }
 
   /**
@@ -128,13 +128,13 @@ public final class ImageNameIndex {
    * until the state changes.
    */
   public List<ImageNameId> of(AccountId account) {
-    @Nullable ChunkedSortedSet<ImageNameId> own = names.get(account);
-    return own == null ? List.of() : own.reversed(same -> same);
+    @Nullable ChunkedSortedSet<ImageNameId> accountNames = namesByAccount.get(account);
+    return accountNames == null ? List.of() : accountNames.reversed(nameId -> nameId);
   }
 
   /** Returns the names with a rule, in order. The set is a live view. */
   public NavigableSet<ImageNameId> withRules() {
-    return Collections.unmodifiableNavigableSet(withRules);
+    return Collections.unmodifiableNavigableSet(namesWithRules);
   }
 
   /**
@@ -142,9 +142,9 @@ public final class ImageNameIndex {
    * tracked. Only the engine may call this method.
    */
   public Set<ImageNameId> takeChanged() {
-    Set<ImageNameId> taken = changed;
-    changed = new LinkedHashSet<>();
-    return taken;
+    Set<ImageNameId> result = changedNames;
+    changedNames = new LinkedHashSet<>();
+    return result;
   }
 
   /**
@@ -159,7 +159,7 @@ public final class ImageNameIndex {
         .number()
         .map(Stream::of)
         .orElseGet(() -> numbers(subject.nameId().get()))
-        .flatMap(each -> images(subject.nameId().get().version(each)).stream())
+        .flatMap(number -> images(subject.nameId().get().version(number)).stream())
         .map(Image::imageId);
   }
 }

@@ -17,7 +17,7 @@ public record Indexes(
     TaskIndex tasks,
     SegmentQueue segmentQueue,
     VerificationQueue verifications,
-    PendingDeletionIndex garbage,
+    PendingDeletionIndex pendingDeletions,
     ExpiryIndex expiry,
     RosStackDeadlineIndex stacks,
     ChangedRegions changedRegions,
@@ -26,7 +26,7 @@ public record Indexes(
     ShareIndex shares,
     ImageIndex images,
     SnapshotHealthIndex health,
-    SnapshotSimilarityIndex contents,
+    SnapshotSimilarityIndex similarity,
     VaultProtectionIndex protection,
     ImageNameIndex names,
     UnsettledVersionIndex unsettled,
@@ -75,28 +75,28 @@ public record Indexes(
    * @param before null if the key is new
    * @param after null if the entity was removed
    */
-  public void changed(String key, @Nullable Entity before, @Nullable Entity after) {
-    segments.changed(before, after);
-    usage.changed(before, after);
-    work.changed(before, after);
-    queue.changed(before, after);
-    accessKeys.changed(before, after);
-    tasks.changed(before, after);
-    segmentQueue.changed(before, after);
-    verifications.changed(before, after);
-    garbage.changed(before, after);
-    stacks.changed(before, after);
-    expiry.changed(key, before, after);
-    changedRegions.changed(before, after);
-    references.changed(key, before, after);
-    snapshots.changed(before, after);
-    images.changed(before, after);
-    health.changed(before, after);
-    contents.changed(before, after);
-    protection.changed(before, after);
-    names.changed(before, after);
-    unsettled.changed(before, after);
-    jobs.changed(before, after);
-    counts.changed(before, after);
+  public void onChange(String key, @Nullable Entity before, @Nullable Entity after) {
+    segments.onChange(before, after);
+    usage.onChange(before, after);
+    work.onChange(before, after);
+    queue.onChange(before, after);
+    accessKeys.onChange(before, after);
+    tasks.onChange(before, after);
+    segmentQueue.onChange(before, after);
+    verifications.onChange(before, after);
+    pendingDeletions.onChange(before, after);
+    stacks.onChange(before, after);
+    expiry.onChange(key, before, after);
+    changedRegions.onChange(before, after);
+    references.onChange(key, before, after);
+    snapshots.onChange(before, after);
+    images.onChange(before, after);
+    health.onChange(before, after);
+    similarity.onChange(before, after);
+    protection.onChange(before, after);
+    names.onChange(before, after);
+    unsettled.onChange(before, after);
+    jobs.onChange(before, after);
+    counts.onChange(before, after);
   }
 }

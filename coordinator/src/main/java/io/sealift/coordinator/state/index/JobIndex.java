@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /** Derived index: the jobs of each account by state, in list order. */
 public final class JobIndex {
   private static final Comparator<CopyJob> NEWEST_FIRST =
-      (one, other) -> {
-        int byAge = other.createdAt().compareTo(one.createdAt());
-        return byAge != 0 ? byAge : one.jobId().compareTo(other.jobId());
+      (left, right) -> {
+        int byAge = right.createdAt().compareTo(left.createdAt());
+        return byAge != 0 ? byAge : left.jobId().compareTo(right.jobId());
       };
 
   private static final Comparator<CopyJob> OLDEST_FIRST = NEWEST_FIRST.reversed();
@@ -27,7 +27,7 @@ public final class JobIndex {
 
   JobIndex() {}
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
     if (before instanceof CopyJob job) {
       SetMultimaps.remove(groups, new Group(job.account(), job.state()), job);
     }
@@ -47,7 +47,7 @@ public final class JobIndex {
     return new MergedList<>(
         states.stream()
             .flatMap(state -> Stream.ofNullable(groups.get(new Group(account, state))))
-            .map(jobs -> jobs.reversed(same -> same))
+            .map(jobs -> jobs.reversed(job -> job))
             .toList(),
         NEWEST_FIRST);
   }
@@ -57,7 +57,7 @@ public final class JobIndex {
     return new MergedList<>(
         groups.entrySet().stream()
             .filter(group -> states.contains(group.getKey().state()))
-            .map(group -> group.getValue().reversed(same -> same))
+            .map(group -> group.getValue().reversed(job -> job))
             .toList(),
         NEWEST_FIRST);
   }

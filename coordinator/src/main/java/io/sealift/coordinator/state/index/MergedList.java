@@ -15,7 +15,7 @@ import java.util.PriorityQueue;
  * are unchanged.
  */
 public final class MergedList<T> extends AbstractList<T> {
-  private record Head<T>(T item, Iterator<T> rest) {}
+  private record Head<T>(T item, Iterator<T> remaining) {}
 
   private final List<T> merged = new ArrayList<>();
   private final PriorityQueue<Head<T>> heads;
@@ -49,7 +49,7 @@ public final class MergedList<T> extends AbstractList<T> {
     while (merged.size() <= index) {
       Head<T> first = heads.remove();
       merged.add(first.item());
-      advance(first.rest());
+      advance(first.remaining());
     }
     return merged.get(index);
   }

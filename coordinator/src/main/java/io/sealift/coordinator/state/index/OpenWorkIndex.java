@@ -47,10 +47,10 @@ public final class OpenWorkIndex {
 
   private final EntityLookup state;
   private final SegmentIndex segmentIndex;
-  private final TreeMap<TargetId, OpenTarget> open = new TreeMap<>();
+  private final TreeMap<TargetId, OpenTarget> openTargets = new TreeMap<>();
   private final NavigableSet<TargetId> uploading = new TreeSet<>();
-  private final Map<SnapshotId, TargetId> owners = new HashMap<>();
-  private final TreeMap<TargetId, TreeMap<TaskId, AgentTask>> tasks = new TreeMap<>();
+  private final Map<SnapshotId, TargetId> targetsBySnapshot = new HashMap<>();
+  private final TreeMap<TargetId, TreeMap<TaskId, AgentTask>> tasksByTarget = new TreeMap<>();
   private final Map<Segment, TaskId> tasksBySegment = new HashMap<>();
   private final TreeMap<RegionId, Integer> dispatchedSegments = new TreeMap<>();
 
@@ -62,7 +62,7 @@ public final class OpenWorkIndex {
     this.segmentIndex = segmentIndex;
   }
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
     if (before instanceof TargetCopy || after instanceof TargetCopy) {
       targetChanged((TargetCopy) before, (TargetCopy) after);
     } else if (before instanceof AgentTask || after instanceof AgentTask) {
@@ -72,23 +72,25 @@ public final class OpenWorkIndex {
     } else if (before instanceof SealedSegment sealed && after == null) {
       // A finished segment's record was removed by a commit or a rollback, so invalidate the cached
       // set of pending segments.
-      forgetPending(sealed.snapshotId());
-    } else if (before instanceof Snapshot old
-        && after instanceof Snapshot changed
-        && !old.source().equals(changed.source())) {
+      invalidatePending(sealed.snapshotId());
+    } else if (before instanceof Snapshot oldSnapshot
+        && after instanceof Snapshot newSnapshot
+        && !oldSnapshot.source().equals(newSnapshot.source())) {
       // The copy's source has changed, so recompute the pending segments: a faulty earlier source
       // may have omitted some.
-      forgetPending(changed.snapshotId());
+      invalidatePending(newSnapshot.snapshotId());
     } else if (after instanceof SealedSegment sealed) {
       pendingOf(sealed.snapshotId())
           .ifPresent(
-              set -> set.remove(new Segment(sealed.snapshotId(), sealed.receipt().segment())));
+              pendingSegments ->
+                  pendingSegments.remove(
+                      new Segment(sealed.snapshotId(), sealed.receipt().segment())));
     }
   }
 
-  private void forgetPending(SnapshotId snapshotId) {
-    Optional.ofNullable(owners.get(snapshotId))
-        .map(open::get)
+  private void invalidatePending(SnapshotId snapshotId) {
+    Optional.ofNullable(targetsBySnapshot.get(snapshotId))
+        .map(openTargets::get)
         .ifPresent(entry -> entry.pending = null);
   }
 
@@ -118,18 +120,18 @@ public final class OpenWorkIndex {
       uploading.add(after.id());
     }
     if (before != null && (after == null || !after.snapshots().equals(before.snapshots()))) {
-      before.snapshots().forEach(owners::remove);
+      before.snapshots().forEach(targetsBySnapshot::remove);
     }
-    if (after == null || after.state().isEnd()) {
-      TargetCopy gone = after == null ? before : after;
-      if (gone != null) {
-        open.remove(gone.id());
-        gone.snapshots().forEach(owners::remove);
+    if (after == null || after.state().isTerminal()) {
+      TargetCopy endedTarget = after == null ? before : after;
+      if (endedTarget != null) {
+        openTargets.remove(endedTarget.id());
+        endedTarget.snapshots().forEach(targetsBySnapshot::remove);
       }
       return;
     }
-    after.snapshots().forEach(snapshot -> owners.put(snapshot, after.id()));
-    OpenTarget entry = open.computeIfAbsent(after.id(), id -> new OpenTarget(after));
+    after.snapshots().forEach(snapshot -> targetsBySnapshot.put(snapshot, after.id()));
+    OpenTarget entry = openTargets.computeIfAbsent(after.id(), id -> new OpenTarget(after));
     entry.target = after;
     // If the target has new snapshots, invalidate its cached set of pending segments. The next read
     // rebuilds the set.
@@ -140,13 +142,16 @@ public final class OpenWorkIndex {
 
   private void taskChanged(@Nullable AgentTask before, @Nullable AgentTask after) {
     if (before != null) {
-      forget(before);
+      removeTask(before);
     }
     if (after != null) {
-      tasks.computeIfAbsent(after.targetId(), id -> new TreeMap<>()).put(after.taskId(), after);
-      if (after.work() instanceof Segment work) {
-        tasksBySegment.put(work, after.taskId());
-        pendingOf(work.snapshotId()).ifPresent(set -> set.remove(work));
+      tasksByTarget
+          .computeIfAbsent(after.targetId(), id -> new TreeMap<>())
+          .put(after.taskId(), after);
+      if (after.work() instanceof Segment segment) {
+        tasksBySegment.put(segment, after.taskId());
+        pendingOf(segment.snapshotId())
+            .ifPresent(pendingSegments -> pendingSegments.remove(segment));
         if (after.phase() == AgentTask.Phase.DISPATCHED) {
           dispatchedSegments.merge(after.region(), 1, Integer::sum);
         }
@@ -154,21 +159,21 @@ public final class OpenWorkIndex {
     }
   }
 
-  private void forget(AgentTask task) {
-    @Nullable TreeMap<TaskId, AgentTask> ofTarget = tasks.get(task.targetId());
-    if (ofTarget != null) {
-      ofTarget.remove(task.taskId());
-      if (ofTarget.isEmpty()) {
-        tasks.remove(task.targetId());
+  private void removeTask(AgentTask task) {
+    @Nullable TreeMap<TaskId, AgentTask> targetTasks = tasksByTarget.get(task.targetId());
+    if (targetTasks != null) {
+      targetTasks.remove(task.taskId());
+      if (targetTasks.isEmpty()) {
+        tasksByTarget.remove(task.targetId());
       }
     }
-    if (task.work() instanceof Segment work) {
-      tasksBySegment.remove(work, task.taskId());
+    if (task.work() instanceof Segment segment) {
+      tasksBySegment.remove(segment, task.taskId());
       if (task.phase() == AgentTask.Phase.DISPATCHED) {
         dispatchedSegments.merge(task.region(), -1, Integer::sum);
       }
-      if (state.find(SealedSegment.key(work.snapshotId(), work.segment())).isEmpty()) {
-        pendingOf(work.snapshotId()).ifPresent(set -> set.add(work));
+      if (state.find(SealedSegment.key(segment.snapshotId(), segment.segment())).isEmpty()) {
+        pendingOf(segment.snapshotId()).ifPresent(pendingSegments -> pendingSegments.add(segment));
       }
     }
   }
@@ -179,32 +184,36 @@ public final class OpenWorkIndex {
   }
 
   private Optional<NavigableSet<Segment>> pendingOf(SnapshotId snapshotId) {
-    return Optional.ofNullable(owners.get(snapshotId)).map(open::get).map(entry -> entry.pending);
+    return Optional.ofNullable(targetsBySnapshot.get(snapshotId))
+        .map(openTargets::get)
+        .map(entry -> entry.pending);
   }
 
   /** Returns the targets that have not ended, ordered by id. */
   public Collection<TargetCopy> openTargets() {
-    return open.values().stream().map(entry -> entry.target).toList();
+    return openTargets.values().stream().map(entry -> entry.target).toList();
   }
 
   public Optional<TargetCopy> openTargetOf(SnapshotId snapshotId) {
-    return Optional.ofNullable(owners.get(snapshotId)).map(open::get).map(entry -> entry.target);
+    return Optional.ofNullable(targetsBySnapshot.get(snapshotId))
+        .map(openTargets::get)
+        .map(entry -> entry.target);
   }
 
   /** Returns the segments of a copy that have no task yet; always empty for an import. */
   public NavigableSet<Segment> pending(TargetId id) {
-    @Nullable OpenTarget entry = open.get(id);
+    @Nullable OpenTarget entry = openTargets.get(id);
     if (entry == null) {
       return Collections.emptyNavigableSet();
     }
     if (entry.pending == null) {
-      entry.pending = build(entry.target);
+      entry.pending = computePending(entry.target);
     }
     return Collections.unmodifiableNavigableSet(entry.pending);
   }
 
-  private NavigableSet<Segment> build(TargetCopy target) {
-    TreeSet<Segment> refs = new TreeSet<>();
+  private NavigableSet<Segment> computePending(TargetCopy target) {
+    TreeSet<Segment> pendingSegments = new TreeSet<>();
     for (SnapshotId snapshotId : target.snapshots()) {
       state
           .snapshot(snapshotId)
@@ -216,33 +225,35 @@ public final class OpenWorkIndex {
               source ->
                   source.segments().stream()
                       .mapToObj(segment -> new Segment(snapshotId, segment))
-                      .filter(ref -> !tasksBySegment.containsKey(ref))
-                      .filter(ref -> !segmentIndex.of(snapshotId).containsKey(ref.segment()))
-                      .forEach(refs::add));
+                      .filter(candidate -> !tasksBySegment.containsKey(candidate))
+                      .filter(
+                          candidate ->
+                              !segmentIndex.of(snapshotId).containsKey(candidate.segment()))
+                      .forEach(pendingSegments::add));
     }
-    return refs;
+    return pendingSegments;
   }
 
   /** Returns the tasks of a target, or of the operation or deletion with this id and region. */
   public Collection<AgentTask> tasksOf(TargetId id) {
-    @Nullable SortedMap<TaskId, AgentTask> ofTarget = tasks.get(id);
-    return ofTarget == null
+    @Nullable SortedMap<TaskId, AgentTask> targetTasks = tasksByTarget.get(id);
+    return targetTasks == null
         ? Collections.emptyList()
-        : Collections.unmodifiableCollection(ofTarget.values());
+        : Collections.unmodifiableCollection(targetTasks.values());
   }
 
   /**
    * Returns an unfinished target's progress in plain bytes: its finished segments, plus the
    * reported progress of its running segments.
    *
-   * @param reported how many bytes agents have reported for a task
+   * @param reportedBytes how many bytes agents have reported for a task
    */
-  public long bytesDone(TargetCopy target, ToLongFunction<TaskId> reported) {
+  public long bytesDone(TargetCopy target, ToLongFunction<TaskId> reportedBytes) {
     long sum = segmentIndex.plainBytes(target.snapshots());
     for (AgentTask task : tasksOf(target.id())) {
-      long bytes = reported.applyAsLong(task.taskId());
+      long bytes = reportedBytes.applyAsLong(task.taskId());
       if (bytes > 0 && task.work() instanceof Segment segment) {
-        sum += Math.min(bytes, openBytes(segment));
+        sum += Math.min(bytes, unfinishedBytes(segment));
       }
     }
     return Math.min(target.bytesTotal(), sum);
@@ -252,17 +263,17 @@ public final class OpenWorkIndex {
    * Returns the segment's length in plain bytes, or 0 if it is already finished. This is the most
    * that the segment can still add to the progress.
    */
-  public long openBytes(AgentTask.Segment work) {
-    return segmentIndex.of(work.snapshotId()).containsKey(work.segment())
+  public long unfinishedBytes(AgentTask.Segment segment) {
+    return segmentIndex.of(segment.snapshotId()).containsKey(segment.segment())
         ? 0
         : state
-            .snapshot(work.snapshotId())
-            .map(snapshot -> snapshot.geometry().segmentLength(work.segment()))
+            .snapshot(segment.snapshotId())
+            .map(snapshot -> snapshot.geometry().segmentLength(segment.segment()))
             .orElse(0L);
   }
 
-  public Optional<TaskId> taskFor(Segment ref) {
-    return Optional.ofNullable(tasksBySegment.get(ref));
+  public Optional<TaskId> taskFor(Segment segment) {
+    return Optional.ofNullable(tasksBySegment.get(segment));
   }
 
   public Optional<Operation> rebuild(RegionId region) {
@@ -283,7 +294,7 @@ public final class OpenWorkIndex {
         .toList();
   }
 
-  public boolean isChanging(KeyId id) {
+  public boolean hasRunningKeyChange(KeyId id) {
     return keyChanges.containsKey(id);
   }
 
@@ -295,7 +306,7 @@ public final class OpenWorkIndex {
    * Whether the region's agents have an unfinished task of this scrub, the periodic check for
    * damage.
    */
-  public boolean hasStep(Scrub scrub) {
-    return !tasksOf(new TargetId(SnapshotVerificationRange.SCRUB, scrub.region())).isEmpty();
+  public boolean hasScrubTask(Scrub scrub) {
+    return !tasksOf(new TargetId(SnapshotVerificationRange.SCRUB_JOB_ID, scrub.region())).isEmpty();
   }
 }

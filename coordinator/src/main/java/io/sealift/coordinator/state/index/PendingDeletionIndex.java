@@ -20,45 +20,46 @@ import org.jspecify.annotations.Nullable;
 public final class PendingDeletionIndex {
   private final EntityLookup state;
   private final Map<RegionId, NavigableSet<SnapshotId>> waiting = new HashMap<>();
-  private final Set<SnapshotId> handedOut = new HashSet<>();
+  private final Set<SnapshotId> dispatched = new HashSet<>();
   private final Map<RegionId, Integer> counts = new HashMap<>();
 
   PendingDeletionIndex(EntityLookup state) {
     this.state = state;
   }
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
-    if (before instanceof PendingSnapshotDeletion garbage) {
-      counts.merge(garbage.region(), -1, Integer::sum);
-      leave(garbage);
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
+    if (before instanceof PendingSnapshotDeletion deletion) {
+      counts.merge(deletion.region(), -1, Integer::sum);
+      dequeue(deletion);
     } else if (before instanceof AgentTask task && task.work() instanceof AgentTask.Delete delete) {
-      delete.snapshots().forEach(handedOut::remove);
-      delete.snapshots().forEach(this::enter);
+      delete.snapshots().forEach(dispatched::remove);
+      delete.snapshots().forEach(this::enqueue);
     }
-    if (after instanceof PendingSnapshotDeletion garbage) {
-      counts.merge(garbage.region(), 1, Integer::sum);
-      enter(garbage.snapshotId());
+    if (after instanceof PendingSnapshotDeletion snapshotDeletion) {
+      counts.merge(snapshotDeletion.region(), 1, Integer::sum);
+      enqueue(snapshotDeletion.snapshotId());
     } else if (after instanceof AgentTask task && task.work() instanceof AgentTask.Delete delete) {
-      handedOut.addAll(delete.snapshots());
-      delete.snapshots().forEach(id -> garbage(id).forEach(this::leave));
+      dispatched.addAll(delete.snapshots());
+      delete.snapshots().forEach(id -> findDeletion(id).forEach(this::dequeue));
     }
   }
 
-  private List<PendingSnapshotDeletion> garbage(SnapshotId id) {
+  private List<PendingSnapshotDeletion> findDeletion(SnapshotId id) {
     return state.find(PendingSnapshotDeletion.class, PendingSnapshotDeletion.key(id)).stream()
         .toList();
   }
 
-  private void enter(SnapshotId id) {
-    if (!handedOut.contains(id)) {
-      garbage(id)
+  private void enqueue(SnapshotId id) {
+    if (!dispatched.contains(id)) {
+      findDeletion(id)
           .forEach(
-              found -> waiting.computeIfAbsent(found.region(), region -> new TreeSet<>()).add(id));
+              deletion ->
+                  waiting.computeIfAbsent(deletion.region(), region -> new TreeSet<>()).add(id));
     }
   }
 
-  private void leave(PendingSnapshotDeletion garbage) {
-    SetMultimaps.remove(waiting, garbage.region(), garbage.snapshotId());
+  private void dequeue(PendingSnapshotDeletion deletion) {
+    SetMultimaps.remove(waiting, deletion.region(), deletion.snapshotId());
   }
 
   /**

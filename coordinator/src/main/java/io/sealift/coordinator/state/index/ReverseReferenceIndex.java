@@ -76,14 +76,14 @@ public final class ReverseReferenceIndex {
     this.state = state;
   }
 
-  void changed(String key, @Nullable Entity before, @Nullable Entity after) {
-    references(before, reference -> SetMultimaps.remove(referrers, reference, key));
-    references(after, reference -> add(reference, key));
+  void onChange(String key, @Nullable Entity before, @Nullable Entity after) {
+    forEachReference(before, reference -> SetMultimaps.remove(referrers, reference, key));
+    forEachReference(after, reference -> add(reference, key));
     updateSources(before);
     updateSources(after);
     @Nullable Entity entity = after == null ? before : after;
-    if (entity instanceof SnapshotAttributes profile) {
-      updateGroup(profile.snapshotId());
+    if (entity instanceof SnapshotAttributes attributes) {
+      updateGroup(attributes.snapshotId());
     } else if (entity instanceof Snapshot snapshot
         && snapshotGroups.containsKey(snapshot.snapshotId())) {
       updateGroup(snapshot.snapshotId());
@@ -91,17 +91,17 @@ public final class ReverseReferenceIndex {
   }
 
   private void updateGroup(SnapshotId id) {
-    SnapshotAttributes profile = SnapshotAttributes.of(state, id);
+    SnapshotAttributes attributes = SnapshotAttributes.of(state, id);
     snapshotGroups
         .getOrDefault(id, Optional.empty())
-        .ifPresent(old -> SetMultimaps.remove(referrers, old, profile.key()));
+        .ifPresent(oldGroup -> SetMultimaps.remove(referrers, oldGroup, attributes.key()));
     snapshotGroups.remove(id);
-    if (profile.resourceGroup().isPresent()) {
+    if (attributes.resourceGroup().isPresent()) {
       Optional<Group> group =
           state
               .snapshot(id)
-              .map(found -> new Group(found.account(), profile.resourceGroup().get()));
-      group.ifPresent(known -> add(known, profile.key()));
+              .map(snapshot -> new Group(snapshot.account(), attributes.resourceGroup().get()));
+      group.ifPresent(newGroup -> add(newGroup, attributes.key()));
       snapshotGroups.put(id, group);
     }
   }
@@ -110,66 +110,75 @@ public final class ReverseReferenceIndex {
     referrers.computeIfAbsent(reference, unused -> new TreeSet<>()).add(key);
   }
 
-  private void references(@Nullable Entity entity, Consumer<Object> each) {
+  private void forEachReference(@Nullable Entity entity, Consumer<Object> consumer) {
     if (entity instanceof CopyJob job && job.state() == JobState.RUNNING) {
       Stream.<ComparableId<?>>concat(job.sourceImage().stream(), job.sourceSnapshots().stream())
           .forEach(
-              id -> List.of(new Source(id), new SourceOfAccount(job.account(), id)).forEach(each));
-      job.sourceRegion().map(Source::new).ifPresent(each);
+              id ->
+                  List.of(new Source(id), new SourceOfAccount(job.account(), id))
+                      .forEach(consumer));
+      job.sourceRegion().map(Source::new).ifPresent(consumer);
       for (RegionId region : job.targets()) {
         job.sourceImage()
             .map(image -> new CopyOfAccount(job.account(), image, region))
-            .ifPresent(each);
+            .ifPresent(consumer);
       }
-    } else if (entity instanceof TargetCopy target && !target.state().isEnd()) {
-      List.of(target.account(), target.keyReference(), target.region()).forEach(each);
-      target.hop().ifPresent(hop -> hopReferences(target, hop, each));
+    } else if (entity instanceof TargetCopy target && !target.state().isTerminal()) {
+      List.of(target.account(), target.keyReference(), target.region()).forEach(consumer);
+      target.hop().ifPresent(override -> forEachHopReference(target, override, consumer));
     } else if (entity instanceof Snapshot snapshot && isCopied(snapshot.snapshotId())) {
-      each.accept(snapshot.keyReference());
+      consumer.accept(snapshot.keyReference());
     } else if (entity instanceof Operation operation
         && operation.state() == OperationState.RUNNING) {
-      each.accept(operation.account());
+      consumer.accept(operation.account());
 
     } else if (entity instanceof Repair repair) {
-      each.accept(repair.jobId());
+      consumer.accept(repair.jobId());
     } else {
-      memberships(entity, each);
+      forEachMembership(entity, consumer);
     }
   }
 
-  private static void hopReferences(
-      TargetCopy target, CopySourceOverride hop, Consumer<Object> each) {
-    each.accept(new Source(hop.via()));
-    target.awaitedHub().map(AwaitedHub::new).ifPresent(each);
-    hop.copy()
+  private static void forEachHopReference(
+      TargetCopy target, CopySourceOverride override, Consumer<Object> consumer) {
+    consumer.accept(new Source(override.via()));
+    target.awaitedHub().map(AwaitedHub::new).ifPresent(consumer);
+    override
+        .copy()
         .ifPresent(
             copy -> {
-              copy.keys().stream().filter(key -> !key.equals(target.keyReference())).forEach(each);
+              copy.keys().stream()
+                  .filter(key -> !key.equals(target.keyReference()))
+                  .forEach(consumer);
               Stream.<ComparableId<?>>concat(copy.disks().stream(), copy.images().stream())
                   .distinct()
                   .forEach(
                       id ->
                           List.of(new Source(id), new SourceOfAccount(target.account(), id))
-                              .forEach(each));
+                              .forEach(consumer));
             });
   }
 
-  private static void memberships(@Nullable Entity entity, Consumer<Object> each) {
+  private static void forEachMembership(@Nullable Entity entity, Consumer<Object> consumer) {
     if (entity instanceof Image image) {
-      image.attributes().resourceGroup().map(id -> new Group(image.account(), id)).ifPresent(each);
+      image
+          .attributes()
+          .resourceGroup()
+          .map(id -> new Group(image.account(), id))
+          .ifPresent(consumer);
     } else if (entity instanceof RosStack stack) {
-      each.accept(new StacksOfAccount(stack.account()));
+      consumer.accept(new StacksOfAccount(stack.account()));
       if (!stack.isDeleted()) {
-        stack.resourceGroup().map(id -> new Group(stack.account(), id)).ifPresent(each);
-        each.accept(new StackName(stack.account(), stack.region().value(), stack.name()));
+        stack.resourceGroup().map(id -> new Group(stack.account(), id)).ifPresent(consumer);
+        consumer.accept(new StackName(stack.account(), stack.region().value(), stack.name()));
       }
     } else if (entity instanceof RegionKey key) {
-      each.accept(new KeysOfRegion(key.description().region()));
-      if (key.isOfRegion()) {
-        each.accept(new RegionOwnedKeys(key.description().region()));
+      consumer.accept(new KeysOfRegion(key.description().region()));
+      if (key.isRegionOwned()) {
+        consumer.accept(new RegionOwnedKeys(key.description().region()));
       }
     } else if (entity instanceof KeyAlias alias) {
-      each.accept(new AliasesOfKey(alias.keyId()));
+      consumer.accept(new AliasesOfKey(alias.keyId()));
     }
   }
 
@@ -204,7 +213,7 @@ public final class ReverseReferenceIndex {
     return Stream.concat(
             referring(CopyJob.class, source).flatMap(job -> state.targets(job).stream()),
             referring(TargetCopy.class, source))
-        .filter(target -> !target.state().isEnd());
+        .filter(target -> !target.state().isTerminal());
   }
 
   /**
@@ -223,7 +232,7 @@ public final class ReverseReferenceIndex {
   /** Returns the account's open targets that copy an image to a region, ordered by job. */
   public Stream<TargetCopy> copiesOf(ImageId source, AccountId account, RegionId target) {
     return openTargets(new CopyOfAccount(account, source, target))
-        .filter(open -> open.region().equals(target));
+        .filter(copy -> copy.region().equals(target));
   }
 
   /** Returns the targets that wait until this hub has their image. */
@@ -279,11 +288,11 @@ public final class ReverseReferenceIndex {
    * Counts the account's {@link RosStack} records, including recently deleted ones that are still
    * listed.
    */
-  public int stacksOf(AccountId account) {
+  public int stackCount(AccountId account) {
     return referrers.getOrDefault(new StacksOfAccount(account), Set.of()).size();
   }
 
-  public int ownKeys(RegionId region) {
+  public int regionOwnedKeyCount(RegionId region) {
     return referrers.getOrDefault(new RegionOwnedKeys(region), Set.of()).size();
   }
 

@@ -44,44 +44,44 @@ public final class RosStackDeadlineIndex {
     this.state = state;
   }
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
     if (before instanceof RosStack stack) {
-      leave(stack.jobId());
+      dequeue(stack.jobId());
     }
     @Nullable Entity entity = after == null ? before : after;
     if (after instanceof RosStack stack) {
-      enter(stack);
+      enqueue(stack);
     } else if (entity instanceof CopyJob job) {
-      lookAgain(job.jobId());
+      reindex(job.jobId());
     } else if (entity instanceof TargetCopy target) {
-      lookAgain(target.jobId());
+      reindex(target.jobId());
     } else if (entity instanceof AcceptedRequest request) {
-      lookAgain(request.jobId());
+      reindex(request.jobId());
     }
   }
 
-  private void lookAgain(CopyJobId id) {
-    leave(id).ifPresent(this::enter);
+  private void reindex(CopyJobId id) {
+    dequeue(id).ifPresent(this::enqueue);
   }
 
-  private Optional<RosStack> leave(CopyJobId id) {
-    Optional<QueuedStack> placed = Optional.ofNullable(stacks.remove(id));
-    placed.ifPresent(found -> found.entry().ifPresent(queue(found.stack())::remove));
-    return placed.map(QueuedStack::stack);
+  private Optional<RosStack> dequeue(CopyJobId id) {
+    Optional<QueuedStack> removed = Optional.ofNullable(stacks.remove(id));
+    removed.ifPresent(queued -> queued.entry().ifPresent(queueFor(queued.stack())::remove));
+    return removed.map(QueuedStack::stack);
   }
 
-  private void enter(RosStack stack) {
+  private void enqueue(RosStack stack) {
     Optional<TimestampedId<CopyJobId>> entry =
-        time(stack).map(at -> new TimestampedId<>(at, stack.jobId()));
-    entry.ifPresent(queue(stack)::add);
+        queueTime(stack).map(at -> new TimestampedId<>(at, stack.jobId()));
+    entry.ifPresent(queueFor(stack)::add);
     stacks.put(stack.jobId(), new QueuedStack(stack, entry));
   }
 
-  private NavigableSet<TimestampedId<CopyJobId>> queue(RosStack stack) {
+  private NavigableSet<TimestampedId<CopyJobId>> queueFor(RosStack stack) {
     return stack.isDeleted() ? deleted : deadlines;
   }
 
-  private Optional<Instant> time(RosStack stack) {
+  private Optional<Instant> queueTime(RosStack stack) {
     if (stack.isDeleted()) {
       return stack.change().map(RosStack.Change::at);
     }
@@ -101,15 +101,19 @@ public final class RosStackDeadlineIndex {
     return stack.rollback().equals(Optional.of(RosStack.Rollback.ON_FAILURE))
         && targets(stack)
             .map(TargetCopy::state)
-            .anyMatch(end -> end.isEnd() && !(end instanceof TargetState.Available));
+            .anyMatch(
+                targetState ->
+                    targetState.isTerminal() && !(targetState instanceof TargetState.Available));
   }
 
   /**
    * Returns the unfinished copies to cancel when the {@link RosStack} times out. Copies that a user
    * has retried are exempt.
    */
-  public List<TargetCopy> underTimeout(RosStack stack) {
-    return targets(stack).filter(target -> !target.state().isEnd() && target.round() == 1).toList();
+  public List<TargetCopy> targetsSubjectToTimeout(RosStack stack) {
+    return targets(stack)
+        .filter(target -> !target.state().isTerminal() && target.round() == 1)
+        .toList();
   }
 
   /**
@@ -117,7 +121,7 @@ public final class RosStackDeadlineIndex {
    * timeout applies to.
    */
   public Optional<Instant> deadline(RosStack stack) {
-    if (stack.timeoutMinutes().isEmpty() || underTimeout(stack).isEmpty()) {
+    if (stack.timeoutMinutes().isEmpty() || targetsSubjectToTimeout(stack).isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(acceptedAt(stack).plus(Duration.ofMinutes(stack.timeoutMinutes().get())));
@@ -137,12 +141,12 @@ public final class RosStackDeadlineIndex {
 
   /** Returns each {@link RosStack} that needs a rollback, or that times out before this time. */
   public Stream<RosStack> dueBefore(Instant time) {
-    return before(deadlines, time);
+    return stacksBefore(deadlines, time);
   }
 
   /** Returns the stacks that were deleted before this time. */
   public Stream<RosStack> deletedBefore(Instant time) {
-    return before(deleted, time);
+    return stacksBefore(deleted, time);
   }
 
   /**
@@ -152,7 +156,8 @@ public final class RosStackDeadlineIndex {
     return deleted.isEmpty() ? Optional.empty() : Optional.of(deleted.last().at());
   }
 
-  private Stream<RosStack> before(NavigableSet<TimestampedId<CopyJobId>> queue, Instant time) {
+  private Stream<RosStack> stacksBefore(
+      NavigableSet<TimestampedId<CopyJobId>> queue, Instant time) {
     return TimestampedId.before(queue, time)
         .flatMap(entry -> Stream.ofNullable(stacks.get(entry.id())))
         .map(QueuedStack::stack);

@@ -31,37 +31,37 @@ public final class SegmentIndex {
   }
 
   private final EntityLookup state;
-  private final Map<SnapshotId, SegmentTotals> snapshots = new HashMap<>();
+  private final Map<SnapshotId, SegmentTotals> totalsBySnapshot = new HashMap<>();
 
   SegmentIndex(EntityLookup state) {
     this.state = state;
   }
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
     if (before instanceof SealedSegment removed) {
       remove(removed);
     }
     if (after instanceof SealedSegment added) {
-      SegmentTotals sealed =
-          snapshots.computeIfAbsent(added.snapshotId(), id -> new SegmentTotals());
-      sealed.receipts.put(added.receipt().segment(), added.receipt());
-      sealed.plainBytes += added.receipt().plainBytes();
-      sealed.storedBytes += added.receipt().storedBytes();
-      sealed.transferredBytes += added.transferredBytes();
+      SegmentTotals totals =
+          totalsBySnapshot.computeIfAbsent(added.snapshotId(), id -> new SegmentTotals());
+      totals.receipts.put(added.receipt().segment(), added.receipt());
+      totals.plainBytes += added.receipt().plainBytes();
+      totals.storedBytes += added.receipt().storedBytes();
+      totals.transferredBytes += added.transferredBytes();
     }
   }
 
   private void remove(SealedSegment removed) {
-    @Nullable SegmentTotals sealed = snapshots.get(removed.snapshotId());
-    if (sealed == null) {
+    @Nullable SegmentTotals totals = totalsBySnapshot.get(removed.snapshotId());
+    if (totals == null) {
       return;
     }
-    sealed.receipts.remove(removed.receipt().segment());
-    sealed.plainBytes -= removed.receipt().plainBytes();
-    sealed.storedBytes -= removed.receipt().storedBytes();
-    sealed.transferredBytes -= removed.transferredBytes();
-    if (sealed.receipts.isEmpty()) {
-      snapshots.remove(removed.snapshotId());
+    totals.receipts.remove(removed.receipt().segment());
+    totals.plainBytes -= removed.receipt().plainBytes();
+    totals.storedBytes -= removed.receipt().storedBytes();
+    totals.transferredBytes -= removed.transferredBytes();
+    if (totals.receipts.isEmpty()) {
+      totalsBySnapshot.remove(removed.snapshotId());
     }
   }
 
@@ -70,10 +70,10 @@ public final class SegmentIndex {
    * without data have no receipt. The map is empty once the snapshot is committed.
    */
   public NavigableMap<Integer, SegmentReceipt> of(SnapshotId snapshotId) {
-    @Nullable SegmentTotals sealed = snapshots.get(snapshotId);
-    return sealed == null
+    @Nullable SegmentTotals totals = totalsBySnapshot.get(snapshotId);
+    return totals == null
         ? Collections.emptyNavigableMap()
-        : Collections.unmodifiableNavigableMap(sealed.receipts);
+        : Collections.unmodifiableNavigableMap(totals.receipts);
   }
 
   public long plainBytes(Collection<SnapshotId> ids) {
@@ -83,13 +83,13 @@ public final class SegmentIndex {
   public long plainBytes(SnapshotId snapshotId) {
     return committed(snapshotId)
         .map(CommittedSnapshot::plainBytes)
-        .orElseGet(() -> sealed(snapshotId).plainBytes);
+        .orElseGet(() -> totalsOf(snapshotId).plainBytes);
   }
 
   public long storedBytes(SnapshotId snapshotId) {
     return committed(snapshotId)
         .map(CommittedSnapshot::storedBytes)
-        .orElseGet(() -> sealed(snapshotId).storedBytes);
+        .orElseGet(() -> totalsOf(snapshotId).storedBytes);
   }
 
   /**
@@ -99,7 +99,7 @@ public final class SegmentIndex {
     return snapshot
         .committed()
         .map(CommittedSnapshot::storedBytes)
-        .orElseGet(() -> sealed(snapshot.snapshotId()).storedBytes);
+        .orElseGet(() -> totalsOf(snapshot.snapshotId()).storedBytes);
   }
 
   /** Sums the sizes of these snapshots' files, in bytes. A copy of them needs about as much. */
@@ -117,11 +117,11 @@ public final class SegmentIndex {
         .snapshot(snapshotId)
         .filter(snapshot -> snapshot.committed().isPresent())
         .map(Snapshot::transferredBytes)
-        .orElseGet(() -> sealed(snapshotId).transferredBytes);
+        .orElseGet(() -> totalsOf(snapshotId).transferredBytes);
   }
 
-  private SegmentTotals sealed(SnapshotId snapshotId) {
-    return snapshots.getOrDefault(snapshotId, SegmentTotals.NONE);
+  private SegmentTotals totalsOf(SnapshotId snapshotId) {
+    return totalsBySnapshot.getOrDefault(snapshotId, SegmentTotals.NONE);
   }
 
   /**

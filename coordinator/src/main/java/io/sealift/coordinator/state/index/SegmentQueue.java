@@ -41,7 +41,7 @@ public final class SegmentQueue {
    * A target gets no new tasks once this many of its tasks are blocked by an outage. With fewer,
    * the fault may be limited to single segments, so copying continues.
    */
-  private static final int SEVERAL = 3;
+  private static final int MAX_BLOCKED_TASKS = 3;
 
   private record Candidate(int priority, int tasks, Instant createdAt, TargetId id)
       implements Comparable<Candidate> {
@@ -97,7 +97,7 @@ public final class SegmentQueue {
       boolean isLimitedBySource,
       boolean isQueued,
       Candidate candidate) {
-    static RunningTarget unseen(TargetCopy target) {
+    static RunningTarget initial(TargetCopy target) {
       Candidate candidate = new Candidate(0, 0, target.createdAt(), target.id());
       return new RunningTarget(target.account(), false, false, false, candidate);
     }
@@ -112,7 +112,7 @@ public final class SegmentQueue {
       return isLimited ? Kind.FIRST_LIMITED : Kind.FIRST_LIMITED_BY_SOURCE;
     }
 
-    RunningTarget withoutSegments() {
+    RunningTarget dequeued() {
       return new RunningTarget(account, isLimited, isLimitedBySource, false, candidate);
     }
   }
@@ -138,12 +138,12 @@ public final class SegmentQueue {
       AccountQueue account = accounts.computeIfAbsent(id, key -> new AccountQueue());
       account.forEachRank((kind, rank) -> queue(ranks, kind).remove(rank));
       if (before != null) {
-        count(account, before, -before.candidate().tasks());
+        addTasks(account, before, -before.candidate().tasks());
         limitedJobs.remove(before.candidate().id().jobId());
         SetMultimaps.remove(account.queues, before.kind(), before.candidate());
       }
       if (after != null) {
-        count(account, after, after.candidate().tasks());
+        addTasks(account, after, after.candidate().tasks());
         if (after.isLimited()) {
           limitedJobs.add(after.candidate().id().jobId());
         }
@@ -157,23 +157,23 @@ public final class SegmentQueue {
       }
     }
 
-    private void count(AccountQueue account, RunningTarget target, int tasks) {
+    private void addTasks(AccountQueue account, RunningTarget target, int tasks) {
       account.tasks += tasks;
       limitedTasks += target.isLimited() ? tasks : 0;
       sourceLimitedTasks += target.isLimitedBySource() && !target.isLimited() ? tasks : 0;
     }
 
-    Optional<TargetId> next(int mostLimited, int besideSlots) {
+    Optional<TargetId> next(int maxLimitedTasks, int extraLimitedTasks) {
       // Tasks that wait for a source leave one slot free, so that a key change need not wait too.
-      int inSlots = sourceLimitedTasks + Math.max(0, limitedTasks - besideSlots);
+      int tasksInSlots = sourceLimitedTasks + Math.max(0, limitedTasks - extraLimitedTasks);
       return Stream.of(Kind.values())
           .filter(
               kind ->
                   switch (kind) {
                     case FREE -> true;
-                    case FIRST_LIMITED -> limitedTasks - besideSlots < mostLimited;
-                    case FIRST_LIMITED_BY_SOURCE -> inSlots < 2 * mostLimited - 1;
-                    case FURTHER_LIMITED -> limitedTasks + sourceLimitedTasks < mostLimited;
+                    case FIRST_LIMITED -> limitedTasks - extraLimitedTasks < maxLimitedTasks;
+                    case FIRST_LIMITED_BY_SOURCE -> tasksInSlots < 2 * maxLimitedTasks - 1;
+                    case FURTHER_LIMITED -> limitedTasks + sourceLimitedTasks < maxLimitedTasks;
                   })
           .map(kind -> queue(ranks, kind))
           .filter(queue -> !queue.isEmpty())
@@ -186,14 +186,14 @@ public final class SegmentQueue {
   private final EntityLookup state;
   private final TaskIndex taskIndex;
   private final OpenWorkIndex workIndex;
-  private final Map<TargetId, RunningTarget> creating = new HashMap<>();
-  private final TreeMap<RegionId, RegionQueue> regions = new TreeMap<>();
+  private final Map<TargetId, RunningTarget> runningTargets = new HashMap<>();
+  private final TreeMap<RegionId, RegionQueue> regionQueues = new TreeMap<>();
 
   /**
    * The running targets with a queue entry that must be recomputed. This is a tree, because a hash
    * table would stay large after a journal replay, and be slow to iterate.
    */
-  private final Set<TargetId> changed = new TreeSet<>();
+  private final Set<TargetId> staleTargets = new TreeSet<>();
 
   SegmentQueue(EntityLookup state, OpenWorkIndex workIndex, TaskIndex taskIndex) {
     this.state = state;
@@ -201,54 +201,55 @@ public final class SegmentQueue {
     this.taskIndex = taskIndex;
   }
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
     if (before instanceof AgentTask task) {
-      changed(task.targetId());
+      onChange(task.targetId());
     }
     if (after instanceof AgentTask task) {
-      changed(task.targetId());
+      onChange(task.targetId());
     } else if (after instanceof RegionRateLimit || after instanceof RegionSettings) {
-      changed.addAll(creating.keySet());
+      staleTargets.addAll(runningTargets.keySet());
     } else if (after instanceof Snapshot snapshot) {
       // The copy may have switched to a source with another send limit.
-      workIndex.openTargetOf(snapshot.snapshotId()).ifPresent(target -> changed(target.id()));
+      workIndex.openTargetOf(snapshot.snapshotId()).ifPresent(target -> onChange(target.id()));
     } else if (after instanceof CopyJob job) {
-      job.targets().forEach(region -> changed(new TargetId(job.jobId(), region)));
+      job.targets().forEach(region -> onChange(new TargetId(job.jobId(), region)));
     } else if (after instanceof TargetCopy target
         && target.state() instanceof TargetState.Creating) {
-      creating.computeIfAbsent(target.id(), id -> RunningTarget.unseen(target));
-      changed.add(target.id());
+      runningTargets.computeIfAbsent(target.id(), id -> RunningTarget.initial(target));
+      staleTargets.add(target.id());
     } else if (before instanceof TargetCopy target) {
-      changed.remove(target.id());
+      staleTargets.remove(target.id());
       replace(target.id(), null);
     }
   }
 
-  private void changed(TargetId id) {
-    if (creating.containsKey(id)) {
-      changed.add(id);
+  private void onChange(TargetId id) {
+    if (runningTargets.containsKey(id)) {
+      staleTargets.add(id);
     }
   }
 
   private void replace(TargetId id, @Nullable RunningTarget after) {
-    @Nullable RunningTarget before = after == null ? creating.remove(id) : creating.put(id, after);
+    @Nullable RunningTarget before =
+        after == null ? runningTargets.remove(id) : runningTargets.put(id, after);
     if (before != null || after != null) {
-      regions.computeIfAbsent(id.region(), region -> new RegionQueue()).replace(before, after);
+      regionQueues.computeIfAbsent(id.region(), region -> new RegionQueue()).replace(before, after);
     }
   }
 
-  private void lookAgain() {
-    for (TargetId id : changed) {
+  private void refreshStaleTargets() {
+    for (TargetId id : staleTargets) {
       TargetCopy target = state.target(id).orElseThrow();
       CopyJob job = state.job(id.jobId()).orElseThrow();
       int tasks = workIndex.tasksOf(id).size();
       Optional<RateLimit> limit = job.maxBytesPerSecond().map(RateLimit::new);
-      Optional<Uplink> uplink = Uplink.of(state, id).filter(it -> it.isLimited(state));
+      Optional<Uplink> uplink = Uplink.of(state, id).filter(link -> link.isLimited(state));
       boolean isQueued =
           !target.imported()
-              && uplink.filter(it -> it.isOff(state)).isEmpty()
-              && taskIndex.blocked(id) < SEVERAL
-              && limit.filter(rate -> tasks >= rate.segmentsAtOnce()).isEmpty();
+              && uplink.filter(link -> link.isOff(state)).isEmpty()
+              && taskIndex.blockedCount(id) < MAX_BLOCKED_TASKS
+              && limit.filter(rate -> tasks >= rate.maxConcurrentSegments()).isEmpty();
       replace(
           id,
           new RunningTarget(
@@ -258,42 +259,42 @@ public final class SegmentQueue {
               isQueued,
               new Candidate(job.priority(), tasks, target.createdAt(), id)));
     }
-    changed.clear();
+    staleTargets.clear();
   }
 
   /**
    * Returns the target in the region that should get the next task to copy a segment. Empty if no
    * target within the limits has a segment that still needs a task.
    *
-   * @param mostLimited how many tasks the targets with a rate limit may have together
-   * @param besideSlots how many tasks beyond {@code mostLimited} are allowed for rate-limited
-   *     targets that have no task yet
+   * @param maxLimitedTasks how many tasks the targets with a rate limit may have together
+   * @param extraLimitedTasks how many tasks beyond {@code maxLimitedTasks} are allowed for
+   *     rate-limited targets that have no task yet
    */
-  public Optional<TargetId> next(RegionId region, int mostLimited, int besideSlots) {
-    lookAgain();
-    @Nullable RegionQueue queue = regions.get(region);
+  public Optional<TargetId> next(RegionId region, int maxLimitedTasks, int extraLimitedTasks) {
+    refreshStaleTargets();
+    @Nullable RegionQueue queue = regionQueues.get(region);
     while (queue != null) {
-      Optional<TargetId> next = queue.next(mostLimited, besideSlots);
+      Optional<TargetId> next = queue.next(maxLimitedTasks, extraLimitedTasks);
       if (next.isEmpty() || !workIndex.pending(next.get()).isEmpty()) {
         return next;
       }
       // Dequeue the target, because it has no pending segment. It is queued again when one of its
       // tasks changes.
-      replace(next.get(), Objects.requireNonNull(creating.get(next.get())).withoutSegments());
+      replace(next.get(), Objects.requireNonNull(runningTargets.get(next.get())).dequeued());
     }
     return Optional.empty();
   }
 
   public int limitedTasks(RegionId region) {
-    lookAgain();
-    @Nullable RegionQueue queue = regions.get(region);
+    refreshStaleTargets();
+    @Nullable RegionQueue queue = regionQueues.get(region);
     return queue == null ? 0 : queue.limitedTasks;
   }
 
   /** Returns the rate-limited jobs that are currently copying to the region, ordered by id. */
   public NavigableSet<CopyJobId> limitedJobs(RegionId region) {
-    lookAgain();
-    @Nullable RegionQueue queue = regions.get(region);
+    refreshStaleTargets();
+    @Nullable RegionQueue queue = regionQueues.get(region);
     return queue == null
         ? Collections.emptyNavigableSet()
         : Collections.unmodifiableNavigableSet(queue.limitedJobs);
@@ -301,20 +302,21 @@ public final class SegmentQueue {
 
   /**
    * Whether the region's bandwidth limit allows another segment task. Tasks of jobs with their own
-   * rate limit do not count towards {@link RegionRateLimit#segmentsAtOnce}, because they may use
-   * little bandwidth.
+   * rate limit do not count towards {@link RegionRateLimit#maxConcurrentSegments}, because they may
+   * use little bandwidth.
    *
-   * @param places the most segment tasks that a region with a bandwidth limit may have, so that
+   * @param maxTasks the most segment tasks that a region with a bandwidth limit may have, so that
    *     slow transfers do not occupy all slots of its agents
    */
-  public boolean hasRoom(RegionRateLimit limit, int places) {
-    int published = workIndex.dispatchedSegments(limit.region());
+  public boolean hasRoom(RegionRateLimit limit, int maxTasks) {
+    int dispatchedTasks = workIndex.dispatchedSegments(limit.region());
     return limit
         .bytesPerSecond()
         .map(
             rate ->
-                published < Math.min(places, rate / RateLimit.LOWEST.bytesPerSecond())
-                    && published - limitedTasks(limit.region()) < limit.segmentsAtOnce())
+                dispatchedTasks < Math.min(maxTasks, rate / RateLimit.LOWEST.bytesPerSecond())
+                    && dispatchedTasks - limitedTasks(limit.region())
+                        < limit.maxConcurrentSegments())
         .orElse(true);
   }
 }

@@ -32,11 +32,11 @@ final class SetMultimaps {
    * singleton set, because a {@code TreeSet} needs five times the memory.
    */
   static <K, V extends Comparable<V>> void add(Map<K, Set<V>> groups, K key, V value) {
-    @Nullable Set<V> known = groups.put(key, Set.of(value));
-    if (known != null && !(known.size() == 1 && known.contains(value))) {
-      Set<V> all = known.size() == 1 ? new TreeSet<>(known) : known;
-      all.add(value);
-      groups.put(key, all);
+    @Nullable Set<V> group = groups.put(key, Set.of(value));
+    if (group != null && !(group.size() == 1 && group.contains(value))) {
+      Set<V> mutableGroup = group.size() == 1 ? new TreeSet<>(group) : group;
+      mutableGroup.add(value);
+      groups.put(key, mutableGroup);
     }
   }
 
@@ -45,10 +45,10 @@ final class SetMultimaps {
    * handles the immutable singleton sets that {@code add} creates.
    */
   static <K, V> void removeAdded(Map<K, Set<V>> groups, K key, V value) {
-    @Nullable Set<V> known = groups.get(key);
-    if (known != null && known.size() > 1) {
-      known.remove(value);
-    } else if (known != null && known.contains(value)) {
+    @Nullable Set<V> group = groups.get(key);
+    if (group != null && group.size() > 1) {
+      group.remove(value);
+    } else if (group != null && group.contains(value)) {
       groups.remove(key);
     }
   }
@@ -56,7 +56,7 @@ final class SetMultimaps {
   static <K, V, C extends Collection<V>> void remove(Map<K, C> groups, K key, V value) {
     groups.computeIfPresent(
         key,
-        (same, values) -> {
+        (unused, values) -> {
           values.remove(value);
           return values.isEmpty() ? null : values;
         });

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShareIndex {
   private final Map<Subject, List<Share>> shares = new HashMap<>();
-  private int ofSingleImages;
+  private int singleImageShareCount;
 
   ShareIndex() {}
 
@@ -31,16 +31,16 @@ public final class ShareIndex {
    * Updates the index for a changed share. {@link ImageIndex} calls this method in the middle of
    * its own update, because it must read the shares both before and after the change.
    */
-  void changed(@Nullable Share before, @Nullable Share after) {
+  void onChange(@Nullable Share before, @Nullable Share after) {
     if (before != null) {
       SetMultimaps.remove(shares, before.subject(), before);
-      ofSingleImages -= before.subject().imageId().isPresent() ? 1 : 0;
+      singleImageShareCount -= before.subject().imageId().isPresent() ? 1 : 0;
     }
     if (after != null) {
-      List<Share> group = shares.computeIfAbsent(after.subject(), any -> new ArrayList<>());
+      List<Share> group = shares.computeIfAbsent(after.subject(), unused -> new ArrayList<>());
       group.add(after);
       group.sort(Comparator.comparing(Share::account));
-      ofSingleImages += after.subject().imageId().isPresent() ? 1 : 0;
+      singleImageShareCount += after.subject().imageId().isPresent() ? 1 : 0;
     }
   }
 
@@ -49,14 +49,14 @@ public final class ShareIndex {
    * shares.
    */
   public boolean hasSingleImages() {
-    return ofSingleImages > 0;
+    return singleImageShareCount > 0;
   }
 
   /**
    * Returns the shares of exactly this name, version or image, ordered by the receiving account.
    * For {@code web:7}, shares of all of {@code web} are not included.
    */
-  public List<Share> naming(Subject subject) {
+  public List<Share> withSubject(Subject subject) {
     return List.copyOf(shares.getOrDefault(subject, List.of()));
   }
 
@@ -66,7 +66,7 @@ public final class ShareIndex {
    */
   public Stream<Share> covering(VersionId version) {
     return Stream.of(Subject.of(version.nameId()), Subject.of(version))
-        .flatMap(subject -> naming(subject).stream());
+        .flatMap(subject -> withSubject(subject).stream());
   }
 
   /**
@@ -77,10 +77,10 @@ public final class ShareIndex {
     if (shares.isEmpty()) {
       return List.of();
     }
-    Map<AccountId, Share> widest = new LinkedHashMap<>();
-    Stream.concat(covering(image.version()), naming(Subject.of(image.imageId())).stream())
-        .forEach(share -> widest.putIfAbsent(share.account(), share));
-    return List.copyOf(widest.values());
+    Map<AccountId, Share> widestByAccount = new LinkedHashMap<>();
+    Stream.concat(covering(image.version()), withSubject(Subject.of(image.imageId())).stream())
+        .forEach(share -> widestByAccount.putIfAbsent(share.account(), share));
+    return List.copyOf(widestByAccount.values());
   }
 
   /**

@@ -37,7 +37,7 @@ public final class SnapshotHealthIndex {
   }
 
   private final EntityLookup state;
-  private final Map<RegionId, ChunkedSortedSet<Snapshot>> scrubbed = new HashMap<>();
+  private final Map<RegionId, ChunkedSortedSet<Snapshot>> scrubbable = new HashMap<>();
   private final Map<RegionId, NavigableSet<SnapshotId>> damaged = new HashMap<>();
 
   private final Map<ContentKey, Set<SnapshotId>> copies = new HashMap<>();
@@ -46,7 +46,7 @@ public final class SnapshotHealthIndex {
     this.state = state;
   }
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
     if (before instanceof Snapshot snapshot) {
       remove(snapshot);
     }
@@ -57,7 +57,7 @@ public final class SnapshotHealthIndex {
 
   private void remove(Snapshot snapshot) {
     SetMultimaps.removeAdded(copies, ContentKey.of(snapshot), snapshot.snapshotId());
-    SetMultimaps.remove(scrubbed, snapshot.region(), snapshot);
+    SetMultimaps.remove(scrubbable, snapshot.region(), snapshot);
     SetMultimaps.remove(damaged, snapshot.region(), snapshot.snapshotId());
   }
 
@@ -67,7 +67,7 @@ public final class SnapshotHealthIndex {
     }
     if (snapshot.status() == Snapshot.Status.AVAILABLE
         || snapshot.status() == Snapshot.Status.DAMAGED) {
-      scrubbed
+      scrubbable
           .computeIfAbsent(snapshot.region(), region -> new ChunkedSortedSet<>(OLDEST_FIRST))
           .add(snapshot);
     }
@@ -86,19 +86,19 @@ public final class SnapshotHealthIndex {
    * Returns the snapshot at which a scrub continues from this cursor: the cursor's own snapshot if
    * it has segments left, or else the next one by creation time.
    */
-  public Optional<Snapshot> at(RegionId region, Scrub.Position position) {
+  public Optional<Snapshot> atScrubPosition(RegionId region, Scrub.Position position) {
     return first(
         region,
         snapshot -> {
-          int age = snapshot.createdAt().compareTo(position.createdAt());
-          int order = age == 0 ? snapshot.snapshotId().compareTo(position.snapshotId()) : age;
+          int byAge = snapshot.createdAt().compareTo(position.createdAt());
+          int order = byAge == 0 ? snapshot.snapshotId().compareTo(position.snapshotId()) : byAge;
           return order > 0
               || (order == 0 && position.segment() < snapshot.geometry().segmentCount());
         });
   }
 
   private Optional<Snapshot> first(RegionId region, Predicate<Snapshot> isReached) {
-    return Optional.ofNullable(scrubbed.get(region))
+    return Optional.ofNullable(scrubbable.get(region))
         .flatMap(snapshots -> snapshots.first(isReached));
   }
 

@@ -30,51 +30,53 @@ public final class SnapshotIndex {
   private static final Comparator<Snapshot> OLDEST_FIRST = NEWEST_FIRST.reversed();
 
   private final EntityLookup state;
-  private final Map<RegionId, Map<AccountId, ChunkedSortedSet<Snapshot>>> regions = new HashMap<>();
+  private final Map<RegionId, Map<AccountId, ChunkedSortedSet<Snapshot>>> snapshotsByRegion =
+      new HashMap<>();
 
   /**
    * Maps an imported snapshot, which the ECS API shows as a disk, to the snapshots that {@code
    * CreateSnapshot} has taken of it.
    */
-  private final Map<SnapshotId, Set<SnapshotId>> ofDisks = new HashMap<>();
+  private final Map<SnapshotId, Set<SnapshotId>> snapshotsByDisk = new HashMap<>();
 
   /**
-   * The snapshots of images that were copied within one region. {@link #takenOf} needs them to tell
-   * such copies from the results of {@code CreateSnapshot}.
+   * The snapshots of images that were copied within one region. {@link #sourceDiskOf} needs them to
+   * tell such copies from the results of {@code CreateSnapshot}.
    */
-  private final Set<SnapshotId> ofCopiedImages = new HashSet<>();
+  private final Set<SnapshotId> copiedImageSnapshots = new HashSet<>();
 
   SnapshotIndex(EntityLookup state) {
     this.state = state;
   }
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
     if (before instanceof Snapshot snapshot) {
-      regions.computeIfPresent(
+      snapshotsByRegion.computeIfPresent(
           snapshot.region(),
           (region, accounts) -> {
             SetMultimaps.remove(accounts, snapshot.account(), snapshot);
             return accounts.isEmpty() ? null : accounts;
           });
-      source(snapshot).ifPresent(id -> SetMultimaps.remove(ofDisks, id, snapshot.snapshotId()));
+      sameRegionSource(snapshot)
+          .ifPresent(id -> SetMultimaps.remove(snapshotsByDisk, id, snapshot.snapshotId()));
     }
     if (after instanceof Snapshot snapshot) {
-      regions
+      snapshotsByRegion
           .computeIfAbsent(snapshot.region(), region -> new HashMap<>())
           .computeIfAbsent(snapshot.account(), account -> new ChunkedSortedSet<>(OLDEST_FIRST))
           .add(snapshot);
-      place(snapshot);
+      indexByDisk(snapshot);
     }
-    if ((after == null ? before : after) instanceof SnapshotAttributes profile) {
-      state.snapshot(profile.snapshotId()).ifPresent(this::place);
+    if ((after == null ? before : after) instanceof SnapshotAttributes attributes) {
+      state.snapshot(attributes.snapshotId()).ifPresent(this::indexByDisk);
     }
     for (SnapshotId id : copiedInRegion(before)) {
-      ofCopiedImages.remove(id);
-      state.snapshot(id).ifPresent(this::place);
+      copiedImageSnapshots.remove(id);
+      state.snapshot(id).ifPresent(this::indexByDisk);
     }
     for (SnapshotId id : copiedInRegion(after)) {
-      ofCopiedImages.add(id);
-      state.snapshot(id).ifPresent(this::place);
+      copiedImageSnapshots.add(id);
+      state.snapshot(id).ifPresent(this::indexByDisk);
     }
   }
 
@@ -85,11 +87,15 @@ public final class SnapshotIndex {
         : List.of();
   }
 
-  private void place(Snapshot snapshot) {
-    source(snapshot).ifPresent(id -> SetMultimaps.remove(ofDisks, id, snapshot.snapshotId()));
-    takenOf(snapshot)
+  private void indexByDisk(Snapshot snapshot) {
+    sameRegionSource(snapshot)
+        .ifPresent(id -> SetMultimaps.remove(snapshotsByDisk, id, snapshot.snapshotId()));
+    sourceDiskOf(snapshot)
         .ifPresent(
-            id -> ofDisks.computeIfAbsent(id, key -> new TreeSet<>()).add(snapshot.snapshotId()));
+            id ->
+                snapshotsByDisk
+                    .computeIfAbsent(id, key -> new TreeSet<>())
+                    .add(snapshot.snapshotId()));
   }
 
   /**
@@ -97,10 +103,10 @@ public final class SnapshotIndex {
    * snapshots have three traits: their source is in the same region, they have a {@link
    * SnapshotAttributes} record, and they are not part of a copied image.
    */
-  public Optional<SnapshotId> takenOf(Snapshot snapshot) {
-    Optional<SnapshotId> source = source(snapshot);
+  public Optional<SnapshotId> sourceDiskOf(Snapshot snapshot) {
+    Optional<SnapshotId> source = sameRegionSource(snapshot);
     if (source.isEmpty()
-        || ofCopiedImages.contains(snapshot.snapshotId())
+        || copiedImageSnapshots.contains(snapshot.snapshotId())
         || state.find(SnapshotAttributes.KIND + snapshot.snapshotId()).isEmpty()) {
       return Optional.empty();
     }
@@ -108,7 +114,7 @@ public final class SnapshotIndex {
   }
 
   /** Returns the snapshot that this one was copied from, if both are in the same region. */
-  private static Optional<SnapshotId> source(Snapshot snapshot) {
+  private static Optional<SnapshotId> sameRegionSource(Snapshot snapshot) {
     return snapshot
         .source()
         .filter(source -> source.region().equals(snapshot.region()))
@@ -116,11 +122,11 @@ public final class SnapshotIndex {
   }
 
   public boolean isEmpty() {
-    return regions.isEmpty();
+    return snapshotsByRegion.isEmpty();
   }
 
   public boolean isEmpty(RegionId region) {
-    return !regions.containsKey(region);
+    return !snapshotsByRegion.containsKey(region);
   }
 
   /**
@@ -129,8 +135,8 @@ public final class SnapshotIndex {
    */
   public List<Snapshot> newest(AccountId account, RegionId region) {
     @Nullable ChunkedSortedSet<Snapshot> snapshots =
-        regions.getOrDefault(region, Map.of()).get(account);
-    return snapshots == null ? List.of() : snapshots.reversed(same -> same);
+        snapshotsByRegion.getOrDefault(region, Map.of()).get(account);
+    return snapshots == null ? List.of() : snapshots.reversed(snapshot -> snapshot);
   }
 
   /**
@@ -139,12 +145,13 @@ public final class SnapshotIndex {
    */
   public List<Snapshot> newest(AccountId account) {
     return new MergedList<>(
-        regions.keySet().stream().map(region -> newest(account, region)).toList(), NEWEST_FIRST);
+        snapshotsByRegion.keySet().stream().map(region -> newest(account, region)).toList(),
+        NEWEST_FIRST);
   }
 
   /** Returns all snapshots of a region, ordered by id. */
   public List<Snapshot> in(RegionId region) {
-    return regions.getOrDefault(region, Map.of()).values().stream()
+    return snapshotsByRegion.getOrDefault(region, Map.of()).values().stream()
         .flatMap(ChunkedSortedSet::stream)
         .sorted(Comparator.comparing(Snapshot::snapshotId))
         .toList();
@@ -155,7 +162,7 @@ public final class SnapshotIndex {
    * id.
    */
   public Stream<Snapshot> ofDisk(SnapshotId imported) {
-    return ofDisks.getOrDefault(imported, Set.of()).stream()
+    return snapshotsByDisk.getOrDefault(imported, Set.of()).stream()
         .flatMap(id -> state.snapshot(id).stream());
   }
 }

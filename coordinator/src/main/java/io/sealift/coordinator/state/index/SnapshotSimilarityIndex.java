@@ -33,9 +33,9 @@ public final class SnapshotSimilarityIndex {
    * The maximum number of snapshots, newest first, that a search returns for each sketch sample.
    * Older snapshots are still found through samples that few snapshots share.
    */
-  private static final int PER_SAMPLE = 8;
+  private static final int MAX_RESULTS_PER_SAMPLE = 8;
 
-  private static final int PER_DIGEST = 100;
+  private static final int MAX_RESULTS_PER_DIGEST = 100;
 
   private record SketchSampleKey(AccountId account, RegionId region, int number, int value) {}
 
@@ -45,40 +45,40 @@ public final class SnapshotSimilarityIndex {
   private record Entry(Instant createdAt, SnapshotId id) implements Comparable<Entry> {
     @Override
     public int compareTo(Entry other) {
-      int age = createdAt.compareTo(other.createdAt);
-      return age == 0 ? id.compareTo(other.id) : age;
+      int byAge = createdAt.compareTo(other.createdAt);
+      return byAge == 0 ? id.compareTo(other.id) : byAge;
     }
   }
 
   private final EntityLookup state;
-  private final Map<Record, Set<Entry>> groups = new HashMap<>();
+  private final Map<Record, Set<Entry>> entriesByKey = new HashMap<>();
 
   SnapshotSimilarityIndex(EntityLookup state) {
     this.state = state;
   }
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
-    forEachKey(before, (key, entry) -> SetMultimaps.removeAdded(groups, key, entry));
-    forEachKey(after, (key, entry) -> SetMultimaps.add(groups, key, entry));
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
+    forEachKey(before, (key, entry) -> SetMultimaps.removeAdded(entriesByKey, key, entry));
+    forEachKey(after, (key, entry) -> SetMultimaps.add(entriesByKey, key, entry));
   }
 
   private static void forEachKey(@Nullable Entity entity, BiConsumer<Record, Entry> action) {
     if (entity instanceof Snapshot disk && disk.status() == Snapshot.Status.AVAILABLE) {
       Entry entry = new Entry(disk.createdAt(), disk.snapshotId());
       Stream.concat(
-              contents(disk.account(), disk.region(), disk),
-              samples(disk.account(), disk.region(), disk))
+              digestKeys(disk.account(), disk.region(), disk),
+              sampleKeys(disk.account(), disk.region(), disk))
           .forEach(key -> action.accept(key, entry));
     }
   }
 
-  private static Stream<Record> contents(AccountId account, RegionId region, Snapshot disk) {
+  private static Stream<Record> digestKeys(AccountId account, RegionId region, Snapshot disk) {
     return Stream.of(
         new DigestKey(Optional.of(account), region, disk.digest()),
         new DigestKey(Optional.empty(), region, disk.digest()));
   }
 
-  private static Stream<Record> samples(AccountId account, RegionId region, Snapshot disk) {
+  private static Stream<Record> sampleKeys(AccountId account, RegionId region, Snapshot disk) {
     return disk.sketch().stream()
         .flatMap(
             sketch ->
@@ -94,7 +94,7 @@ public final class SnapshotSimilarityIndex {
    * those of other accounts.
    */
   public Stream<Snapshot> equalIn(AccountId account, RegionId region, Snapshot disk) {
-    return newest(contents(account, region, disk), PER_DIGEST);
+    return newest(digestKeys(account, region, disk), MAX_RESULTS_PER_DIGEST);
   }
 
   /**
@@ -102,11 +102,11 @@ public final class SnapshotSimilarityIndex {
    * their sketches have a sample in common.
    */
   public Stream<Snapshot> similarIn(AccountId account, RegionId region, Snapshot disk) {
-    return newest(samples(account, region, disk), PER_SAMPLE);
+    return newest(sampleKeys(account, region, disk), MAX_RESULTS_PER_SAMPLE);
   }
 
-  private Stream<Snapshot> newest(Stream<Record> keys, int perKey) {
-    return keys.flatMap(key -> SetMultimaps.descending(groups, key).limit(perKey))
+  private Stream<Snapshot> newest(Stream<Record> keys, int maxPerKey) {
+    return keys.flatMap(key -> SetMultimaps.descending(entriesByKey, key).limit(maxPerKey))
         .distinct()
         .flatMap(entry -> state.snapshot(entry.id()).stream());
   }

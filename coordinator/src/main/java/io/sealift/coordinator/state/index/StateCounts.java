@@ -28,41 +28,41 @@ public final class StateCounts {
 
   private final Map<JobState, Long> jobs = new EnumMap<>(JobState.class);
   private final Map<RegionId, Map<Class<?>, Long>> targets = new TreeMap<>();
-  private final Map<KeyReference, Long> images = new HashMap<>();
+  private final Map<KeyReference, Long> finishedImagesByKey = new HashMap<>();
 
-  private final Map<AccountId, Map<ImageId, Long>> holdsOfAccounts = new HashMap<>();
-  private final Map<RegionId, Long> holdsInRegions = new HashMap<>();
+  private final Map<AccountId, Map<ImageId, Long>> holdsByAccount = new HashMap<>();
+  private final Map<RegionId, Long> holdsByRegion = new HashMap<>();
 
-  private final Map<String, Long> holdBytesOfKeys = new HashMap<>();
+  private final Map<String, Long> holdBytesByAccessKey = new HashMap<>();
   private final Map<Map.Entry<AccountId, RegionId>, Map<Optional<String>, Long>> reportBytes =
       new HashMap<>();
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
     count(before, -1);
     count(after, 1);
   }
 
-  private void count(@Nullable Entity entity, long more) {
+  private void count(@Nullable Entity entity, long delta) {
     if (entity instanceof CopyJob job) {
-      jobs.merge(job.state(), more, StateCounts::sum);
+      jobs.merge(job.state(), delta, StateCounts::sum);
     } else if (entity instanceof Image image && image.isFinished()) {
-      images.merge(image.keyReference(), more, StateCounts::sum);
+      finishedImagesByKey.merge(image.keyReference(), delta, StateCounts::sum);
     } else if (entity instanceof Hold hold) {
-      holdsOfAccounts
-          .computeIfAbsent(hold.account(), any -> new TreeMap<>())
-          .merge(hold.imageId(), more, StateCounts::sum);
-      holdsInRegions.merge(hold.region(), more, StateCounts::sum);
+      holdsByAccount
+          .computeIfAbsent(hold.account(), unused -> new TreeMap<>())
+          .merge(hold.imageId(), delta, StateCounts::sum);
+      holdsByRegion.merge(hold.region(), delta, StateCounts::sum);
       hold.accessKeys()
-          .forEach(key -> holdBytesOfKeys.merge(key, more * hold.bytes(), StateCounts::sum));
+          .forEach(key -> holdBytesByAccessKey.merge(key, delta * hold.bytes(), StateCounts::sum));
     } else if (entity instanceof FollowingHost host) {
       reportBytes
           .computeIfAbsent(
-              Map.entry(host.account(), host.report().region()), any -> new HashMap<>())
-          .merge(host.accessKeyId(), more * host.bytes(), StateCounts::sum);
+              Map.entry(host.account(), host.report().region()), unused -> new HashMap<>())
+          .merge(host.accessKeyId(), delta * host.bytes(), StateCounts::sum);
     } else if (entity instanceof TargetCopy target) {
       targets
           .computeIfAbsent(target.region(), region -> new HashMap<>())
-          .merge(target.state().getClass(), more, StateCounts::sum);
+          .merge(target.state().getClass(), delta, StateCounts::sum);
     }
   }
 
@@ -70,8 +70,8 @@ public final class StateCounts {
    * Adds two counts for {@link Map#merge}. Returns null for a sum of 0, which removes the map
    * entry.
    */
-  private static @Nullable Long sum(Long before, Long more) {
-    return before + more == 0 ? null : before + more;
+  private static @Nullable Long sum(Long before, Long delta) {
+    return before + delta == 0 ? null : before + delta;
   }
 
   public Map<JobState, Long> jobs() {
@@ -91,31 +91,31 @@ public final class StateCounts {
    * need their key to be checked or found again.
    */
   public long finishedImages(KeyReference key) {
-    return images.getOrDefault(key, 0L);
+    return finishedImagesByKey.getOrDefault(key, 0L);
   }
 
   /** Counts the finished images of all accounts and regions. */
   public long finishedImages() {
-    return images.values().stream().mapToLong(Long::longValue).sum();
+    return finishedImagesByKey.values().stream().mapToLong(Long::longValue).sum();
   }
 
   public long holds(AccountId account) {
-    return holdsOfAccounts.getOrDefault(account, Map.of()).values().stream()
+    return holdsByAccount.getOrDefault(account, Map.of()).values().stream()
         .mapToLong(Long::longValue)
         .sum();
   }
 
   public Stream<ImageId> heldImages(AccountId account) {
-    return holdsOfAccounts.getOrDefault(account, Map.of()).keySet().stream();
+    return holdsByAccount.getOrDefault(account, Map.of()).keySet().stream();
   }
 
   public long holds(RegionId region) {
-    return holdsInRegions.getOrDefault(region, 0L);
+    return holdsByRegion.getOrDefault(region, 0L);
   }
 
   /** Returns the approximate total size of an access key's hold records, in bytes. */
   public long holdBytes(String accessKeyId) {
-    return holdBytesOfKeys.getOrDefault(accessKeyId, 0L);
+    return holdBytesByAccessKey.getOrDefault(accessKeyId, 0L);
   }
 
   /**

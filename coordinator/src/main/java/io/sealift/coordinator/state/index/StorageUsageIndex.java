@@ -26,14 +26,14 @@ public final class StorageUsageIndex {
 
   private final EntityLookup state;
   private final SegmentIndex segmentIndex;
-  private final Map<Key, Long> stored = new HashMap<>();
+  private final Map<Key, Long> storedBytes = new HashMap<>();
 
   StorageUsageIndex(EntityLookup state, SegmentIndex segmentIndex) {
     this.state = state;
     this.segmentIndex = segmentIndex;
   }
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
     count(before, -1);
     count(after, 1);
   }
@@ -52,14 +52,14 @@ public final class StorageUsageIndex {
   private void add(Snapshot snapshot, long bytes) {
     if (bytes != 0 && !snapshot.isLost()) {
       Key key = new Key(snapshot.account(), snapshot.region());
-      if (stored.merge(key, bytes, Long::sum) == 0) {
-        stored.remove(key);
+      if (storedBytes.merge(key, bytes, Long::sum) == 0) {
+        storedBytes.remove(key);
       }
     }
   }
 
   public long storedBytes(AccountId account, RegionId region) {
-    return stored.getOrDefault(new Key(account, region), 0L);
+    return storedBytes.getOrDefault(new Key(account, region), 0L);
   }
 
   public StorageUsage of(AccountId account, RegionId region) {
@@ -76,7 +76,7 @@ public final class StorageUsageIndex {
    */
   public List<StorageUsage> all() {
     return Stream.concat(
-            stored.keySet().stream(),
+            storedBytes.keySet().stream(),
             state.all(Quota.class, Quota.KIND).stream()
                 .map(quota -> new Key(quota.account(), quota.region())))
         .distinct()

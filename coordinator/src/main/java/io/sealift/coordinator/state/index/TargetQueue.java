@@ -58,94 +58,95 @@ public final class TargetQueue {
 
   private final EntityLookup state;
   private final Map<TargetId, QueuedTarget> queued = new HashMap<>();
-  private final Map<AccountRegion, TreeSet<QueuedTarget>> copies = new HashMap<>();
-  private final TreeSet<QueuedTarget> imports = new TreeSet<>();
-  private final Map<AccountRegion, Integer> running = new HashMap<>();
+  private final Map<AccountRegion, TreeSet<QueuedTarget>> waitingCopies = new HashMap<>();
+  private final TreeSet<QueuedTarget> waitingImports = new TreeSet<>();
+  private final Map<AccountRegion, Integer> runningCounts = new HashMap<>();
 
   /**
    * The account and region pairs that have waiting copies, grouped by their number of running
    * targets.
    */
-  private final TreeMap<Integer, TreeSet<AccountRegion>> byRunning = new TreeMap<>();
+  private final TreeMap<Integer, TreeSet<AccountRegion>> byRunningCount = new TreeMap<>();
 
   TargetQueue(EntityLookup state) {
     this.state = state;
   }
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
     if (before instanceof TargetCopy target) {
-      leave(target);
+      remove(target);
     }
     if (after instanceof TargetCopy target) {
-      enter(target);
+      add(target);
     } else if (after instanceof CopyJob job) {
       // Requeue the job's waiting targets, because the job's priority may have changed, or may have
       // been unknown until now.
       for (RegionId region : job.targets()) {
         TargetId id = new TargetId(job.jobId(), region);
         if (queued.containsKey(id)) {
-          state.target(id).ifPresent(this::enterAnew);
+          state.target(id).ifPresent(this::requeue);
         }
       }
     }
   }
 
-  private void enterAnew(TargetCopy target) {
-    leave(target);
-    enter(target);
+  private void requeue(TargetCopy target) {
+    remove(target);
+    add(target);
   }
 
-  private void run(AccountRegion place, int more) {
-    int before = running.getOrDefault(place, 0);
-    if (copies.containsKey(place)) {
-      forget(place);
-      byRunning.computeIfAbsent(before + more, count -> new TreeSet<>()).add(place);
+  private void adjustRunningCount(AccountRegion accountRegion, int delta) {
+    int oldCount = runningCounts.getOrDefault(accountRegion, 0);
+    if (waitingCopies.containsKey(accountRegion)) {
+      removeFromRunningGroup(accountRegion);
+      byRunningCount.computeIfAbsent(oldCount + delta, count -> new TreeSet<>()).add(accountRegion);
     }
-    if (before + more == 0) {
-      running.remove(place);
+    if (oldCount + delta == 0) {
+      runningCounts.remove(accountRegion);
     } else {
-      running.put(place, before + more);
+      runningCounts.put(accountRegion, oldCount + delta);
     }
   }
 
-  private void forget(AccountRegion place) {
-    SetMultimaps.remove(byRunning, running.getOrDefault(place, 0), place);
+  private void removeFromRunningGroup(AccountRegion accountRegion) {
+    SetMultimaps.remove(
+        byRunningCount, runningCounts.getOrDefault(accountRegion, 0), accountRegion);
   }
 
-  private void enter(TargetCopy target) {
-    AccountRegion place = AccountRegion.of(target);
+  private void add(TargetCopy target) {
+    AccountRegion accountRegion = AccountRegion.of(target);
     if (target.countsAsRunning()) {
-      run(place, 1);
+      adjustRunningCount(accountRegion, 1);
     }
     if (target.state() instanceof TargetState.Waiting waiting && target.awaitedHub().isEmpty()) {
       int priority = state.job(target.jobId()).map(CopyJob::priority).orElse(0);
       QueuedTarget entry = new QueuedTarget(priority, waiting.since(), target.id());
       queued.put(target.id(), entry);
       if (target.imported()) {
-        imports.add(entry);
+        waitingImports.add(entry);
       } else {
-        copies.computeIfAbsent(place, key -> new TreeSet<>()).add(entry);
-        byRunning
-            .computeIfAbsent(running.getOrDefault(place, 0), count -> new TreeSet<>())
-            .add(place);
+        waitingCopies.computeIfAbsent(accountRegion, key -> new TreeSet<>()).add(entry);
+        byRunningCount
+            .computeIfAbsent(runningCounts.getOrDefault(accountRegion, 0), count -> new TreeSet<>())
+            .add(accountRegion);
       }
     }
   }
 
-  private void leave(TargetCopy target) {
-    AccountRegion place = AccountRegion.of(target);
+  private void remove(TargetCopy target) {
+    AccountRegion accountRegion = AccountRegion.of(target);
     if (target.countsAsRunning()) {
-      run(place, -1);
+      adjustRunningCount(accountRegion, -1);
     }
     @Nullable QueuedTarget entry = queued.remove(target.id());
     if (entry != null) {
-      imports.remove(entry);
-      @Nullable TreeSet<QueuedTarget> ofPlace = copies.get(place);
-      if (ofPlace != null) {
-        ofPlace.remove(entry);
-        if (ofPlace.isEmpty()) {
-          forget(place);
-          copies.remove(place);
+      waitingImports.remove(entry);
+      @Nullable TreeSet<QueuedTarget> queue = waitingCopies.get(accountRegion);
+      if (queue != null) {
+        queue.remove(entry);
+        if (queue.isEmpty()) {
+          removeFromRunningGroup(accountRegion);
+          waitingCopies.remove(accountRegion);
         }
       }
     }
@@ -155,19 +156,19 @@ public final class TargetQueue {
    * Returns the targets that may start now, in order: all imports, and copies up to the limit of
    * running targets for each account and region.
    */
-  public List<TargetId> next(int runningPerAccountAndRegion) {
-    List<QueuedTarget> next = new ArrayList<>(imports);
-    byRunning
-        .headMap(runningPerAccountAndRegion)
+  public List<TargetId> next(int maxRunning) {
+    List<QueuedTarget> startable = new ArrayList<>(waitingImports);
+    byRunningCount
+        .headMap(maxRunning)
         .forEach(
-            (count, places) ->
-                places.forEach(
-                    place ->
-                        copies.getOrDefault(place, new TreeSet<>()).stream()
-                            .limit(runningPerAccountAndRegion - count)
-                            .forEach(next::add)));
-    Collections.sort(next);
-    return next.stream().map(QueuedTarget::id).toList();
+            (count, accountRegions) ->
+                accountRegions.forEach(
+                    accountRegion ->
+                        waitingCopies.getOrDefault(accountRegion, new TreeSet<>()).stream()
+                            .limit(maxRunning - count)
+                            .forEach(startable::add)));
+    Collections.sort(startable);
+    return startable.stream().map(QueuedTarget::id).toList();
   }
 
   /** Whether the target is in the queue. A target that waits for its hub is not. */

@@ -26,10 +26,10 @@ public final class TaskIndex {
    */
   private static final class Outage {
     final NavigableSet<TimestampedId<TaskId>> parked = new TreeSet<>();
-    int published;
+    int publishedCount;
 
     int size() {
-      return parked.size() + published;
+      return parked.size() + publishedCount;
     }
   }
 
@@ -42,52 +42,53 @@ public final class TaskIndex {
    * The probe tasks, which are published to test whether an outage is over. There is one for each
    * blocked target without a published task.
    */
-  private final NavigableSet<TimestampedId<TaskId>> tests = new TreeSet<>();
+  private final NavigableSet<TimestampedId<TaskId>> probeTasks = new TreeSet<>();
 
   TaskIndex(EntityLookup state) {
     this.state = state;
   }
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
     if (before instanceof AgentTask task) {
       if (task.isBlocked()) {
         changeOutage(task, false);
       } else {
-        queue(task).remove(timed(task));
+        queueFor(task).remove(entryOf(task));
       }
     }
     if (after instanceof AgentTask task) {
       if (task.isBlocked()) {
         changeOutage(task, true);
       } else {
-        queue(task).add(timed(task));
+        queueFor(task).add(entryOf(task));
       }
     }
   }
 
-  private static TimestampedId<TaskId> timed(AgentTask task) {
+  private static TimestampedId<TaskId> entryOf(AgentTask task) {
     return new TimestampedId<>(task.phaseSince(), task.taskId());
   }
 
-  private NavigableSet<TimestampedId<TaskId>> queue(AgentTask task) {
+  private NavigableSet<TimestampedId<TaskId>> queueFor(AgentTask task) {
     return task.phase() == AgentTask.Phase.PARKED ? parked : published;
   }
 
   private void changeOutage(AgentTask task, boolean isAdded) {
     Outage outage = outages.computeIfAbsent(task.targetId(), id -> new Outage());
-    if (outage.published == 0 && !outage.parked.isEmpty()) {
-      tests.remove(outage.parked.first());
+    if (outage.publishedCount == 0 && !outage.parked.isEmpty()) {
+      probeTasks.remove(outage.parked.first());
     }
     if (task.phase() == AgentTask.Phase.PARKED) {
-      boolean unused = isAdded ? outage.parked.add(timed(task)) : outage.parked.remove(timed(task));
+      boolean unused =
+          isAdded ? outage.parked.add(entryOf(task)) : outage.parked.remove(entryOf(task));
     } else {
-      outage.published += isAdded ? 1 : -1;
-      boolean unused = isAdded ? published.add(timed(task)) : published.remove(timed(task));
+      outage.publishedCount += isAdded ? 1 : -1;
+      boolean unused = isAdded ? published.add(entryOf(task)) : published.remove(entryOf(task));
     }
     if (outage.size() == 0) {
       outages.remove(task.targetId());
-    } else if (outage.published == 0) {
-      tests.add(outage.parked.first());
+    } else if (outage.publishedCount == 0) {
+      probeTasks.add(outage.parked.first());
     }
   }
 
@@ -96,7 +97,7 @@ public final class TaskIndex {
    * per target is returned, as a probe of whether the outage is over.
    */
   public List<AgentTask> due(Instant time) {
-    return Stream.of(parked, tests)
+    return Stream.of(parked, probeTasks)
         .flatMap(queue -> queue.stream().takeWhile(task -> !task.at().isAfter(time)))
         .flatMap(task -> state.task(task.id()).stream())
         .toList();
@@ -110,7 +111,7 @@ public final class TaskIndex {
         .toList();
   }
 
-  public int blocked(TargetId id) {
+  public int blockedCount(TargetId id) {
     @Nullable Outage outage = outages.get(id);
     return outage == null ? 0 : outage.size();
   }

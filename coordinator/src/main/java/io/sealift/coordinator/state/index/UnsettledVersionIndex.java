@@ -47,7 +47,7 @@ public final class UnsettledVersionIndex {
     this.names = names;
   }
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
     if (cache.isEmpty()) {
       return;
     }
@@ -61,17 +61,17 @@ public final class UnsettledVersionIndex {
   /** Returns the part of an entity that decides which regions exist, or which images are usable. */
   private Object effectOnAll(@Nullable Entity entity) {
     if (entity instanceof RegionKey key
-        && !ImageIndex.effect(key).equals(ImageIndex.effect(null))) {
-      return ImageIndex.effect(key);
+        && !ImageIndex.statusInputs(key).equals(ImageIndex.statusInputs(null))) {
+      return ImageIndex.statusInputs(key);
     }
-    boolean matters =
+    boolean affectsAllNames =
         entity instanceof Region
             || entity instanceof Restore
             || (entity instanceof RegionStore store && store.missing().isPresent())
             || (entity instanceof KeyRingRecord ring
                 && ring.condition() == KeyRingCondition.MISSING)
             || (entity instanceof Snapshot disk && UnusableReason.lacksKey(state, disk));
-    return matters ? Optional.ofNullable(entity) : Optional.empty();
+    return affectsAllNames ? Optional.ofNullable(entity) : Optional.empty();
   }
 
   private void invalidate(@Nullable Entity entity, @Nullable Entity other) {
@@ -81,18 +81,19 @@ public final class UnsettledVersionIndex {
       invalidate(image.version());
       // A lost import makes the rule copy later versions to that region, too.
       if (Stream.concat(Stream.of(image), names.images(image.version()).stream())
-          .anyMatch(each -> each.status() == ImageStatus.LOST)) {
+          .anyMatch(candidate -> candidate.status() == ImageStatus.LOST)) {
         cache.remove(image.version().nameId());
       }
-    } else if (entity instanceof ImageNameRecord name
-        && !(other instanceof ImageNameRecord same && same.rule().equals(name.rule()))) {
-      cache.remove(name.id());
+    } else if (entity instanceof ImageNameRecord nameRecord
+        && !(other instanceof ImageNameRecord otherRecord
+            && otherRecord.rule().equals(nameRecord.rule()))) {
+      cache.remove(nameRecord.id());
     }
   }
 
   private void invalidate(VersionId version) {
     Optional.ofNullable(cache.get(version.nameId()))
-        .ifPresent(known -> known.changed().add(version.number()));
+        .ifPresent(cached -> cached.changed().add(version.number()));
   }
 
   /**
@@ -103,25 +104,25 @@ public final class UnsettledVersionIndex {
    */
   public NavigableMap<Integer, Set<RegionId>> of(
       ImageNameId name, IntFunction<Set<RegionId>> examine) {
-    Cached known =
+    Cached cached =
         cache.computeIfAbsent(
             name,
             id ->
                 new Cached(
                     new TreeMap<>(Comparator.reverseOrder()),
                     new TreeSet<>(names.numbers(id).toList())));
-    known.changed().forEach(number -> known.unsettled().put(number, examine.apply(number)));
-    known.changed().clear();
-    known.unsettled().values().removeIf(Set::isEmpty);
-    return new TreeMap<>(known.unsettled());
+    cached.changed().forEach(number -> cached.unsettled().put(number, examine.apply(number)));
+    cached.changed().clear();
+    cached.unsettled().values().removeIf(Set::isEmpty);
+    return new TreeMap<>(cached.unsettled());
   }
 
   /** Estimates the cost of checking the name's rule now, as a number of versions; at least 1. */
   public int cost(ImageNameId name) {
-    @Nullable Cached known = cache.get(name);
+    @Nullable Cached cached = cache.get(name);
     return 1
-        + (known == null
+        + (cached == null
             ? names.versionCount(name)
-            : known.unsettled().size() + known.changed().size());
+            : cached.unsettled().size() + cached.changed().size());
   }
 }

@@ -25,17 +25,17 @@ import org.jspecify.annotations.Nullable;
 public final class VaultProtectionIndex {
   private final EntityLookup state;
   private final ImageIndex imageIndex;
-  private final Map<RegionId, Long> snapshotsUnderVault = new HashMap<>();
-  private final Set<ImageId> underVault = new HashSet<>();
-  private final Map<RegionId, Map<AccountId, Long>> images = new HashMap<>();
-  private final Map<RegionId, Map<AccountId, Long>> snapshots = new HashMap<>();
+  private final Map<RegionId, Long> protectedSnapshotCounts = new HashMap<>();
+  private final Set<ImageId> protectedImages = new HashSet<>();
+  private final Map<RegionId, Map<AccountId, Long>> unprotectedImageCounts = new HashMap<>();
+  private final Map<RegionId, Map<AccountId, Long>> unprotectedSnapshotCounts = new HashMap<>();
 
   VaultProtectionIndex(EntityLookup state, ImageIndex imageIndex) {
     this.state = state;
     this.imageIndex = imageIndex;
   }
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
     if (before instanceof Image image) {
       remove(image);
     } else if (before instanceof Snapshot snapshot) {
@@ -48,9 +48,9 @@ public final class VaultProtectionIndex {
     }
   }
 
-  private void count(Snapshot snapshot, long more) {
+  private void count(Snapshot snapshot, long delta) {
     if (needsVault(snapshot)) {
-      snapshotsUnderVault.merge(snapshot.region(), snapshot.isLost() ? 0 : more, Long::sum);
+      protectedSnapshotCounts.merge(snapshot.region(), snapshot.isLost() ? 0 : delta, Long::sum);
       // Recount its images: if loaded before this snapshot, they were counted as unprotected.
       for (ImageId id : imageIndex.usingSnapshot(snapshot.snapshotId())) {
         state
@@ -62,22 +62,23 @@ public final class VaultProtectionIndex {
                 });
       }
     } else if (snapshot.status() != Snapshot.Status.CREATING && !snapshot.isLost()) {
-      in(snapshots, snapshot.region()).merge(snapshot.account(), more, Long::sum);
+      countsIn(unprotectedSnapshotCounts, snapshot.region())
+          .merge(snapshot.account(), delta, Long::sum);
     }
   }
 
   private void add(Image image) {
     if (image.snapshots().stream()
         .allMatch(id -> state.snapshot(id).filter(VaultProtectionIndex::needsVault).isPresent())) {
-      underVault.add(image.imageId());
+      protectedImages.add(image.imageId());
     } else if (isStored(image)) {
-      in(images, image.region()).merge(image.account(), 1L, Long::sum);
+      countsIn(unprotectedImageCounts, image.region()).merge(image.account(), 1L, Long::sum);
     }
   }
 
   private void remove(Image image) {
-    if (!underVault.remove(image.imageId()) && isStored(image)) {
-      in(images, image.region()).merge(image.account(), -1L, Long::sum);
+    if (!protectedImages.remove(image.imageId()) && isStored(image)) {
+      countsIn(unprotectedImageCounts, image.region()).merge(image.account(), -1L, Long::sum);
     }
   }
 
@@ -89,9 +90,9 @@ public final class VaultProtectionIndex {
     return snapshot.prepared().filter(prepared -> prepared.wrappedKey().needsVault()).isPresent();
   }
 
-  private static Map<AccountId, Long> in(
+  private static Map<AccountId, Long> countsIn(
       Map<RegionId, Map<AccountId, Long>> counts, RegionId region) {
-    return counts.computeIfAbsent(region, any -> new HashMap<>());
+    return counts.computeIfAbsent(region, unused -> new HashMap<>());
   }
 
   public boolean dependsOnVault(RegionId region) {
@@ -99,12 +100,12 @@ public final class VaultProtectionIndex {
   }
 
   public long protectedSnapshots(RegionId region) {
-    return snapshotsUnderVault.getOrDefault(region, 0L);
+    return protectedSnapshotCounts.getOrDefault(region, 0L);
   }
 
   /** Counts the images of these accounts that have a disk without Vault's protection. */
   public long unprotectedImages(RegionId region, Predicate<AccountId> owners) {
-    return sum(images.getOrDefault(region, Map.of()), owners);
+    return sum(unprotectedImageCounts.getOrDefault(region, Map.of()), owners);
   }
 
   /**
@@ -112,19 +113,19 @@ public final class VaultProtectionIndex {
    * Snapshots that belong to no image count too.
    */
   public long unprotectedSnapshots(RegionId region, Predicate<AccountId> owners) {
-    return sum(snapshots.getOrDefault(region, Map.of()), owners);
+    return sum(unprotectedSnapshotCounts.getOrDefault(region, Map.of()), owners);
   }
 
   /**
-   * Returns up to {@code most} images that Vault does not protect. Searches from the oldest image,
+   * Returns up to {@code max} images that Vault does not protect. Searches from the oldest image,
    * because unprotected images are usually the oldest.
    */
-  public List<Image> someUnprotected(RegionId region, Predicate<AccountId> owners, int most) {
-    long wanted = Math.min(most, unprotectedImages(region, owners));
+  public List<Image> unprotectedExamples(RegionId region, Predicate<AccountId> owners, int max) {
+    long limit = Math.min(max, unprotectedImages(region, owners));
     return Stream.of(ImageStatus.values())
         .flatMap(status -> imageIndex.ownedBy(owners, region, status).stream())
-        .filter(image -> isStored(image) && !underVault.contains(image.imageId()))
-        .limit(wanted)
+        .filter(image -> isStored(image) && !protectedImages.contains(image.imageId()))
+        .limit(limit)
         .toList();
   }
 

@@ -28,14 +28,14 @@ public final class VerificationQueue {
   private final Map<CopyJobId, TimestampedId<TargetId>> queued = new HashMap<>();
 
   private final Map<RegionId, NavigableSet<TimestampedId<TargetId>>> waiting = new HashMap<>();
-  private final Map<RegionId, Set<TargetId>> working = new HashMap<>();
+  private final Map<RegionId, Set<TargetId>> dispatched = new HashMap<>();
 
   VerificationQueue(EntityLookup state, OpenWorkIndex workIndex) {
     this.state = state;
     this.workIndex = workIndex;
   }
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void onChange(@Nullable Entity before, @Nullable Entity after) {
     for (@Nullable Entity entity : new @Nullable Entity[] {before, after}) {
       if (entity instanceof Operation operation && operation.readsImage()) {
         update(new TargetId(operation.operationId(), operation.region()));
@@ -50,10 +50,10 @@ public final class VerificationQueue {
     if (before != null) {
       SetMultimaps.remove(waiting, id.region(), before);
     }
-    SetMultimaps.remove(working, id.region(), id);
+    SetMultimaps.remove(dispatched, id.region(), id);
     state
         .operation(id.jobId())
-        .filter(found -> found.readsImage() && found.state() == OperationState.RUNNING)
+        .filter(operation -> operation.readsImage() && operation.state() == OperationState.RUNNING)
         .ifPresent(operation -> add(new TimestampedId<>(operation.createdAt(), id)));
   }
 
@@ -63,7 +63,7 @@ public final class VerificationQueue {
       queued.put(id.jobId(), verification);
       waiting.computeIfAbsent(id.region(), region -> new TreeSet<>()).add(verification);
     } else {
-      working.computeIfAbsent(id.region(), region -> new TreeSet<>()).add(id);
+      dispatched.computeIfAbsent(id.region(), region -> new TreeSet<>()).add(id);
     }
   }
 
@@ -81,7 +81,7 @@ public final class VerificationQueue {
    * Returns the region's verifications for which agents currently have a task, as opposed to those
    * that wait.
    */
-  public Set<TargetId> working(RegionId region) {
-    return SetMultimaps.of(working, region);
+  public Set<TargetId> dispatched(RegionId region) {
+    return SetMultimaps.of(dispatched, region);
   }
 }

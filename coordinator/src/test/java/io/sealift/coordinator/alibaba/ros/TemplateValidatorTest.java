@@ -24,7 +24,7 @@ class TemplateValidatorTest {
     String body = template(copy, "Parameters: {ResourceGroupId: {Type: String, Default: Null}}");
 
     assertThatCode(() -> TemplateValidator.check(body)).doesNotThrowAnyException();
-    assertThatCode(() -> TemplateValidator.check(TemplateValidator.SHORTEST))
+    assertThatCode(() -> TemplateValidator.check(TemplateValidator.MINIMAL_TEMPLATE))
         .doesNotThrowAnyException();
   }
 

@@ -53,7 +53,7 @@ public final class CompatibilityPage {
         rule -> isHonoured(rule, Optionality.OPTIONAL) && !isAdded(rule));
     line(section, "added", spec, CompatibilityPage::isAdded);
     for (ParameterRule rule : spec.rules()) {
-      if (rule.treatment() instanceof Ignored && !rule.note().equals(ActionSpec.LEGACY)) {
+      if (rule.treatment() instanceof Ignored && !rule.note().equals(ActionSpec.LEGACY_NOTE)) {
         section.append("- ignored: `%s` (%s)%n".formatted(rule.name(), rule.note()));
       }
       if (rule.treatment() instanceof Refused refused) {
@@ -80,10 +80,10 @@ public final class CompatibilityPage {
   }
 
   private static boolean isHonoured(ParameterRule rule, Optionality need) {
-    return rule.treatment() instanceof Honoured honoured && honoured.need() == need;
+    return rule.treatment() instanceof Honoured honoured && honoured.optionality() == need;
   }
 
   private static boolean isAdded(ParameterRule rule) {
-    return rule.note().equals(ActionSpec.ADDED);
+    return rule.note().equals(ActionSpec.ADDED_NOTE);
   }
 }

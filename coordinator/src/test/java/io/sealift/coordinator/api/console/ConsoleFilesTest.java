@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Rules that the files of the console follow. */
 final class ConsoleFilesTest {
-  private static final int MOST_BYTES = 300 << 10;
+  private static final int MAX_BYTES = 300 << 10;
   private static final Pattern TEXT = Pattern.compile("(?m)^  '([^']+)': '(.*)',$");
   private static final Pattern USED = Pattern.compile("\\bt\\('([^']+)'[,)]");
 
@@ -33,7 +33,7 @@ final class ConsoleFilesTest {
   private final ConsoleFiles files = new ConsoleFiles();
 
   private String text(String name) {
-    return files.find(name).orElseThrow().plain().toString(UTF_8);
+    return files.find(name).orElseThrow().uncompressed().toString(UTF_8);
   }
 
   @Test
@@ -50,7 +50,7 @@ final class ConsoleFilesTest {
               .map(file -> Path.of(folder).relativize(file).toString())
               .collect(Collectors.toSet());
 
-      assertThat(names).containsExactlyInAnyOrderElementsOf(ConsoleFiles.OWN);
+      assertThat(names).containsExactlyInAnyOrderElementsOf(ConsoleFiles.CONSOLE_FILES);
     }
   }
 
@@ -59,7 +59,7 @@ final class ConsoleFilesTest {
     assertThat(text("index.html"))
         .contains("<link rel=\"modulepreload\" href=\"main.js\">", "href=\"lib/preact.js\"")
         .contains(
-            ConsoleFiles.OWN.stream()
+            ConsoleFiles.CONSOLE_FILES.stream()
                 .filter(name -> name.endsWith(".js"))
                 .map("<link rel=\"modulepreload\" href=\"%s\">"::formatted)
                 .toList());
@@ -67,9 +67,9 @@ final class ConsoleFilesTest {
 
   @Test
   void allOfItIsLight() {
-    int bytes = files.all().values().stream().mapToInt(file -> file.zipped().length()).sum();
+    int bytes = files.all().values().stream().mapToInt(file -> file.gzipped().length()).sum();
 
-    assertThat(bytes).isLessThan(MOST_BYTES);
+    assertThat(bytes).isLessThan(MAX_BYTES);
   }
 
   @Test
@@ -113,7 +113,7 @@ final class ConsoleFilesTest {
   }
 
   private static List<String> ownScripts() {
-    return ConsoleFiles.OWN.stream().filter(name -> name.endsWith(".js")).toList();
+    return ConsoleFiles.CONSOLE_FILES.stream().filter(name -> name.endsWith(".js")).toList();
   }
 
   @ParameterizedTest

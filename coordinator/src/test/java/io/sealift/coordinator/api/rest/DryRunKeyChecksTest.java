@@ -55,12 +55,12 @@ class DryRunKeyChecksTest {
   private List<PlannedTarget> tried(PlannedTarget... targets) {
     DryRunKeyChecks trials =
         new DryRunKeyChecks(
-            (region, trial, trace) -> {
-              asked.add(trial);
+            (region, request, trace) -> {
+              asked.add(request);
               return CompletableFuture.completedFuture(
                   answers.getOrDefault(region.value(), Optional.empty()));
             });
-    return trials.tried(ALICE, TRACE, List.of(targets)).toCompletableFuture().join();
+    return trials.checkKeys(ALICE, TRACE, List.of(targets)).toCompletableFuture().join();
   }
 
   @Test

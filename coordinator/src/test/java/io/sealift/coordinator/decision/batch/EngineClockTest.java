@@ -19,28 +19,28 @@ class EngineClockTest {
 
   @Test
   void itRunsWithTheMonotonicClock() {
-    EngineClock time = EngineClock.after(state, START, 17);
+    EngineClock clock = EngineClock.resume(state, START, 17);
 
-    assertThat(time.at(after(Duration.ofMillis(200)), true)).isEqualTo(START.plusMillis(200));
-    assertThat(time.at(after(Duration.ofMillis(500)), true)).isEqualTo(START.plusMillis(500));
+    assertThat(clock.at(after(Duration.ofMillis(200)), true)).isEqualTo(START.plusMillis(200));
+    assertThat(clock.at(after(Duration.ofMillis(500)), true)).isEqualTo(START.plusMillis(500));
   }
 
   @Test
   void aPauseIsNoMoreThanOneStep() {
-    EngineClock time = EngineClock.after(state, START, 17);
+    EngineClock clock = EngineClock.resume(state, START, 17);
 
-    assertThat(time.at(after(Duration.ofDays(2)), true))
-        .isEqualTo(START.plus(EngineClock.LONGEST_STEP));
+    assertThat(clock.at(after(Duration.ofDays(2)), true))
+        .isEqualTo(START.plus(EngineClock.MAX_STEP));
   }
 
   @Test
   void itStandsStillWhileKafkaDoesNotAnswer() {
-    EngineClock time = EngineClock.after(state, START, 17);
+    EngineClock clock = EngineClock.resume(state, START, 17);
 
     for (int second = 1; second <= 100; second++) {
-      assertThat(time.at(after(Duration.ofSeconds(second)), false)).isEqualTo(START);
+      assertThat(clock.at(after(Duration.ofSeconds(second)), false)).isEqualTo(START);
     }
-    assertThat(time.at(after(Duration.ofMillis(100_100)), true)).isEqualTo(START.plusMillis(100));
+    assertThat(clock.at(after(Duration.ofMillis(100_100)), true)).isEqualTo(START.plusMillis(100));
   }
 
   @Test
@@ -48,7 +48,7 @@ class EngineClockTest {
     state.apply("outcome/c", new CommandOutcome("c", Optional.of("j-1"), Optional.empty(), START));
 
     for (Duration error : new Duration[] {Duration.ofDays(400), Duration.ofDays(-400)}) {
-      assertThat(EngineClock.after(state, START.plus(error), 17).at(17, true)).isEqualTo(START);
+      assertThat(EngineClock.resume(state, START.plus(error), 17).at(17, true)).isEqualTo(START);
     }
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ChunkedSortedSetTest {
-  private static final int PLACES = 8 * ChunkedSortedSet.MOST_IN_CHUNK;
+  private static final int PLACES = 8 * ChunkedSortedSet.MAX_CHUNK_SIZE;
 
   private record Item(int place, long version) {}
 

@@ -139,7 +139,7 @@ class ImageIndexTest {
   private void change(Random random) {
     int number = random.nextInt(40);
     AccountId account = ACCOUNTS.get(number % 2);
-    List<ImageStatus> statuses = List.copyOf(ImageStatusResolver.RECORDED);
+    List<ImageStatus> statuses = List.copyOf(ImageStatusResolver.RECORDED_STATUSES);
     Image image =
         image(
             number,
@@ -189,7 +189,7 @@ class ImageIndexTest {
       List<Image> own =
           scan(viewer, region, EnumSet.of(Relation.OWN), EnumSet.allOf(ImageStatus.class));
       assertThat(state.images().count(viewer, region)).isEqualTo(own.size());
-      assertThat(state.images().named(viewer, region, "name1"))
+      assertThat(state.images().withName(viewer, region, "name1"))
           .containsExactlyInAnyOrderElementsOf(
               own.stream()
                   .filter(image -> image.attributes().name().equals("name1"))

@@ -16,22 +16,22 @@ import java.util.Optional;
  * Thread-safe.
  */
 final class BucketKeyRingStorage implements KeyRingStorage {
-  static final String PREFIX = ConditionalFileStorage.KEYS;
-  private static final Duration KEPT = Duration.ofSeconds(30);
+  static final String PREFIX = ConditionalFileStorage.KEYS_PREFIX;
+  private static final Duration CACHE_TTL = Duration.ofSeconds(30);
 
   /**
    * How long reads fail fast after a failure, so that waiting threads do not each repeat the
    * request.
    */
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration FAIL_FAST_PERIOD = Duration.ofSeconds(1);
 
-  private record CachedRead(Optional<Content> content, Instant until) {}
+  private record CachedRead(Optional<Content> content, Instant expiresAt) {}
 
   private final ConditionalFileStorage files;
   private final InstantSource clock;
-  private final Map<String, CachedRead> reads = new HashMap<>();
-  private String outage = "";
-  private Instant pausedUntil = Instant.MIN;
+  private final Map<String, CachedRead> cache = new HashMap<>();
+  private String outageMessage = "";
+  private Instant failFastUntil = Instant.MIN;
 
   BucketKeyRingStorage(ConditionalFileStorage files, InstantSource clock) {
     this.files = files;
@@ -40,13 +40,13 @@ final class BucketKeyRingStorage implements KeyRingStorage {
 
   @Override
   public synchronized Optional<Content> read(String name) throws KmsException {
-    reads.remove(name);
-    if (clock.instant().isBefore(pausedUntil)) {
-      throw KmsException.outage(outage);
+    cache.remove(name);
+    if (clock.instant().isBefore(failFastUntil)) {
+      throw KmsException.outage(outageMessage);
     }
     try {
       Optional<Content> content = files.read(PREFIX + name);
-      reads.put(name, new CachedRead(content, clock.instant().plus(KEPT)));
+      cache.put(name, new CachedRead(content, clock.instant().plus(CACHE_TTL)));
       return content;
     } catch (StoreException e) {
       throw failed(e);
@@ -54,15 +54,17 @@ final class BucketKeyRingStorage implements KeyRingStorage {
   }
 
   @Override
-  public synchronized Optional<Content> recent(String name) throws KmsException {
-    CachedRead last = reads.get(name);
-    return last != null && clock.instant().isBefore(last.until()) ? last.content() : read(name);
+  public synchronized Optional<Content> readCached(String name) throws KmsException {
+    CachedRead cached = cache.get(name);
+    return cached != null && clock.instant().isBefore(cached.expiresAt())
+        ? cached.content()
+        : read(name);
   }
 
   @Override
   public synchronized boolean replace(String name, Optional<Content> expected, byte[] bytes)
       throws KmsException {
-    reads.remove(name);
+    cache.remove(name);
     try {
       return files.replace(PREFIX + name, expected.map(Content::version), bytes);
     } catch (StoreException e) {
@@ -72,9 +74,9 @@ final class BucketKeyRingStorage implements KeyRingStorage {
   }
 
   private KmsException failed(StoreException cause) {
-    outage = String.valueOf(cause.getMessage());
-    pausedUntil = clock.instant().plus(PAUSE);
-    return KmsException.outage(outage);
+    outageMessage = String.valueOf(cause.getMessage());
+    failFastUntil = clock.instant().plus(FAIL_FAST_PERIOD);
+    return KmsException.outage(outageMessage);
   }
 
   @Override

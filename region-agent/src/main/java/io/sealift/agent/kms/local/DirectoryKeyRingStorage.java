@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class DirectoryKeyRingStorage implements KeyRingStorage {
   private static final int MAX_LENGTH = 128 << 20;
-  private static final Duration LOCK_WAIT = Duration.ofSeconds(20);
+  private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(20);
 
   private final RoleRuntime runtime;
   private final Path directory;
-  private final Map<String, Content> known = new HashMap<>();
+  private final Map<String, Content> cache = new HashMap<>();
   private boolean isDurable = true;
 
   DirectoryKeyRingStorage(Path directory, RoleRuntime runtime) {
@@ -61,7 +61,7 @@ final class DirectoryKeyRingStorage implements KeyRingStorage {
     }
     // Read the stamp before the bytes: if the file is replaced meanwhile, the next call notices it.
     String stamp = stamp(file);
-    Content content = known.get(name);
+    Content content = cache.get(name);
     if (content == null || !content.version().equals(stamp)) {
       if (Files.size(file) > MAX_LENGTH) {
         throw new IOException("the file is too long");
@@ -70,7 +70,7 @@ final class DirectoryKeyRingStorage implements KeyRingStorage {
       // Sync the directory, because the writer may have crashed before it did. If a power cut then
       // removed a new key, all data sealed under it would be lost.
       isDurable = Directories.syncIfWritable(directory);
-      known.put(name, content);
+      cache.put(name, content);
     }
     return Optional.of(content);
   }
@@ -93,12 +93,12 @@ final class DirectoryKeyRingStorage implements KeyRingStorage {
     try (FileChannel channel = openLock();
         FileLock lock = lock(channel)) {
       requireHeld(lock);
-      known.remove(name);
+      cache.remove(name);
       if (!Arrays.equals(
           read(name).map(Content::bytes).orElse(null), expected.map(Content::bytes).orElse(null))) {
         return false;
       }
-      known.remove(name);
+      cache.remove(name);
       AtomicFile.writePrivate(directory.resolve(name), bytes);
       return true;
     }
@@ -106,7 +106,7 @@ final class DirectoryKeyRingStorage implements KeyRingStorage {
 
   /** Deletes the local key ring file, after the ring was migrated to the S3 bucket. */
   void removeRing() throws IOException {
-    Files.deleteIfExists(directory.resolve(RING));
+    Files.deleteIfExists(directory.resolve(RING_FILE));
     Directories.syncStrictly(directory);
   }
 
@@ -122,9 +122,9 @@ final class DirectoryKeyRingStorage implements KeyRingStorage {
    * it. Returns null on timeout.
    */
   private @Nullable FileLock lock(FileChannel channel) throws IOException {
-    RetryLoop retries = new RetryLoop(runtime, Backoff.NEARBY, LOCK_WAIT);
+    RetryLoop retries = new RetryLoop(runtime, Backoff.NEARBY, LOCK_TIMEOUT);
     try {
-      while (!retries.isOver() && !Thread.currentThread().isInterrupted()) {
+      while (!retries.isTimedOut() && !Thread.currentThread().isInterrupted()) {
         FileLock lock = tryLock(channel);
         if (lock != null) {
           return lock;
@@ -149,7 +149,7 @@ final class DirectoryKeyRingStorage implements KeyRingStorage {
   private static void requireHeld(@Nullable FileLock lock) throws IOException {
     if (lock == null) {
       throw new IOException(
-          "another agent has held its lock for more than %d s".formatted(LOCK_WAIT.toSeconds()));
+          "another agent has held its lock for more than %d s".formatted(LOCK_TIMEOUT.toSeconds()));
     }
   }
 

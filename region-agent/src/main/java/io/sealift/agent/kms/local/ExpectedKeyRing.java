@@ -31,61 +31,67 @@ record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
    * Returns the key versions that the journal knows but the ring lacks, except those already
    * declared lost.
    */
-  List<MissingKey> missing(KeyRing ring) {
+  List<MissingKey> missingKeys(KeyRing ring) {
     List<MissingKey> missing = new ArrayList<>();
-    for (KeyKnown known : keys) {
+    for (KeyKnown journalKey : keys) {
       List<Integer> versions =
-          ring.lacking(known.description()).stream()
-              .filter(version -> !known.lostVersions().contains(version))
+          ring.missingVersions(journalKey.description()).stream()
+              .filter(version -> !journalKey.lostVersions().contains(version))
               .toList();
       if (!versions.isEmpty()) {
-        missing.add(new MissingKey(known.description().keyId(), versions));
+        missing.add(new MissingKey(journalKey.description().keyId(), versions));
       }
     }
     return missing;
   }
 
-  KeyRingDifferences findings(KeyRing ring) {
+  KeyRingDifferences differences(KeyRing ring) {
     if (!accepts(ring)) {
-      return new KeyRingDifferences(ring.ringId(), List.of(), List.of(), ownKeys(ring).toList());
+      return new KeyRingDifferences(
+          ring.ringId(), List.of(), List.of(), builtInKeys(ring).toList());
     }
-    Stream<KeyDescription> newer =
+    Stream<KeyDescription> newerKeys =
         keys.stream()
             .map(KeyKnown::description)
             .flatMap(
-                known ->
+                journalKey ->
                     ring
-                        .find(known.keyId())
+                        .find(journalKey.keyId())
                         .map(entry -> entry.key().describe(ring.region()))
                         .filter(
-                            own ->
-                                own.revision() > known.revision()
-                                    || own.version() > known.version())
+                            ringKey ->
+                                ringKey.revision() > journalKey.revision()
+                                    || ringKey.version() > journalKey.version())
                         .stream());
     // Find the keys that the ring has destroyed without the journal knowing it yet. The journal
     // records a destruction by marking all versions of the key as lost.
     List<KeyId> destroyed =
         Stream.concat(
                 keys.stream()
-                    .filter(known -> known.lostVersions().size() < known.description().version())
-                    .map(known -> known.description().keyId()),
+                    .filter(
+                        journalKey ->
+                            journalKey.lostVersions().size() < journalKey.description().version())
+                    .map(journalKey -> journalKey.description().keyId()),
                 accepted.needed().stream())
             .distinct()
             .filter(id -> ring.find(id).isEmpty() && ring.destroyed().contains(id))
             .toList();
-    Stream<KeyDescription> found =
+    Stream<KeyDescription> neededKeys =
         accepted.needed().stream()
-            .filter(id -> keys.stream().noneMatch(known -> known.description().keyId().equals(id)))
+            .filter(
+                id ->
+                    keys.stream()
+                        .noneMatch(journalKey -> journalKey.description().keyId().equals(id)))
             .flatMap(id -> ring.find(id).stream())
             .map(entry -> entry.key().describe(ring.region()));
     return new KeyRingDifferences(
         ring.ringId(),
-        missing(ring),
+        missingKeys(ring),
         destroyed,
-        Stream.concat(ownKeys(ring), Stream.concat(found, newer)).toList());
+        Stream.concat(builtInKeys(ring), Stream.concat(neededKeys, newerKeys)).toList());
   }
 
-  private static Stream<KeyDescription> ownKeys(KeyRing ring) {
+  private static Stream<KeyDescription> builtInKeys(KeyRing ring) {
     return ring.keys().stream()
         .map(KeyRing.Entry::key)
         .filter(key -> key.owner().isEmpty())
@@ -94,51 +100,52 @@ record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
 
   /** Returns the ring, updated with the key states that are newer in the journal. */
   KeyRing withStates(KeyRing ring) {
-    KeyRing changed = ring;
-    for (KeyKnown known : keys) {
-      KeyDescription theirs = known.description();
-      Optional<KeyRing.Entry> entry = ring.find(theirs.keyId());
-      if (entry.isPresent() && isBehind(entry.get().key(), theirs)) {
+    KeyRing updatedRing = ring;
+    for (KeyKnown journalKey : keys) {
+      KeyDescription journalDescription = journalKey.description();
+      Optional<KeyRing.Entry> entry = ring.find(journalDescription.keyId());
+      if (entry.isPresent() && isBehind(entry.get().key(), journalDescription)) {
         LocalKey key = entry.get().key();
-        changed =
-            changed.with(
+        updatedRing =
+            updatedRing.with(
                 new KeyRing.Entry(
-                    key.following(theirs.reconciledWith(key.describe(ring.region()))),
+                    key.withStateOf(journalDescription.reconciledWith(key.describe(ring.region()))),
                     entry.get().material()));
       }
     }
-    return changed;
+    return updatedRing;
   }
 
-  private static boolean isBehind(LocalKey key, KeyDescription known) {
-    return key.revision() < known.revision()
-        || (key.revision() == known.revision() && !agrees(key, known));
+  private static boolean isBehind(LocalKey key, KeyDescription journalKey) {
+    return key.revision() < journalKey.revision()
+        || (key.revision() == journalKey.revision() && !hasSameState(key, journalKey));
   }
 
-  private static boolean agrees(LocalKey key, KeyDescription known) {
-    return key.revision() == known.revision()
-        && key.state() == known.state()
-        && key.deletionAt().equals(known.deletionAt());
+  private static boolean hasSameState(LocalKey key, KeyDescription journalKey) {
+    return key.revision() == journalKey.revision()
+        && key.state() == journalKey.state()
+        && key.deletionAt().equals(journalKey.deletionAt());
   }
 
   /**
    * Returns the ring without the keys for which the scheduled deletion time has passed. The journal
    * must show the same deletion, because a ring from a backup may hold one that was cancelled.
    *
-   * @param certain a lower bound of the current time
+   * @param timeLowerBound a lower bound of the current time
    */
-  KeyRing withoutExpired(KeyRing ring, Instant certain) {
-    KeyRing changed = ring;
-    for (KeyKnown known : accepted.mayDestroy() ? keys : List.<KeyKnown>of()) {
-      KeyId id = known.description().keyId();
+  KeyRing withoutExpired(KeyRing ring, Instant timeLowerBound) {
+    KeyRing updatedRing = ring;
+    for (KeyKnown journalKey : accepted.mayDestroy() ? keys : List.<KeyKnown>of()) {
+      KeyId id = journalKey.description().keyId();
       if (ring.find(id)
           .map(KeyRing.Entry::key)
-          .filter(key -> key.isExpired(certain) && agrees(key, known.description()))
+          .filter(
+              key -> key.isExpired(timeLowerBound) && hasSameState(key, journalKey.description()))
           .isPresent()) {
-        changed = changed.destroying(id);
+        updatedRing = updatedRing.withDestroyed(id);
       }
     }
-    return changed;
+    return updatedRing;
   }
 
   /**
@@ -147,26 +154,30 @@ record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
    * are not reused.
    */
   KeyRing withSuccessors(KeyRing ring, Instant now, Supplier<byte[]> newMaterial) {
-    KeyRing changed = ring;
-    for (KeyKnown known : keys) {
-      KeyDescription theirs = known.description();
-      Optional<KeyRing.Entry> entry = ring.find(theirs.keyId());
-      int wanted = Math.min(theirs.version() + 1, KeyRotation.MAX_VERSIONS);
-      if (known.lostVersions().contains(theirs.version())
+    KeyRing updatedRing = ring;
+    for (KeyKnown journalKey : keys) {
+      KeyDescription journalDescription = journalKey.description();
+      Optional<KeyRing.Entry> entry = ring.find(journalDescription.keyId());
+      int targetVersion = Math.min(journalDescription.version() + 1, KeyRotation.MAX_VERSIONS);
+      if (journalKey.lostVersions().contains(journalDescription.version())
           && entry.isPresent()
-          && entry.get().key().version() < wanted) {
+          && entry.get().key().version() < targetVersion) {
         LocalKey key = entry.get().key();
-        List<Instant> times =
-            new ArrayList<>(theirs.versionTimes().subList(key.version(), theirs.version()));
+        List<Instant> versionTimes =
+            new ArrayList<>(
+                journalDescription
+                    .versionTimes()
+                    .subList(key.version(), journalDescription.version()));
         List<byte[]> material = new ArrayList<>(entry.get().material());
-        material.addAll(Collections.nCopies(times.size(), new byte[0]));
-        if (wanted > theirs.version()) {
-          times.add(now);
+        material.addAll(Collections.nCopies(versionTimes.size(), new byte[0]));
+        if (targetVersion > journalDescription.version()) {
+          versionTimes.add(now);
           material.add(newMaterial.get());
         }
-        changed = changed.with(new KeyRing.Entry(key.withVersionsAt(times, now), material));
+        updatedRing =
+            updatedRing.with(new KeyRing.Entry(key.withVersionsAt(versionTimes, now), material));
       }
     }
-    return changed;
+    return updatedRing;
   }
 }

@@ -18,33 +18,33 @@ import org.jspecify.annotations.Nullable;
 public final class KeyDirectiveTracker {
   private final RegionId region;
   private final Map<KeyId, KeyKnown> keys = new HashMap<>();
-  private final Map<String, String> newer = new HashMap<>();
-  private KeyRingAccepted ring;
-  private Optional<KeyRingId> assumed = Optional.empty();
+  private final Map<String, String> upgradeMessages = new HashMap<>();
+  private KeyRingAccepted ringDirective;
+  private Optional<KeyRingId> assumedRingId = Optional.empty();
   private @Nullable ExpectedKeyRing expected;
-  private boolean isHeldBack;
-  private CompletableFuture<Boolean> nextRing = new CompletableFuture<>();
+  private boolean ignoresDirectives;
+  private CompletableFuture<Boolean> nextRingDirective = new CompletableFuture<>();
 
   /** Starts without a directive: the region has no accepted key ring yet. */
   public KeyDirectiveTracker(RegionId region) {
     this.region = region;
-    this.ring = KeyRingAccepted.none(region);
+    this.ringDirective = KeyRingAccepted.none(region);
   }
 
   /** Applies a directive about the key ring, unless it is for another region. */
   public synchronized void apply(KeyRingAccepted accepted) {
     if (accepted.region().equals(region)) {
-      ring = accepted;
-      newer.remove(accepted.key());
+      ringDirective = accepted;
+      upgradeMessages.remove(accepted.key());
       expected = null;
-      nextRing.complete(true);
-      nextRing = new CompletableFuture<>();
+      nextRingDirective.complete(true);
+      nextRingDirective = new CompletableFuture<>();
     }
   }
 
   /** Applies a directive about a key, unless it is for another region. */
   public synchronized void apply(KeyKnown key) {
-    newer.remove(key.key());
+    upgradeMessages.remove(key.key());
     if (key.description().region().equals(region)) {
       keys.put(key.description().keyId(), key);
       expected = null;
@@ -56,8 +56,8 @@ public final class KeyDirectiveTracker {
    * directive arrives. Meanwhile, data keys can be wrapped and unwrapped, but no key is rotated or
    * destroyed.
    */
-  public synchronized void assume(Optional<KeyRingId> saved) {
-    assumed = saved;
+  public synchronized void assume(Optional<KeyRingId> savedRingId) {
+    assumedRingId = savedRingId;
     expected = null;
   }
 
@@ -65,17 +65,17 @@ public final class KeyDirectiveTracker {
    * While set to true, ignores the directives and keeps using the key ring from before the restart.
    * This stops a cloned machine from rotating or destroying keys.
    */
-  public synchronized void holdBack(boolean value) {
-    isHeldBack = value;
+  public synchronized void setIgnoreDirectives(boolean value) {
+    ignoresDirectives = value;
     expected = null;
   }
 
   /**
    * Drops the tracked state of a key. Must be called when the directive about that key is removed.
    */
-  public synchronized void forget(KeyId keyId) {
+  public synchronized void remove(KeyId keyId) {
     keys.remove(keyId);
-    newer.remove(KeyKnown.KIND + keyId);
+    upgradeMessages.remove(KeyKnown.KEY_PREFIX + keyId);
     expected = null;
   }
 
@@ -83,11 +83,11 @@ public final class KeyDirectiveTracker {
    * Records that a directive about a key or the key ring needs a newer release. Ignores other
    * directives.
    */
-  public synchronized void markNeedsUpgrade(String recordKey, NewerReleaseException why) {
-    if (recordKey.startsWith(KeyKnown.KIND) || recordKey.equals(ring.key())) {
-      newer.put(
+  public synchronized void markNeedsUpgrade(String recordKey, NewerReleaseException cause) {
+    if (recordKey.startsWith(KeyKnown.KEY_PREFIX) || recordKey.equals(ringDirective.key())) {
+      upgradeMessages.put(
           recordKey,
-          "for the directive %s, region %s %s".formatted(recordKey, region, why.getMessage()));
+          "for the directive %s, region %s %s".formatted(recordKey, region, cause.getMessage()));
     }
   }
 
@@ -96,23 +96,23 @@ public final class KeyDirectiveTracker {
    * release.
    */
   public synchronized Optional<String> ringNeedsUpgrade() {
-    return Optional.ofNullable(newer.get(ring.key()));
+    return Optional.ofNullable(upgradeMessages.get(ringDirective.key()));
   }
 
   synchronized Optional<String> needsUpgrade(KeyId keyId) {
-    return Optional.ofNullable(newer.get(KeyKnown.KIND + keyId));
+    return Optional.ofNullable(upgradeMessages.get(KeyKnown.KEY_PREFIX + keyId));
   }
 
   /**
    * Returns the reason if a directive about this ring, or one of its keys, needs a newer release.
    */
-  synchronized Optional<String> needsUpgrade(KeyRing own) {
-    return newer.isEmpty()
+  synchronized Optional<String> needsUpgrade(KeyRing keyRing) {
+    return upgradeMessages.isEmpty()
         ? Optional.empty()
         : ringNeedsUpgrade()
             .or(
                 () ->
-                    own.keys().stream()
+                    keyRing.keys().stream()
                         .flatMap(entry -> needsUpgrade(entry.key().keyId()).stream())
                         .findFirst());
   }
@@ -122,14 +122,16 @@ public final class KeyDirectiveTracker {
    * region.
    */
   public synchronized KeyRingAccepted ring() {
-    return ring;
+    return ringDirective;
   }
 
   /**
    * Returns a future that completes with the next ring directive, or at once if a ring is accepted.
    */
   public synchronized CompletableFuture<Boolean> ringDecision() {
-    return ring.ringId().isEmpty() ? nextRing : CompletableFuture.completedFuture(true);
+    return ringDirective.ringId().isEmpty()
+        ? nextRingDirective
+        : CompletableFuture.completedFuture(true);
   }
 
   RegionId region() {
@@ -137,19 +139,21 @@ public final class KeyDirectiveTracker {
   }
 
   synchronized ExpectedKeyRing expected() {
-    boolean isUndecided = isHeldBack || (ring.ringId().isEmpty() && ring.givenUpAt().isEmpty());
-    if (expected == null && assumed.isPresent() && isUndecided) {
+    boolean isUndecided =
+        ignoresDirectives
+            || (ringDirective.ringId().isEmpty() && ringDirective.givenUpAt().isEmpty());
+    if (expected == null && assumedRingId.isPresent() && isUndecided) {
       expected =
           new ExpectedKeyRing(
               new KeyRingAccepted(
-                  region, assumed, Optional.empty(), false, false, false, List.of(), false),
+                  region, assumedRingId, Optional.empty(), false, false, false, List.of(), false),
               List.of());
     } else if (expected == null) {
       expected =
           new ExpectedKeyRing(
-              ring,
+              ringDirective,
               keys.values().stream()
-                  .filter(key -> key.givenUpAt().equals(ring.givenUpAt()))
+                  .filter(key -> key.givenUpAt().equals(ringDirective.givenUpAt()))
                   .sorted(Comparator.comparing(key -> key.description().keyId()))
                   .toList());
     }

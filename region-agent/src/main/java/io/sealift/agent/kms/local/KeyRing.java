@@ -28,7 +28,7 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
    * The maximum length of all key descriptions together. It helps to keep the key ring's file below
    * the 128 MiB that agents read.
    */
-  static final int MAX_CHARACTERS = 2 << 20;
+  static final int MAX_DESCRIPTION_CHARACTERS = 2 << 20;
 
   /**
    * The maximum number of keys in a ring, including destroyed keys, whose ids are kept. It keeps
@@ -49,19 +49,19 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
       }
     }
 
-    boolean has(int version) {
+    boolean hasVersion(int version) {
       return version >= 1 && version <= material.size() && material.get(version - 1).length > 0;
     }
 
     /**
      * Returns the key version that wraps new data keys: the newest one that still has key material.
      */
-    int sealing() {
-      return IntStream.rangeClosed(1, key.version()).filter(this::has).max().orElse(1);
+    int currentVersion() {
+      return IntStream.rangeClosed(1, key.version()).filter(this::hasVersion).max().orElse(1);
     }
 
-    KeyWrapCipher seal(int version) throws KmsException {
-      if (!has(version)) {
+    KeyWrapCipher cipher(int version) throws KmsException {
+      if (!hasVersion(version)) {
         throw new KmsException(
             FailureCode.KEY_NOT_FOUND,
             "the key ring lacks version %d of key %s".formatted(version, key.keyId()));
@@ -70,15 +70,15 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
     }
 
     /**
-     * Returns an entry with the updated key {@code next}. If that key has a new version, {@code
-     * newMaterial} becomes its key material.
+     * Returns an entry with the updated key {@code updatedKey}. If that key has a new version,
+     * {@code newMaterial} becomes its key material.
      */
-    Entry changed(LocalKey next, byte[] newMaterial) {
-      List<byte[]> more = new ArrayList<>(material);
-      if (next.version() > key.version()) {
-        more.add(newMaterial);
+    Entry withKey(LocalKey updatedKey, byte[] newMaterial) {
+      List<byte[]> updatedMaterial = new ArrayList<>(material);
+      if (updatedKey.version() > key.version()) {
+        updatedMaterial.add(newMaterial);
       }
-      return new Entry(next, more);
+      return new Entry(updatedKey, updatedMaterial);
     }
   }
 
@@ -106,7 +106,7 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
    * and so have the same signer.
    */
   BackupSigner backupSigner() {
-    return BackupSigner.derived(
+    return BackupSigner.derive(
         find(KeyReference.DEFAULT).orElseThrow().material().get(0), "key-ring");
   }
 
@@ -118,15 +118,15 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
    * Returns a copy of this ring with the entry added, replacing any existing entry for the same
    * key.
    */
-  KeyRing with(Entry changed) {
-    KeyId keyId = changed.key().keyId();
+  KeyRing with(Entry updatedEntry) {
+    KeyId keyId = updatedEntry.key().keyId();
     Stream<Entry> others = keys.stream().filter(entry -> !entry.key().keyId().equals(keyId));
     return new KeyRing(
-        ringId, region, Stream.concat(others, Stream.of(changed)).toList(), destroyed);
+        ringId, region, Stream.concat(others, Stream.of(updatedEntry)).toList(), destroyed);
   }
 
   /** Returns the ring without this key. Data sealed under it can never be opened again. */
-  KeyRing destroying(KeyId keyId) {
+  KeyRing withDestroyed(KeyId keyId) {
     return new KeyRing(
         ringId,
         region,
@@ -135,22 +135,22 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
   }
 
   /**
-   * Returns the version numbers of {@code wanted} that are missing from this ring. Empty if the key
-   * was destroyed.
+   * Returns the version numbers of {@code expected} that are missing from this ring. Empty if the
+   * key was destroyed.
    */
-  List<Integer> lacking(KeyDescription wanted) {
-    Optional<Entry> entry = find(wanted.keyId());
-    if (entry.isEmpty() && destroyed.contains(wanted.keyId())) {
+  List<Integer> missingVersions(KeyDescription expected) {
+    Optional<Entry> entry = find(expected.keyId());
+    if (entry.isEmpty() && destroyed.contains(expected.keyId())) {
       return List.of();
     }
-    List<Instant> theirs = wanted.versionTimes();
-    List<Instant> own =
-        entry.map(found -> found.key().describe(region).versionTimes()).orElse(List.of());
-    return IntStream.rangeClosed(1, theirs.size())
+    List<Instant> expectedTimes = expected.versionTimes();
+    List<Instant> actualTimes =
+        entry.map(existing -> existing.key().describe(region).versionTimes()).orElse(List.of());
+    return IntStream.rangeClosed(1, expectedTimes.size())
         .filter(
             version ->
-                entry.filter(found -> found.has(version)).isEmpty()
-                    || !own.get(version - 1).equals(theirs.get(version - 1)))
+                entry.filter(existing -> existing.hasVersion(version)).isEmpty()
+                    || !actualTimes.get(version - 1).equals(expectedTimes.get(version - 1)))
         .boxed()
         .toList();
   }
@@ -163,21 +163,22 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
    * Throws if the changed ring would exceed the limit on the number of keys, or on the total length
    * of their descriptions.
    */
-  void requireRoomFor(KeyRing changed) throws KmsException {
-    if (changed.keys.size() > keys.size()
-        && changed.keys.size() + destroyed.size() > MAX_KEYS_EVER) {
+  void requireRoomFor(KeyRing updatedRing) throws KmsException {
+    if (updatedRing.keys.size() > keys.size()
+        && updatedRing.keys.size() + destroyed.size() > MAX_KEYS_EVER) {
       throw new KmsException(
           FailureCode.QUOTA_EXCEEDED,
           "the key ring of region %s has no room for more keys".formatted(region));
     }
-    if (changed.characters() > Math.max(MAX_CHARACTERS, characters())) {
+    if (updatedRing.descriptionCharacters()
+        > Math.max(MAX_DESCRIPTION_CHARACTERS, descriptionCharacters())) {
       throw new KmsException(
           FailureCode.QUOTA_EXCEEDED,
           "the key ring of region %s has no room for more descriptions".formatted(region));
     }
   }
 
-  private long characters() {
+  private long descriptionCharacters() {
     return keys.stream().mapToLong(entry -> entry.key().description().length()).sum();
   }
 }

@@ -26,10 +26,10 @@ import java.util.stream.Stream;
  * backup. It exposes no decrypted key. Immutable.
  */
 public final class KeyRingBackupCopy {
-  private static final String RING = KeyRingStorage.RING;
-  private static final String PASSWORD = "password";
+  private static final String RING_FILE = KeyRingStorage.RING_FILE;
+  private static final String PASSWORD_FILE = "password";
 
-  private final byte[] sealed;
+  private final byte[] sealedRing;
   private final List<String> passwords;
   private final KeyRing ring;
 
@@ -46,18 +46,18 @@ public final class KeyRingBackupCopy {
     }
   }
 
-  KeyRingBackupCopy(byte[] sealed, List<String> passwords, KeyRing ring) {
-    this.sealed = sealed;
+  KeyRingBackupCopy(byte[] sealedRing, List<String> passwords, KeyRing ring) {
+    this.sealedRing = sealedRing;
     this.passwords = passwords;
     this.ring = ring;
   }
 
-  private KeyRingBackupCopy(byte[] sealed, List<String> passwords, KeyRingLocator place)
+  private KeyRingBackupCopy(byte[] sealedRing, List<String> passwords, KeyRingLocator locator)
       throws IOException {
-    this.sealed = sealed;
+    this.sealedRing = sealedRing;
     this.passwords = passwords;
     try {
-      this.ring = format(place).open(sealed, passwords);
+      this.ring = codec(locator).open(sealedRing, passwords);
     } catch (IOException | GeneralSecurityException | KmsException e) {
       throw new IOException("cannot open the key ring: " + e.getMessage(), e);
     }
@@ -69,19 +69,20 @@ public final class KeyRingBackupCopy {
    *
    * @throws IOException if the ring does not open, or its location is unavailable
    */
-  public static Optional<KeyRingBackupCopy> find(KeyRingLocator place) throws IOException {
+  public static Optional<KeyRingBackupCopy> find(KeyRingLocator locator) throws IOException {
     try {
-      Optional<Content> file = place.files().read(RING);
+      Optional<Content> file = locator.storage().read(RING_FILE);
       if (file.isEmpty()) {
-        return place.isInBucket() ? find(place.local()) : Optional.empty();
+        return locator.isInBucket() ? find(locator.local()) : Optional.empty();
       }
-      byte[] sealed = file.get().bytes();
-      List<String> passwords = passwordsFor(sealed, place);
-      if (place.takesPassword(sealed) && passwords.isEmpty()) {
+      byte[] sealedRing = file.get().bytes();
+      List<String> passwords = passwordsFor(sealedRing, locator);
+      if (locator.allowsPassword(sealedRing) && passwords.isEmpty()) {
         throw new IOException(
-            "cannot open the key ring in %s: %s".formatted(place, place.passwords().missing()));
+            "cannot open the key ring in %s: %s"
+                .formatted(locator, locator.passwords().missingFileMessage()));
       }
-      return Optional.of(new KeyRingBackupCopy(sealed, passwords, place));
+      return Optional.of(new KeyRingBackupCopy(sealedRing, passwords, locator));
     } catch (KmsException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -92,8 +93,8 @@ public final class KeyRingBackupCopy {
    *
    * @throws IOException if there is no ring, or it does not open
    */
-  public static KeyRingBackupCopy read(KeyRingLocator place) throws IOException {
-    return find(place).orElseThrow(() -> new IOException("there is no key ring in " + place));
+  public static KeyRingBackupCopy read(KeyRingLocator locator) throws IOException {
+    return find(locator).orElseThrow(() -> new IOException("there is no key ring in " + locator));
   }
 
   /**
@@ -102,12 +103,12 @@ public final class KeyRingBackupCopy {
    *
    * @throws IOException if the files are damaged, or the password or key does not open them
    */
-  public static KeyRingBackupCopy of(Map<String, byte[]> files, KeyRingLocator place)
+  public static KeyRingBackupCopy of(Map<String, byte[]> files, KeyRingLocator locator)
       throws IOException {
     return new KeyRingBackupCopy(
-        files.getOrDefault(RING, new byte[0]).clone(),
-        KeyRingPasswords.lines(files.getOrDefault(PASSWORD, new byte[0])),
-        place);
+        files.getOrDefault(RING_FILE, new byte[0]).clone(),
+        KeyRingPasswords.parseLines(files.getOrDefault(PASSWORD_FILE, new byte[0])),
+        locator);
   }
 
   /**
@@ -116,13 +117,14 @@ public final class KeyRingBackupCopy {
    */
   public Map<String, byte[]> files() {
     return passwords.isEmpty()
-        ? Map.of(RING, sealed.clone())
-        : Map.of(RING, sealed.clone(), PASSWORD, KeyRingPasswords.text(passwords));
+        ? Map.of(RING_FILE, sealedRing.clone())
+        : Map.of(
+            RING_FILE, sealedRing.clone(), PASSWORD_FILE, KeyRingPasswords.encodeLines(passwords));
   }
 
   /** Returns a short hash of the ring's encrypted file, to detect changes. */
-  public String state() {
-    return Hashes.shortName(sealed);
+  public String fileHash() {
+    return Hashes.shortSha256Hex(sealedRing);
   }
 
   /**
@@ -130,7 +132,7 @@ public final class KeyRingBackupCopy {
    * signed with the ring's backup signing key.
    */
   public byte[] sealTo(PublicRecoveryKey key, Instant now) throws IOException {
-    var label = new SealedBackup.Label(Optional.of(region()), ringId().value(), state(), now);
+    var label = new SealedBackup.Label(Optional.of(region()), ringId().value(), fileHash(), now);
     return SealedBackup.seal(
         label, key, ring.backupSigner(), StrictJson.bytes(new BackupContents(files())));
   }
@@ -139,9 +141,9 @@ public final class KeyRingBackupCopy {
    * Marks this backup's key versions as restored, so that agents rotate those keys and encrypt new
    * data with fresh versions.
    */
-  public void retireVersions(KeyRingLocator place) throws IOException {
+  public void retireVersions(KeyRingLocator locator) throws IOException {
     try {
-      RestoredKeyVersions.note(place.files(), ring);
+      RestoredKeyVersions.write(locator.storage(), ring);
     } catch (KmsException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -164,88 +166,95 @@ public final class KeyRingBackupCopy {
   }
 
   /**
-   * Merges this backup into the key ring at {@code place}: adds the keys and versions that are
+   * Merges this backup into the key ring at {@code locator}: adds the keys and versions that are
    * missing there, and removes none. If no password decrypts the existing ring, its file is set
    * aside under another name. Safe to call while agents are running.
    *
    * @throws IOException if the location is unavailable, or Vault does not open the ring there and
    *     the backup was made without Vault
    */
-  public RestoreResult restoreTo(KeyRingLocator place, Instant now) throws IOException {
+  public RestoreResult restoreTo(KeyRingLocator locator, Instant now) throws IOException {
     try {
-      return restore(place, now);
+      return restore(locator, now);
     } catch (KmsException e) {
       throw new IOException(e.getMessage(), e);
     }
   }
 
-  private RestoreResult restore(KeyRingLocator place, Instant now)
+  private RestoreResult restore(KeyRingLocator locator, Instant now)
       throws IOException, KmsException {
-    KeyRingStorage files = place.files();
-    Optional<Content> file = files.read(RING);
-    byte[] present = file.map(Content::bytes).orElse(new byte[0]);
-    List<String> own =
-        file.isEmpty() && place.outer().isPresent() ? List.of() : passwordsFor(present, place);
-    List<String> all =
-        Stream.concat(own.stream(), passwords.stream())
+    KeyRingStorage storage = locator.storage();
+    Optional<Content> file = storage.read(RING_FILE);
+    byte[] existingBytes = file.map(Content::bytes).orElse(new byte[0]);
+    List<String> localPasswords =
+        file.isEmpty() && locator.masterKey().isPresent()
+            ? List.of()
+            : passwordsFor(existingBytes, locator);
+    List<String> allPasswords =
+        Stream.concat(localPasswords.stream(), passwords.stream())
             .filter(KeyRingBackupCopy::isPassword)
             .distinct()
             .toList();
     List<String> changes = new ArrayList<>();
-    boolean usesFile = place.passwords().areInFile();
-    Optional<KeyRing> found = open(present, own, place);
-    if (found.isEmpty() && !place.isInBucket()) {
-      found = open(present, all, place);
-      if (usesFile) {
-        place.passwords().write(all);
-        if (found.isPresent()) {
+    boolean usesPasswordFile = locator.passwords().areInFile();
+    Optional<KeyRing> existingRing = tryOpen(existingBytes, localPasswords, locator);
+    if (existingRing.isEmpty() && !locator.isInBucket()) {
+      existingRing = tryOpen(existingBytes, allPasswords, locator);
+      if (usesPasswordFile) {
+        locator.passwords().write(allPasswords);
+        if (existingRing.isPresent()) {
           changes.add("restored its password");
         }
-      } else if (found.isPresent()) {
-        files.write(RING, file, format(place).seal(found.get(), place.passwords()));
+      } else if (existingRing.isPresent()) {
+        storage.write(
+            RING_FILE, file, codec(locator).seal(existingRing.get(), locator.passwords()));
         changes.add("sealed it under its new password");
       }
     }
-    if (found.isEmpty()) {
-      if (ExternalMasterKey.hasSealed(present) && !ExternalMasterKey.hasSealed(sealed)) {
+    if (existingRing.isEmpty()) {
+      if (ExternalMasterKey.isCiphertext(existingBytes)
+          && !ExternalMasterKey.isCiphertext(sealedRing)) {
         // Keep the existing ring: it may be intact, and the configured Vault key may be wrong.
         throw new IOException(
             "Vault does not open the key ring in %s: check keys.vault.key; if the ring is damaged, move it away"
-                .formatted(place));
+                .formatted(locator));
       }
-      byte[] restored = usesFile ? sealed : format(place).seal(ring, place.passwords());
+      byte[] restored =
+          usesPasswordFile ? sealedRing : codec(locator).seal(ring, locator.passwords());
       if (file.isPresent()) {
-        String aside = RING + ".unreadable-" + now.getEpochSecond();
-        files.write(aside, Optional.empty(), present);
+        String unreadableName = RING_FILE + ".unreadable-" + now.getEpochSecond();
+        storage.write(unreadableName, Optional.empty(), existingBytes);
         changes.add(
-            "no password opens the ring that was there; it is now %s/%s".formatted(place, aside));
+            "no password opens the ring that was there; it is now %s/%s"
+                .formatted(locator, unreadableName));
       }
-      files.write(RING, file, restored);
+      storage.write(RING_FILE, file, restored);
       changes.add("restored");
       return new RestoreResult(changes, List.of());
     }
-    KeyRingMerge merge = new KeyRingMerge(found.get(), ring);
+    KeyRingMerge merge = new KeyRingMerge(existingRing.get(), ring);
     if (!merge.added().isEmpty()) {
-      new PersistentKeyRing(place, new SecureRandom())
-          .change(newest -> new KeyRingMerge(newest, ring).result());
+      new PersistentKeyRing(locator, new SecureRandom())
+          .change(currentRing -> new KeyRingMerge(currentRing, ring).result());
       changes.add("brought back " + String.join(", ", merge.added()));
     }
     return new RestoreResult(changes, merge.problems());
   }
 
-  private static List<String> passwordsFor(byte[] sealed, KeyRingLocator place)
+  private static List<String> passwordsFor(byte[] sealedRing, KeyRingLocator locator)
       throws IOException, KmsException {
-    return place.takesPassword(sealed) ? place.passwords().found() : List.of();
+    return locator.allowsPassword(sealedRing) ? locator.passwords().readLeniently() : List.of();
   }
 
-  private static KeyRingFileCodec format(KeyRingLocator place) {
-    return new KeyRingFileCodec(place.outer(), new SecureRandom());
+  private static KeyRingFileCodec codec(KeyRingLocator locator) {
+    return new KeyRingFileCodec(locator.masterKey(), new SecureRandom());
   }
 
-  private static Optional<KeyRing> open(byte[] sealed, List<String> passwords, KeyRingLocator place)
+  private static Optional<KeyRing> tryOpen(
+      byte[] sealedRing, List<String> passwords, KeyRingLocator locator)
       throws IOException, KmsException {
     try {
-      return Optional.of(format(place).open(sealed, passwords));
+      return Optional.of(codec(locator).open(sealedRing, passwords));
     } catch (GeneralSecurityException e) {
       return Optional.empty();
     }

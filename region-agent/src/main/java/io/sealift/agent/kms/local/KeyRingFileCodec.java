@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * encrypted under the master key.
  *
  * <p>Caches the last cipher, because key derivation is slow, and so that a ring keeps its iteration
- * count until its password changes. For one thread at a time, except {@link #outerProblem}.
+ * count until its password changes. For one thread at a time, except {@link #masterKeyProblem}.
  */
 final class KeyRingFileCodec {
   static final int MAX_KEYS = 10_000;
@@ -36,19 +36,19 @@ final class KeyRingFileCodec {
 
   private record OuterPassword(String line, String password) {}
 
-  private final Optional<ExternalMasterKey> outer;
+  private final Optional<ExternalMasterKey> masterKey;
   private final SecureRandom random;
-  private @Nullable PasswordCipher newest;
+  private @Nullable PasswordCipher lastCipher;
   private volatile @Nullable OuterPassword outerPassword;
 
-  KeyRingFileCodec(Optional<ExternalMasterKey> outer, SecureRandom random) {
-    this.outer = outer;
+  KeyRingFileCodec(Optional<ExternalMasterKey> masterKey, SecureRandom random) {
+    this.masterKey = masterKey;
     this.random = random;
   }
 
   /** Whether the key ring file that was last decrypted or encrypted uses this password. */
-  boolean isUnder(String password) {
-    return newest != null && newest.usesPassword(password);
+  boolean usesPassword(String password) {
+    return lastCipher != null && lastCipher.usesPassword(password);
   }
 
   /**
@@ -56,16 +56,18 @@ final class KeyRingFileCodec {
    * stretching, which only passwords that can be guessed need.
    */
   void prepareFor(RandomPassword password) {
-    newest = PasswordCipher.withNewSalt(password, random);
+    lastCipher = PasswordCipher.withNewSalt(password, random);
   }
 
   /**
    * Returns the problem, if any, that would keep the {@link ExternalMasterKey} from decrypting the
    * key ring at the agent's next start.
    */
-  Optional<String> outerProblem() {
-    OuterPassword known = outerPassword;
-    return known == null ? Optional.empty() : outer.orElseThrow().problem(known.line(), CONTEXT);
+  Optional<String> masterKeyProblem() {
+    OuterPassword cached = outerPassword;
+    return cached == null
+        ? Optional.empty()
+        : masterKey.orElseThrow().findProblem(cached.line(), CONTEXT);
   }
 
   /**
@@ -77,34 +79,36 @@ final class KeyRingFileCodec {
    */
   KeyRing open(byte[] file, List<String> passwords)
       throws IOException, GeneralSecurityException, KmsException {
-    byte[] plain =
-        ExternalMasterKey.hasSealed(file) ? decryptWithOuterKey(file) : decrypt(file, passwords);
+    byte[] plaintext =
+        ExternalMasterKey.isCiphertext(file)
+            ? decryptWithMasterKey(file)
+            : decrypt(file, passwords);
     try {
       // Reject a newer release's fields: one may restrict a key, and the next write would drop it.
-      return ForwardCompatibleJson.readWhole(plain, KeyRing.class);
+      return ForwardCompatibleJson.readStrict(plaintext, KeyRing.class);
     } catch (NewerReleaseException e) {
-      throw refusal(e);
+      throw newerFormatException(e);
     } finally {
-      Arrays.fill(plain, (byte) 0);
+      Arrays.fill(plaintext, (byte) 0);
     }
   }
 
-  private static IOException refusal(NewerReleaseException newer) {
-    return new DataFormat.OtherFormatException("the key ring", newer);
+  private static IOException newerFormatException(NewerReleaseException cause) {
+    return new DataFormat.OtherFormatException("the key ring", cause);
   }
 
-  private byte[] decryptWithOuterKey(byte[] file)
+  private byte[] decryptWithMasterKey(byte[] file)
       throws IOException, GeneralSecurityException, KmsException {
     ExternalMasterKey key =
-        outer.orElseThrow(
+        masterKey.orElseThrow(
             () -> new IOException("Vault protects it: add the region's keys.vault settings"));
-    String start =
+    String prefix =
         new String(file, 0, Math.min(file.length, MAX_LINE_BYTES), StandardCharsets.US_ASCII);
-    String line = start.substring(0, Math.max(0, start.indexOf('\n')));
-    OuterPassword known = outerPassword;
-    if (known == null || !known.line().equals(line)) {
+    String line = prefix.substring(0, Math.max(0, prefix.indexOf('\n')));
+    OuterPassword cached = outerPassword;
+    if (cached == null || !cached.line().equals(line)) {
       try {
-        known =
+        cached =
             new OuterPassword(line, new String(key.open(line, CONTEXT), StandardCharsets.US_ASCII));
       } catch (KmsException e) {
         if (e.isOutage()) {
@@ -112,29 +116,29 @@ final class KeyRingFileCodec {
         }
         throw new GeneralSecurityException(e.getMessage(), e);
       }
-      outerPassword = known;
+      outerPassword = cached;
     }
     return decrypt(
-        Arrays.copyOfRange(file, line.length() + 1, file.length), List.of(known.password()));
+        Arrays.copyOfRange(file, line.length() + 1, file.length), List.of(cached.password()));
   }
 
   private byte[] decrypt(byte[] sealed, List<String> passwords)
       throws IOException, GeneralSecurityException {
     if (PasswordCipher.isNewer(sealed, passwords)) {
-      throw refusal(new NewerReleaseException(Optional.empty()));
+      throw newerFormatException(new NewerReleaseException(Optional.empty()));
     }
-    Optional<byte[]> opened =
-        newest != null && passwords.stream().anyMatch(newest::usesPassword)
-            ? newest.open(sealed)
+    Optional<byte[]> plaintext =
+        lastCipher != null && passwords.stream().anyMatch(lastCipher::usesPassword)
+            ? lastCipher.open(sealed)
             : Optional.empty();
-    for (int i = 0; i < passwords.size() && opened.isEmpty(); i++) {
-      Optional<PasswordCipher> seal = PasswordCipher.of(passwords.get(i), sealed);
-      opened = seal.flatMap(one -> one.open(sealed));
-      if (opened.isPresent()) {
-        newest = seal.orElseThrow();
+    for (int i = 0; i < passwords.size() && plaintext.isEmpty(); i++) {
+      Optional<PasswordCipher> cipher = PasswordCipher.of(passwords.get(i), sealed);
+      plaintext = cipher.flatMap(candidate -> candidate.open(sealed));
+      if (plaintext.isPresent()) {
+        lastCipher = cipher.orElseThrow();
       }
     }
-    return opened.orElseThrow(
+    return plaintext.orElseThrow(
         () -> new GeneralSecurityException("the password is wrong, or the file is damaged"));
   }
 
@@ -143,22 +147,23 @@ final class KeyRingFileCodec {
    * or else under the first password.
    */
   byte[] seal(KeyRing ring, KeyRingPasswords passwords) throws IOException, KmsException {
-    if (outer.isEmpty()) {
+    if (masterKey.isEmpty()) {
       return encrypt(ring, passwords.all().get(0));
     }
-    OuterPassword known = outerPassword;
-    if (known == null) {
-      RandomPassword drawn = RandomPassword.generate(random);
-      prepareFor(drawn);
-      String password = drawn.text();
-      known =
+    OuterPassword cached = outerPassword;
+    if (cached == null) {
+      RandomPassword generated = RandomPassword.generate(random);
+      prepareFor(generated);
+      String password = generated.text();
+      cached =
           new OuterPassword(
-              outer.get().seal(password.getBytes(StandardCharsets.US_ASCII), CONTEXT), password);
-      outerPassword = known;
+              masterKey.get().seal(password.getBytes(StandardCharsets.US_ASCII), CONTEXT),
+              password);
+      outerPassword = cached;
     }
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    file.writeBytes(KeyRingPasswords.text(List.of(known.line())));
-    file.writeBytes(encrypt(ring, known.password()));
+    file.writeBytes(KeyRingPasswords.encodeLines(List.of(cached.line())));
+    file.writeBytes(encrypt(ring, cached.password()));
     return file.toByteArray();
   }
 
@@ -166,12 +171,12 @@ final class KeyRingFileCodec {
     if (ring.keys().size() > MAX_KEYS) {
       throw new IOException("key ring is full: %d keys".formatted(MAX_KEYS));
     }
-    if (newest == null || !newest.usesPassword(password)) {
-      newest = PasswordCipher.withNewSalt(password, random);
+    if (lastCipher == null || !lastCipher.usesPassword(password)) {
+      lastCipher = PasswordCipher.withNewSalt(password, random);
     }
-    byte[] plain = JSON.writeValueAsBytes(ring);
-    byte[] sealed = newest.seal(plain, random);
-    Arrays.fill(plain, (byte) 0);
+    byte[] plaintext = JSON.writeValueAsBytes(ring);
+    byte[] sealed = lastCipher.seal(plaintext, random);
+    Arrays.fill(plaintext, (byte) 0);
     return sealed;
   }
 }

@@ -30,12 +30,12 @@ public final class KeyRingLocator {
     Optional<ConditionalFileStorage> sharedFiles() throws StoreException;
   }
 
-  private final SharedFilesSupplier store;
+  private final SharedFilesSupplier sharedFilesSupplier;
   private final DirectoryKeyRingStorage directory;
   private final KeyRingPasswords passwords;
-  private final Optional<ExternalMasterKey> outer;
+  private final Optional<ExternalMasterKey> masterKey;
   private final RoleRuntime runtime;
-  private volatile @Nullable KeyRingStorage files;
+  private volatile @Nullable KeyRingStorage storage;
 
   /**
    * Creates the locator without accessing the directory, the bucket or Vault. The clock must be
@@ -43,27 +43,27 @@ public final class KeyRingLocator {
    */
   public KeyRingLocator(
       KeyRingSettings settings,
-      SharedFilesSupplier store,
-      Optional<ExternalMasterKey> outer,
+      SharedFilesSupplier sharedFilesSupplier,
+      Optional<ExternalMasterKey> masterKey,
       RoleRuntime runtime) {
     this(
-        store,
+        sharedFilesSupplier,
         new DirectoryKeyRingStorage(settings.directory(), runtime),
         new KeyRingPasswords(settings),
-        outer,
+        masterKey,
         runtime);
   }
 
   private KeyRingLocator(
-      SharedFilesSupplier store,
+      SharedFilesSupplier sharedFilesSupplier,
       DirectoryKeyRingStorage directory,
       KeyRingPasswords passwords,
-      Optional<ExternalMasterKey> outer,
+      Optional<ExternalMasterKey> masterKey,
       RoleRuntime runtime) {
-    this.store = store;
+    this.sharedFilesSupplier = sharedFilesSupplier;
     this.directory = directory;
     this.passwords = passwords;
-    this.outer = outer;
+    this.masterKey = masterKey;
     this.runtime = runtime;
   }
 
@@ -71,7 +71,7 @@ public final class KeyRingLocator {
    * Returns why a region that stores its data in an S3 bucket can have only one agent. Empty if its
    * agents can share the key ring through the bucket.
    */
-  public static Optional<String> whyNotShared(boolean hasConditionalWrites, boolean hasVault) {
+  public static Optional<String> sharingProblem(boolean hasConditionalWrites, boolean hasVault) {
     if (!hasConditionalWrites) {
       return Optional.of("its S3 server does not keep the conditions of writes");
     }
@@ -81,10 +81,11 @@ public final class KeyRingLocator {
   }
 
   /** Creates an instance that records no metrics, for use by command-line tools. */
-  public static KeyRingLocator of(KeyRingSettings settings, SharedFilesSupplier store) {
+  public static KeyRingLocator of(
+      KeyRingSettings settings, SharedFilesSupplier sharedFilesSupplier) {
     return new KeyRingLocator(
         settings,
-        store,
+        sharedFilesSupplier,
         VaultKey.of(settings.vault(), new SimpleMeterRegistry()),
         SystemRuntime.INSTANCE);
   }
@@ -100,47 +101,51 @@ public final class KeyRingLocator {
    * @throws KmsException in an outage of the bucket
    */
   public boolean isInBucket() throws KmsException {
-    return files() instanceof BucketKeyRingStorage;
+    return storage() instanceof BucketKeyRingStorage;
   }
 
   /**
    * Decorates the key service so that it also encrypts with the {@link ExternalMasterKey}, if the
    * region has one.
    */
-  Kms protect(Kms inner) {
-    return outer
-        .<Kms>map(key -> new DoubleWrappingKms(inner, key, runtime.monotonic()))
-        .orElse(inner);
+  Kms protect(Kms delegate) {
+    return masterKey
+        .<Kms>map(key -> new DoubleWrappingKms(delegate, key, runtime.monotonic()))
+        .orElse(delegate);
   }
 
-  synchronized KeyRingStorage files() throws KmsException {
-    KeyRingStorage found = files;
-    if (found == null) {
-      found = find();
-      files = found;
+  synchronized KeyRingStorage storage() throws KmsException {
+    KeyRingStorage resolved = storage;
+    if (resolved == null) {
+      resolved = resolveStorage();
+      storage = resolved;
     }
-    return found;
+    return resolved;
   }
 
-  private KeyRingStorage find() throws KmsException {
+  private KeyRingStorage resolveStorage() throws KmsException {
     Optional<BucketKeyRingStorage> bucket;
     try {
       bucket =
-          store.sharedFiles().map(shared -> new BucketKeyRingStorage(shared, runtime.monotonic()));
+          sharedFilesSupplier
+              .sharedFiles()
+              .map(sharedFiles -> new BucketKeyRingStorage(sharedFiles, runtime.monotonic()));
     } catch (StoreException e) {
       throw KmsException.outage(String.valueOf(e.getMessage()));
     }
     // If the bucket holds a Vault-protected key ring, choose the bucket even without Vault
     // settings. The agent then fails, instead of using a stale local ring.
     boolean hasVault =
-        outer.isPresent()
+        masterKey.isPresent()
             || (bucket.isPresent()
                 && bucket
                     .get()
-                    .read(KeyRingStorage.RING)
-                    .filter(ring -> ExternalMasterKey.hasSealed(ring.bytes()))
+                    .read(KeyRingStorage.RING_FILE)
+                    .filter(ring -> ExternalMasterKey.isCiphertext(ring.bytes()))
                     .isPresent());
-    return whyNotShared(bucket.isPresent(), hasVault).isEmpty() ? bucket.orElseThrow() : directory;
+    return sharingProblem(bucket.isPresent(), hasVault).isEmpty()
+        ? bucket.orElseThrow()
+        : directory;
   }
 
   /**
@@ -148,7 +153,7 @@ public final class KeyRingLocator {
    * that has not been migrated to the bucket yet.
    */
   KeyRingLocator local() {
-    return new KeyRingLocator(Optional::empty, directory, passwords, outer, runtime);
+    return new KeyRingLocator(Optional::empty, directory, passwords, masterKey, runtime);
   }
 
   DirectoryKeyRingStorage directory() {
@@ -163,21 +168,21 @@ public final class KeyRingLocator {
     return passwords;
   }
 
-  Optional<ExternalMasterKey> outer() {
-    return outer;
+  Optional<ExternalMasterKey> masterKey() {
+    return masterKey;
   }
 
   @Override
   public String toString() {
-    return Objects.requireNonNullElse(files, directory).toString();
+    return Objects.requireNonNullElse(storage, directory).toString();
   }
 
   /**
    * Whether this key ring file may be decrypted with a password instead of Vault. Always false in a
    * bucket, where anyone with the password from an old backup could plant a forged ring.
    */
-  boolean takesPassword(byte[] sealed) throws KmsException {
-    return !ExternalMasterKey.hasSealed(sealed) && !isInBucket();
+  boolean allowsPassword(byte[] sealed) throws KmsException {
+    return !ExternalMasterKey.isCiphertext(sealed) && !isInBucket();
   }
 
   /** Whether a store's directory holds a key ring that was copied there from a bucket. */

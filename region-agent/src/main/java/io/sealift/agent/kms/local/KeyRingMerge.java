@@ -23,12 +23,12 @@ final class KeyRingMerge {
               + " sealift status shows the ring as missing, move it away and restore again");
       return;
     }
-    for (KeyRing.Entry saved : backup.keys()) {
-      Optional<KeyRing.Entry> present = ring.find(saved.key().keyId());
-      if (present.isPresent()) {
-        merge(present.get(), saved);
-      } else if (!ring.destroyed().contains(saved.key().keyId())) {
-        take(saved, "key " + saved.key().keyId());
+    for (KeyRing.Entry backupEntry : backup.keys()) {
+      Optional<KeyRing.Entry> currentEntry = ring.find(backupEntry.key().keyId());
+      if (currentEntry.isPresent()) {
+        merge(currentEntry.get(), backupEntry);
+      } else if (!ring.destroyed().contains(backupEntry.key().keyId())) {
+        addEntry(backupEntry, "key " + backupEntry.key().keyId());
       }
     }
   }
@@ -48,12 +48,13 @@ final class KeyRingMerge {
     return List.copyOf(problems);
   }
 
-  private void merge(KeyRing.Entry present, KeyRing.Entry saved) {
-    LocalKey key = present.key();
-    for (int index = 0; index < Math.min(key.version(), saved.key().version()); index++) {
-      if (present.has(index + 1)
-          && saved.has(index + 1)
-          && !Arrays.equals(present.material().get(index), saved.material().get(index))) {
+  private void merge(KeyRing.Entry currentEntry, KeyRing.Entry backupEntry) {
+    LocalKey key = currentEntry.key();
+    for (int index = 0; index < Math.min(key.version(), backupEntry.key().version()); index++) {
+      if (currentEntry.hasVersion(index + 1)
+          && backupEntry.hasVersion(index + 1)
+          && !Arrays.equals(
+              currentEntry.material().get(index), backupEntry.material().get(index))) {
         problems.add(
             "version %d of key %s differs from the saved one, and was kept"
                 .formatted(index + 1, key.keyId()));
@@ -63,34 +64,42 @@ final class KeyRingMerge {
     // Take each version's key material from the ring that has it, because either ring may have lost
     // a version.
     List<byte[]> material =
-        IntStream.rangeClosed(1, Math.max(key.version(), saved.key().version()))
+        IntStream.rangeClosed(1, Math.max(key.version(), backupEntry.key().version()))
             .mapToObj(
                 version ->
-                    (present.has(version) || version > saved.key().version() ? present : saved)
+                    (currentEntry.hasVersion(version) || version > backupEntry.key().version()
+                            ? currentEntry
+                            : backupEntry)
                         .material()
                         .get(version - 1))
             .toList();
-    if (saved.key().version() > key.version()) {
-      LocalKey next = knowsAll(saved.key(), key) ? saved.key() : saved.key().noMoreUsableThan(key);
-      take(
-          new KeyRing.Entry(next, material),
-          "version %d of key %s".formatted(next.version(), key.keyId()));
-    } else if (saved.key().version() == key.version()
-        && knowsAll(saved.key(), key)
-        && !knowsAll(key, saved.key())) {
-      take(new KeyRing.Entry(saved.key(), material), "the last change of key " + key.keyId());
+    if (backupEntry.key().version() > key.version()) {
+      LocalKey mergedKey =
+          hasAllChangesOf(backupEntry.key(), key)
+              ? backupEntry.key()
+              : backupEntry.key().noMoreUsableThan(key);
+      addEntry(
+          new KeyRing.Entry(mergedKey, material),
+          "version %d of key %s".formatted(mergedKey.version(), key.keyId()));
+    } else if (backupEntry.key().version() == key.version()
+        && hasAllChangesOf(backupEntry.key(), key)
+        && !hasAllChangesOf(key, backupEntry.key())) {
+      addEntry(
+          new KeyRing.Entry(backupEntry.key(), material), "the last change of key " + key.keyId());
     } else if (IntStream.rangeClosed(1, key.version())
-        .anyMatch(version -> saved.has(version) && !present.has(version))) {
-      take(new KeyRing.Entry(key, material), "a lost version of key " + key.keyId());
+        .anyMatch(
+            version -> backupEntry.hasVersion(version) && !currentEntry.hasVersion(version))) {
+      addEntry(new KeyRing.Entry(key, material), "a lost version of key " + key.keyId());
     }
   }
 
-  private static boolean knowsAll(LocalKey one, LocalKey other) {
-    return other.changes().isEmpty() || one.knows(other.changes().get(other.changes().size() - 1));
+  private static boolean hasAllChangesOf(LocalKey key, LocalKey other) {
+    return other.changes().isEmpty()
+        || key.hasApplied(other.changes().get(other.changes().size() - 1));
   }
 
-  private void take(KeyRing.Entry entry, String words) {
+  private void addEntry(KeyRing.Entry entry, String description) {
     result = result.with(entry);
-    added.add(words);
+    added.add(description);
   }
 }

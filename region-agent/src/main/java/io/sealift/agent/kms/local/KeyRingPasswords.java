@@ -29,9 +29,9 @@ final class KeyRingPasswords {
 
   private final KeyRingSettings settings;
   private final Path file;
-  private List<String> supplied = List.of();
-  private List<String> ofFile = List.of();
-  private String stamp = "";
+  private List<String> suppliedPasswords = List.of();
+  private List<String> filePasswords = List.of();
+  private String fileStamp = "";
 
   KeyRingPasswords(KeyRingSettings settings) {
     this.settings = settings;
@@ -56,8 +56,8 @@ final class KeyRingPasswords {
    */
   synchronized List<String> all() throws IOException {
     return areSupplied() && !Files.exists(file)
-        ? supplied()
-        : Stream.concat(supplied().stream(), ofFile().stream()).toList();
+        ? suppliedPasswords()
+        : Stream.concat(suppliedPasswords().stream(), filePasswords().stream()).toList();
   }
 
   /**
@@ -65,53 +65,53 @@ final class KeyRingPasswords {
    * the password file. Meant for a backup or restore, so it tolerates a file that is missing,
    * damaged or readable by other users.
    */
-  synchronized List<String> found() throws IOException {
-    List<String> found = new ArrayList<>(supplied());
+  synchronized List<String> readLeniently() throws IOException {
+    List<String> passwords = new ArrayList<>(suppliedPasswords());
     if (Files.exists(file)) {
-      found.addAll(lines(Files.readAllBytes(file)));
+      passwords.addAll(parseLines(Files.readAllBytes(file)));
     }
-    return found;
+    return passwords;
   }
 
-  private List<String> supplied() throws IOException {
-    if (supplied.isEmpty() && settings.command().isPresent()) {
+  private List<String> suppliedPasswords() throws IOException {
+    if (suppliedPasswords.isEmpty() && settings.command().isPresent()) {
       String name = "keys.password.command";
-      supplied =
-          checked(
+      suppliedPasswords =
+          parsePasswords(
               "the output of " + name,
-              PasswordCommand.output(name, "/bin/sh", "-c", settings.command().get()));
-    } else if (supplied.isEmpty() && settings.credential().isPresent()) {
+              PasswordCommand.run(name, "/bin/sh", "-c", settings.command().get()));
+    } else if (suppliedPasswords.isEmpty() && settings.credential().isPresent()) {
       String name = settings.credential().get();
-      supplied =
-          checked(
+      suppliedPasswords =
+          parsePasswords(
               "the credential " + name,
-              PasswordCommand.credential(
+              PasswordCommand.loadCredential(
                   name, Optional.ofNullable(System.getenv("CREDENTIALS_DIRECTORY"))));
     }
-    return supplied;
+    return suppliedPasswords;
   }
 
-  private List<String> ofFile() throws IOException {
+  private List<String> filePasswords() throws IOException {
     if (!Files.exists(file)) {
-      throw new IOException(missing());
+      throw new IOException(missingFileMessage());
     }
-    String newest = DirectoryKeyRingStorage.stamp(file);
-    if (!newest.equals(stamp)) {
+    String currentStamp = DirectoryKeyRingStorage.stamp(file);
+    if (!currentStamp.equals(fileStamp)) {
       if (Directories.isOpenToOthers(file)) {
-        throw new IOException(fileName() + " can be read by other users; set its mode to 0600");
+        throw new IOException(describeFile() + " can be read by other users; set its mode to 0600");
       }
       try (InputStream input = Files.newInputStream(file)) {
-        ofFile = checked(fileName(), input.readNBytes(MAX_BYTES + 1));
+        filePasswords = parsePasswords(describeFile(), input.readNBytes(MAX_BYTES + 1));
       } catch (AccessDeniedException e) {
-        throw new IOException(fileName() + " must belong to the agent's user", e);
+        throw new IOException(describeFile() + " must belong to the agent's user", e);
       }
-      stamp = newest;
+      fileStamp = currentStamp;
     }
-    return ofFile;
+    return filePasswords;
   }
 
-  String missing() {
-    return fileName()
+  String missingFileMessage() {
+    return describeFile()
         + " is missing"
         + (isBesideRing()
             ? ""
@@ -119,7 +119,7 @@ final class KeyRingPasswords {
                 + " backup");
   }
 
-  private String fileName() {
+  private String describeFile() {
     return isBesideRing() ? "the file 'password' next to it" : "its password file " + file;
   }
 
@@ -127,11 +127,11 @@ final class KeyRingPasswords {
     return file.equals(KeyRingSettings.in(settings.directory()).passwordFile());
   }
 
-  private static List<String> checked(String source, byte[] text) throws IOException {
+  private static List<String> parsePasswords(String source, byte[] text) throws IOException {
     if (text.length > MAX_BYTES) {
       throw new IOException(source + " has more than 1024 bytes");
     }
-    List<String> passwords = lines(text);
+    List<String> passwords = parseLines(text);
     if (passwords.isEmpty()) {
       throw new IOException(source + " is empty");
     }
@@ -157,7 +157,7 @@ final class KeyRingPasswords {
 
   void write(List<String> passwords) throws IOException {
     createDirectory();
-    AtomicFile.writePrivate(file, text(passwords));
+    AtomicFile.writePrivate(file, encodeLines(passwords));
   }
 
   private void createDirectory() throws IOException {
@@ -170,13 +170,13 @@ final class KeyRingPasswords {
    * Deletes the password file once Vault protects the key ring. A password file outside the ring's
    * directory is kept, because another ring may use it.
    */
-  void retire() throws IOException {
+  void deleteIfObsolete() throws IOException {
     if (settings.vault().isPresent() && isBesideRing()) {
       Files.deleteIfExists(file);
     }
   }
 
-  static List<String> lines(byte[] text) {
+  static List<String> parseLines(byte[] text) {
     return new String(text, StandardCharsets.UTF_8)
         .lines()
         .map(String::strip)
@@ -184,7 +184,7 @@ final class KeyRingPasswords {
         .toList();
   }
 
-  static byte[] text(List<String> lines) {
+  static byte[] encodeLines(List<String> lines) {
     return (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8);
   }
 }

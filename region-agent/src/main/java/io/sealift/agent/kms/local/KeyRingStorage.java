@@ -10,7 +10,7 @@ import java.util.Optional;
  * KmsException} during an outage of the bucket. Safe for use by many threads.
  */
 interface KeyRingStorage {
-  String RING = "keys.sealed";
+  String RING_FILE = "keys.sealed";
 
   /**
    * Returns a file as it is now. The caller must not change the bytes.
@@ -24,7 +24,7 @@ interface KeyRingStorage {
    *
    * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if the bucket cannot be read
    */
-  default Optional<Content> recent(String name) throws IOException, KmsException {
+  default Optional<Content> readCached(String name) throws IOException, KmsException {
     return read(name);
   }
 

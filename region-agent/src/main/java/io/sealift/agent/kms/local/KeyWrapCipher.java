@@ -30,7 +30,7 @@ final class KeyWrapCipher {
   private static final String LABEL = "sealift/1/wrap";
   private static final byte VERSION = 1;
   private static final int SALT_LENGTH = 32;
-  private static final int SEALED_AT = 1 + SALT_LENGTH + AesGcm.NONCE_LENGTH;
+  private static final int CIPHERTEXT_OFFSET = 1 + SALT_LENGTH + AesGcm.NONCE_LENGTH;
 
   private final byte[] info;
   private final byte[] material;
@@ -42,15 +42,15 @@ final class KeyWrapCipher {
     this.material = material;
   }
 
-  String seal(byte[] plain, byte[] context, SecureRandom random) {
+  String seal(byte[] plaintext, byte[] context, SecureRandom random) {
     byte[] salt = new byte[SALT_LENGTH];
     byte[] nonce = new byte[AesGcm.NONCE_LENGTH];
     random.nextBytes(salt);
     random.nextBytes(nonce);
     byte[] key = Hkdf.derive(material, salt, info, DataKey.LENGTH);
-    byte[] sealed = AesGcm.seal(key, nonce, context, plain);
+    byte[] sealed = AesGcm.seal(key, nonce, context, plaintext);
     Arrays.fill(key, (byte) 0);
-    ByteBuffer blob = ByteBuffer.allocate(SEALED_AT + sealed.length);
+    ByteBuffer blob = ByteBuffer.allocate(CIPHERTEXT_OFFSET + sealed.length);
     blob.put(VERSION).put(salt).put(nonce).put(sealed);
     return Base64.getEncoder().encodeToString(blob.array());
   }
@@ -61,15 +61,15 @@ final class KeyWrapCipher {
    */
   Optional<byte[]> open(String blob, byte[] context) {
     byte[] bytes = decode(blob);
-    if (bytes.length < SEALED_AT + AesGcm.TAG_LENGTH || bytes[0] != VERSION) {
+    if (bytes.length < CIPHERTEXT_OFFSET + AesGcm.TAG_LENGTH || bytes[0] != VERSION) {
       return Optional.empty();
     }
     byte[] salt = Arrays.copyOfRange(bytes, 1, 1 + SALT_LENGTH);
-    byte[] nonce = Arrays.copyOfRange(bytes, 1 + SALT_LENGTH, SEALED_AT);
+    byte[] nonce = Arrays.copyOfRange(bytes, 1 + SALT_LENGTH, CIPHERTEXT_OFFSET);
     byte[] key = Hkdf.derive(material, salt, info, DataKey.LENGTH);
-    Optional<byte[]> plain = AesGcm.open(key, nonce, context, bytes, SEALED_AT);
+    Optional<byte[]> plaintext = AesGcm.open(key, nonce, context, bytes, CIPHERTEXT_OFFSET);
     Arrays.fill(key, (byte) 0);
-    return plain;
+    return plaintext;
   }
 
   private static byte[] decode(String blob) {

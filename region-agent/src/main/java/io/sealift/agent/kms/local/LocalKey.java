@@ -40,7 +40,7 @@ record LocalKey(
     List<TaskId> changes,
     long revision) {
   // How many task ids a key keeps to detect duplicates. Ample, because changes run one at a time.
-  private static final int KNOWN_CHANGES = 32;
+  private static final int MAX_REMEMBERED_CHANGES = 32;
 
   LocalKey {
     changes = List.copyOf(changes);
@@ -53,14 +53,14 @@ record LocalKey(
   }
 
   static LocalKey ofCustomer(KeyId keyId, AccountId owner, String description, Instant now) {
-    return made(keyId, Optional.of(owner), Optional.empty(), description, now);
+    return create(keyId, Optional.of(owner), Optional.empty(), description, now);
   }
 
   static LocalKey ofRegion(KeyId keyId, KeyReference alias, Instant now) {
-    return made(keyId, Optional.empty(), Optional.of(alias), alias.value(), now);
+    return create(keyId, Optional.empty(), Optional.of(alias), alias.value(), now);
   }
 
-  private static LocalKey made(
+  private static LocalKey create(
       KeyId keyId,
       Optional<AccountId> owner,
       Optional<KeyReference> alias,
@@ -82,18 +82,18 @@ record LocalKey(
 
   LocalKey enabled() throws KmsException {
     requireNotPending();
-    return in(KeyState.ENABLED, Optional.empty());
+    return withState(KeyState.ENABLED, Optional.empty());
   }
 
   LocalKey disabled() throws KmsException {
     requireNotPending();
-    return in(KeyState.DISABLED, Optional.empty());
+    return withState(KeyState.DISABLED, Optional.empty());
   }
 
-  LocalKey pendingDeletion(Instant at) {
+  LocalKey pendingDeletion(Instant deletionTime) {
     return state == KeyState.PENDING_DELETION
         ? this
-        : in(KeyState.PENDING_DELETION, Optional.of(at));
+        : withState(KeyState.PENDING_DELETION, Optional.of(deletionTime));
   }
 
   /**
@@ -101,11 +101,13 @@ record LocalKey(
    * deletion, and else unchanged.
    */
   LocalKey noMoreUsableThan(LocalKey other) {
-    return other.state == KeyState.ENABLED ? this : in(other.state, other.deletionAt);
+    return other.state == KeyState.ENABLED ? this : withState(other.state, other.deletionAt);
   }
 
   LocalKey notPendingDeletion() {
-    return state == KeyState.PENDING_DELETION ? in(KeyState.ENABLED, Optional.empty()) : this;
+    return state == KeyState.PENDING_DELETION
+        ? withState(KeyState.ENABLED, Optional.empty())
+        : this;
   }
 
   boolean isExpired(Instant now) {
@@ -115,20 +117,20 @@ record LocalKey(
   /** Refuses a key that is disabled or scheduled for deletion. */
   void requireEnabled() throws KmsException {
     if (state.failure().isPresent()) {
-      throw refused(state.failure().get());
+      throw stateException(state.failure().get());
     }
   }
 
   private void requireNotPending() throws KmsException {
     if (state == KeyState.PENDING_DELETION) {
-      throw refused(FailureCode.KEY_PENDING_DELETION);
+      throw stateException(FailureCode.KEY_PENDING_DELETION);
     }
   }
 
   /** Refuses accounts other than the owner. Every account may use the region's own keys. */
   void requireUsableBy(AccountId caller) throws KmsException {
     if (owner.isPresent() && !owner.get().equals(caller)) {
-      throw foreign();
+      throw foreignKeyException();
     }
   }
 
@@ -138,7 +140,7 @@ record LocalKey(
    */
   void requireOwnedBy(AccountId caller) throws KmsException {
     if (!owner.equals(Optional.of(caller))) {
-      throw foreign();
+      throw foreignKeyException();
     }
   }
 
@@ -156,7 +158,7 @@ record LocalKey(
         revision);
   }
 
-  private LocalKey in(KeyState newState, Optional<Instant> newDeletionAt) {
+  private LocalKey withState(KeyState newState, Optional<Instant> newDeletionAt) {
     return with(newState, newDeletionAt, description, rotation, changes);
   }
 
@@ -184,7 +186,7 @@ record LocalKey(
         revision);
   }
 
-  private LocalKey at(long newRevision) {
+  private LocalKey withRevision(long newRevision) {
     return new LocalKey(
         keyId,
         owner,
@@ -203,18 +205,22 @@ record LocalKey(
    * Returns a copy of this key with the state, rotation interval and revision of {@code newer}. The
    * key versions are unchanged.
    */
-  LocalKey following(KeyDescription newer) {
-    KeyRotation theirs = newer.rotation().orElse(KeyRotation.NONE);
-    KeyRotation joined =
+  LocalKey withStateOf(KeyDescription newer) {
+    KeyRotation newerRotation = newer.rotation().orElse(KeyRotation.NONE);
+    KeyRotation mergedRotation =
         new KeyRotation(
-            rotation.orElse(KeyRotation.NONE).madeAt(), theirs.intervalSeconds(), theirs.nextAt());
+            rotation.orElse(KeyRotation.NONE).madeAt(),
+            newerRotation.intervalSeconds(),
+            newerRotation.nextAt());
     return with(
             newer.state(),
             newer.deletionAt(),
             description,
-            joined.equals(KeyRotation.NONE) ? Optional.empty() : Optional.of(joined),
+            mergedRotation.equals(KeyRotation.NONE)
+                ? Optional.empty()
+                : Optional.of(mergedRotation),
             changes)
-        .at(newer.revision());
+        .withRevision(newer.revision());
   }
 
   /**
@@ -223,23 +229,26 @@ record LocalKey(
    */
   LocalKey withVersionsAt(List<Instant> times, Instant now) {
     KeyRotation before = rotation.orElse(KeyRotation.NONE);
-    List<Instant> madeAt = new ArrayList<>(before.madeAt());
-    madeAt.addAll(times);
-    KeyRotation next =
+    List<Instant> versionTimes = new ArrayList<>(before.madeAt());
+    versionTimes.addAll(times);
+    KeyRotation newRotation =
         new KeyRotation(
-            madeAt, before.intervalSeconds(), before.intervalSeconds().map(now::plusSeconds));
-    return with(state, deletionAt, description, Optional.of(next), changes);
+            versionTimes, before.intervalSeconds(), before.intervalSeconds().map(now::plusSeconds));
+    return with(state, deletionAt, description, Optional.of(newRotation), changes);
   }
 
   /**
    * Whether the key must be rotated automatically now. A rotation date too far in the future came
    * from a wrong clock, and also counts as due.
    */
-  boolean isDue(Instant now) {
-    KeyRotation plan = rotation.orElse(KeyRotation.NONE);
-    Instant implausible = now.plusSeconds(2 * plan.intervalSeconds().orElse(0L));
+  boolean isRotationDue(Instant now) {
+    KeyRotation schedule = rotation.orElse(KeyRotation.NONE);
+    Instant latestPlausible = now.plusSeconds(2 * schedule.intervalSeconds().orElse(0L));
     return canRotate()
-        && plan.nextAt().filter(at -> !now.isBefore(at) || at.isAfter(implausible)).isPresent();
+        && schedule
+            .nextAt()
+            .filter(nextAt -> !now.isBefore(nextAt) || nextAt.isAfter(latestPlausible))
+            .isPresent();
   }
 
   boolean canRotate() {
@@ -256,41 +265,43 @@ record LocalKey(
     return withVersionsAt(List.of(now), now);
   }
 
-  LocalKey rotatedEvery(Optional<Long> seconds, Instant now) throws KmsException {
+  LocalKey withRotationInterval(Optional<Long> seconds, Instant now) throws KmsException {
     requireNotPending();
-    KeyRotation changed =
+    KeyRotation newRotation =
         new KeyRotation(
             rotation.orElse(KeyRotation.NONE).madeAt(), seconds, seconds.map(now::plusSeconds));
     return with(
         state,
         deletionAt,
         description,
-        changed.equals(KeyRotation.NONE) ? Optional.empty() : Optional.of(changed),
+        newRotation.equals(KeyRotation.NONE) ? Optional.empty() : Optional.of(newRotation),
         changes);
   }
 
-  LocalKey described(String text) throws KmsException {
+  LocalKey withDescription(String text) throws KmsException {
     requireNotPending();
     return with(state, deletionAt, text, rotation, changes);
   }
 
-  boolean knows(TaskId task) {
+  boolean hasApplied(TaskId task) {
     return changes.contains(task);
   }
 
   LocalKey changedBy(TaskId task) {
-    List<TaskId> newest = new ArrayList<>(changes);
-    newest.add(task);
-    List<TaskId> last = newest.subList(Math.max(0, newest.size() - KNOWN_CHANGES), newest.size());
-    return with(state, deletionAt, description, rotation, last).at(revision + 1);
+    List<TaskId> allChanges = new ArrayList<>(changes);
+    allChanges.add(task);
+    List<TaskId> recentChanges =
+        allChanges.subList(
+            Math.max(0, allChanges.size() - MAX_REMEMBERED_CHANGES), allChanges.size());
+    return with(state, deletionAt, description, rotation, recentChanges).withRevision(revision + 1);
   }
 
-  private KmsException foreign() {
+  private KmsException foreignKeyException() {
     return new KmsException(
         FailureCode.KEY_FOREIGN, "key %s belongs to another account".formatted(keyId));
   }
 
-  private KmsException refused(FailureCode code) {
-    return new KmsException(code, "key %s is %s".formatted(keyId, state.words()));
+  private KmsException stateException(FailureCode code) {
+    return new KmsException(code, "key %s is %s".formatted(keyId, state.description()));
   }
 }

@@ -38,7 +38,7 @@ public final class LocalKms implements Kms {
   private final RegionKeyRing keyRing;
   private final InstantSource clock;
   private final SecureRandom random;
-  private final Map<TaskId, LocalKey> unsaved = new ConcurrentHashMap<>();
+  private final Map<TaskId, LocalKey> unsavedWithdrawals = new ConcurrentHashMap<>();
 
   /**
    * Creates a key service that uses the keys in {@code keyRing}. Its calls fail while the stored
@@ -57,9 +57,10 @@ public final class LocalKms implements Kms {
     DataKey dataKey = DataKey.generate(random);
     boolean handedOver = false;
     try {
-      GeneratedDataKey pair = new GeneratedDataKey(dataKey, wrap(key, caller, context, dataKey));
+      GeneratedDataKey generated =
+          new GeneratedDataKey(dataKey, wrap(key, caller, context, dataKey));
       handedOver = true;
-      return pair;
+      return generated;
     } finally {
       if (!handedOver) {
         dataKey.close();
@@ -88,11 +89,13 @@ public final class LocalKms implements Kms {
     LocalKey key = entry.key();
     key.requireUsableBy(caller);
     requireEnabled(key);
-    keyRing.requireWhole(key.keyId());
-    KeyWrapCipher seal = entry.seal(entry.sealing());
-    byte[] data = context.canonicalBytes();
+    keyRing.requireAllVersions(key.keyId());
+    KeyWrapCipher cipher = entry.cipher(entry.currentVersion());
+    byte[] contextBytes = context.canonicalBytes();
     return new WrappedKey(
-        key.keyId(), entry.sealing(), dataKey.withBytes(bytes -> seal.seal(bytes, data, random)));
+        key.keyId(),
+        entry.currentVersion(),
+        dataKey.withBytes(bytes -> cipher.seal(bytes, contextBytes, random)));
   }
 
   @Override
@@ -107,7 +110,7 @@ public final class LocalKms implements Kms {
     KeyRing.Entry entry = keyRing.current().require(wrapped.keyId());
     requireEnabled(entry.key());
     return entry
-        .seal(wrapped.keyVersion())
+        .cipher(wrapped.keyVersion())
         .open(wrapped.blob(), context.canonicalBytes())
         .map(DataKey::takeOwnershipOf)
         .orElseThrow(
@@ -120,15 +123,15 @@ public final class LocalKms implements Kms {
 
   @Override
   public KeyDescription change(TaskMessage.ChangeKey task) throws KmsException {
-    boolean staysOpen = false;
+    boolean willBeRetried = false;
     try {
       return apply(task);
     } catch (KmsException e) {
-      staysOpen = e.isUnwritable();
+      willBeRetried = e.isUnwritable();
       throw e;
     } finally {
-      if (!staysOpen) {
-        unsaved.remove(task.head().taskId());
+      if (!willBeRetried) {
+        unsavedWithdrawals.remove(task.head().taskId());
       }
     }
   }
@@ -142,16 +145,16 @@ public final class LocalKms implements Kms {
     requireInterval(task.rotationSeconds());
     Instant now = clock.instant();
     Instant deletionAt = now.plus(waitingPeriod(task.deletionDays()));
-    KeyRing changed =
+    KeyRing updatedRing =
         keyRing.change(
             ring -> {
               KeyRing.Entry entry = ring.require(keyId);
               LocalKey key = entry.key();
               key.requireOwnedBy(task.account());
-              if (key.knows(task.head().taskId())) {
+              if (key.hasApplied(task.head().taskId())) {
                 return ring;
               }
-              LocalKey next =
+              LocalKey updatedKey =
                   switch (task.action()) {
                     case CREATE -> key;
                     case ENABLE -> key.enabled();
@@ -159,25 +162,25 @@ public final class LocalKms implements Kms {
                     case SCHEDULE_DELETION -> key.pendingDeletion(deletionAt);
                     case CANCEL_DELETION -> key.notPendingDeletion();
                     case ROTATE -> key.rotated(now);
-                    case SET_ROTATION -> key.rotatedEvery(task.rotationSeconds(), now);
-                    case DESCRIBE -> key.described(task.description());
+                    case SET_ROTATION -> key.withRotationInterval(task.rotationSeconds(), now);
+                    case DESCRIBE -> key.withDescription(task.description());
                   };
               if (task.action().withdraws()) {
-                unsaved.put(task.head().taskId(), next);
+                unsavedWithdrawals.put(task.head().taskId(), updatedKey);
               }
               return ring.with(
-                  entry.changed(next.changedBy(task.head().taskId()), keyRing.newMaterial()));
+                  entry.withKey(updatedKey.changedBy(task.head().taskId()), keyRing.newMaterial()));
             });
 
-    return changed.require(keyId).key().describe(region);
+    return updatedRing.require(keyId).key().describe(region);
   }
 
   @Override
   public boolean isUsable(KeyId keyId, int version) {
     try {
-      KeyRing.Entry entry = keyRing.recent().require(keyId);
+      KeyRing.Entry entry = keyRing.readCached().require(keyId);
       requireEnabled(entry.key());
-      return entry.has(version);
+      return entry.hasVersion(version);
     } catch (KmsException e) {
       return false;
     }
@@ -195,9 +198,9 @@ public final class LocalKms implements Kms {
    */
   private void requireEnabled(LocalKey key) throws KmsException {
     key.requireEnabled();
-    keyRing.requireUnderstood(key.keyId());
-    unsaved.keySet().removeIf(key::knows);
-    for (LocalKey withdrawn : unsaved.values()) {
+    keyRing.requireReadableDirective(key.keyId());
+    unsavedWithdrawals.keySet().removeIf(key::hasApplied);
+    for (LocalKey withdrawn : unsavedWithdrawals.values()) {
       if (withdrawn.keyId().equals(key.keyId())) {
         withdrawn.requireEnabled();
       }
@@ -205,15 +208,15 @@ public final class LocalKms implements Kms {
   }
 
   private static void requireDescription(String description) {
-    if (description.length() > KeyDescription.MAX_DESCRIPTION) {
+    if (description.length() > KeyDescription.MAX_DESCRIPTION_LENGTH) {
       throw new IllegalArgumentException("key description must have at most 8192 characters");
     }
   }
 
   private static void requireInterval(Optional<Long> seconds) {
     if (seconds.isPresent()
-        && (seconds.get() < KeyRotation.LEAST_INTERVAL_SECONDS
-            || seconds.get() > KeyRotation.MOST_INTERVAL_SECONDS)) {
+        && (seconds.get() < KeyRotation.MIN_INTERVAL_SECONDS
+            || seconds.get() > KeyRotation.MAX_INTERVAL_SECONDS)) {
       throw new IllegalArgumentException(
           "rotation interval must be 7 to 730 days, not %d s".formatted(seconds.get()));
     }
@@ -225,7 +228,7 @@ public final class LocalKms implements Kms {
     requireDescription(task.description());
     requireInterval(task.rotationSeconds());
     Instant now = clock.instant();
-    KeyRing changed =
+    KeyRing updatedRing =
         keyRing.change(
             ring -> {
               if (ring.destroyed().contains(keyId)) {
@@ -240,18 +243,18 @@ public final class LocalKms implements Kms {
               return ring.with(
                   new KeyRing.Entry(
                       LocalKey.ofCustomer(keyId, account, task.description(), now)
-                          .rotatedEvery(task.rotationSeconds(), now),
+                          .withRotationInterval(task.rotationSeconds(), now),
                       List.of(keyRing.newMaterial())));
             });
-    return changed.require(keyId).key().describe(region);
+    return updatedRing.require(keyId).key().describe(region);
   }
 
   private static Duration waitingPeriod(Optional<Integer> days) {
-    int wanted = days.orElse(DEFAULT_DELETION_DAYS);
-    if (wanted < MIN_DELETION_DAYS || wanted > MAX_DELETION_DAYS) {
-      throw new IllegalArgumentException("waiting period must be 7 to 366 days: " + wanted);
+    int waitingDays = days.orElse(DEFAULT_DELETION_DAYS);
+    if (waitingDays < MIN_DELETION_DAYS || waitingDays > MAX_DELETION_DAYS) {
+      throw new IllegalArgumentException("waiting period must be 7 to 366 days: " + waitingDays);
     }
-    return Duration.ofDays(wanted);
+    return Duration.ofDays(waitingDays);
   }
 
   private void requireOwnRegion(EncryptionContext context) throws KmsException {

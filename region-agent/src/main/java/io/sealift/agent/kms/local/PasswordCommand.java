@@ -22,7 +22,7 @@ final class PasswordCommand {
    *
    * @param directory the value of {@code CREDENTIALS_DIRECTORY}
    */
-  static byte[] credential(String name, Optional<String> directory) throws IOException {
+  static byte[] loadCredential(String name, Optional<String> directory) throws IOException {
     if (name.contains("/")) {
       throw new IOException("keys.password.credential must be a name, and not a path");
     }
@@ -30,13 +30,13 @@ final class PasswordCommand {
   }
 
   private static byte[] readCredential(String name, Optional<String> directory) throws IOException {
-    Path plain = Path.of(directory.orElse("/etc/credstore"), name);
-    if (Files.isReadable(plain)) {
-      return Files.readAllBytes(plain);
+    Path unencrypted = Path.of(directory.orElse("/etc/credstore"), name);
+    if (Files.isReadable(unencrypted)) {
+      return Files.readAllBytes(unencrypted);
     }
     Path encrypted = Path.of("/etc/credstore.encrypted", name);
     if (Files.isReadable(encrypted)) {
-      return output("systemd-creds", "systemd-creds", "decrypt", encrypted.toString(), "-");
+      return run("systemd-creds", "systemd-creds", "decrypt", encrypted.toString(), "-");
     }
     throw new IOException(
         "the credential %1$s is missing: add LoadCredential=%1$s to the service".formatted(name));
@@ -46,7 +46,7 @@ final class PasswordCommand {
    * Runs the command and returns its standard output, which must fit into the pipe's buffer. Error
    * messages call the command {@code name}.
    */
-  static byte[] output(String name, String... command) throws IOException {
+  static byte[] run(String name, String... command) throws IOException {
     // A password manager may need secret environment variables, so hide only Sealift's own.
     // After a switch from root to the service user, hide all: that user can read /proc.
     Process process =

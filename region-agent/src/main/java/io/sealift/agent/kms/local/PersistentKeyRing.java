@@ -32,51 +32,54 @@ import org.slf4j.LoggerFactory;
  */
 final class PersistentKeyRing {
   private static final Logger LOG = LoggerFactory.getLogger(PersistentKeyRing.class);
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
 
   /** Computes the changed key ring. It is called again if another agent has written first. */
   @FunctionalInterface
   interface Change {
-    KeyRing apply(KeyRing newest) throws KmsException;
+    KeyRing apply(KeyRing current) throws KmsException;
   }
 
   private record DecryptedKeyRing(
-      Content file, List<String> passwords, KeyRing ring, boolean hasOldSeal) {}
+      Content file, List<String> passwords, KeyRing ring, boolean needsReseal) {}
 
-  private final KeyRingLocator place;
-  private final KeyRingFileCodec format;
+  private final KeyRingLocator locator;
+  private final KeyRingFileCodec codec;
   private final SecureRandom random;
 
   @GuardedBy("this")
-  private @Nullable DecryptedKeyRing last;
+  private @Nullable DecryptedKeyRing cached;
 
   /** Creates the object without reading or creating the ring's file. */
-  PersistentKeyRing(KeyRingLocator place, SecureRandom random) {
-    this.place = place;
-    this.format = new KeyRingFileCodec(place.outer(), random);
+  PersistentKeyRing(KeyRingLocator locator, SecureRandom random) {
+    this.locator = locator;
+    this.codec = new KeyRingFileCodec(locator.masterKey(), random);
     this.random = random;
   }
 
-  boolean isThere() throws KmsException {
+  boolean exists() throws KmsException {
     try {
-      return place.files().recent(KeyRingStorage.RING).isPresent()
-          || place.files().read(KeyRingStorage.RING).isPresent();
+      return locator.storage().readCached(KeyRingStorage.RING_FILE).isPresent()
+          || locator.storage().read(KeyRingStorage.RING_FILE).isPresent();
     } catch (IOException e) {
       throw unavailable(e);
     }
   }
 
   /**
-   * Creates the key ring with {@code first} as its content, and the ring's password, unless they
-   * already exist.
+   * Creates the key ring with {@code initialRing} as its content, and the ring's password, unless
+   * they already exist.
    */
-  synchronized void create(KeyRing first) throws KmsException {
+  synchronized void create(KeyRing initialRing) throws KmsException {
     try {
-      if (!isThere()) {
-        place.passwords().create(random).ifPresent(format::prepareFor);
-        place
-            .files()
-            .replace(KeyRingStorage.RING, Optional.empty(), format.seal(first, place.passwords()));
+      if (!exists()) {
+        locator.passwords().create(random).ifPresent(codec::prepareFor);
+        locator
+            .storage()
+            .replace(
+                KeyRingStorage.RING_FILE,
+                Optional.empty(),
+                codec.seal(initialRing, locator.passwords()));
       }
     } catch (IOException e) {
       throw unavailable(e);
@@ -86,7 +89,7 @@ final class PersistentKeyRing {
   /** Returns the ring that is in the file now. Writes nothing. */
   synchronized KeyRing read() throws KmsException {
     try {
-      return open(place.files().read(KeyRingStorage.RING)).ring();
+      return open(locator.storage().read(KeyRingStorage.RING_FILE)).ring();
     } catch (IOException e) {
       throw unavailable(e);
     }
@@ -95,9 +98,9 @@ final class PersistentKeyRing {
   /**
    * Returns the key ring, possibly from a cache that is up to 30 seconds old. For frequent calls.
    */
-  synchronized KeyRing recent() throws KmsException {
+  synchronized KeyRing readCached() throws KmsException {
     try {
-      return open(place.files().recent(KeyRingStorage.RING)).ring();
+      return open(locator.storage().readCached(KeyRingStorage.RING_FILE)).ring();
     } catch (IOException e) {
       throw unavailable(e);
     }
@@ -109,8 +112,9 @@ final class PersistentKeyRing {
    */
   synchronized KeyRingBackupCopy copy() throws KmsException {
     try {
-      DecryptedKeyRing opened = open(place.files().recent(KeyRingStorage.RING));
-      return new KeyRingBackupCopy(opened.file().bytes(), opened.passwords(), opened.ring());
+      DecryptedKeyRing decrypted = open(locator.storage().readCached(KeyRingStorage.RING_FILE));
+      return new KeyRingBackupCopy(
+          decrypted.file().bytes(), decrypted.passwords(), decrypted.ring());
     } catch (IOException e) {
       throw unavailable(e);
     }
@@ -120,8 +124,8 @@ final class PersistentKeyRing {
    * Whether the key ring is still encrypted under an old password. The next change then re-encrypts
    * it under the new password or the {@link ExternalMasterKey}.
    */
-  synchronized boolean hasOldSeal() {
-    return last != null && last.hasOldSeal();
+  synchronized boolean needsReseal() {
+    return cached != null && cached.needsReseal();
   }
 
   /**
@@ -130,7 +134,7 @@ final class PersistentKeyRing {
    */
   void requireDurable() throws KmsException {
     try {
-      if (!place.directory().isDurable()) {
+      if (!locator.directory().isDurable()) {
         throw unwritable(WriteFailureCause.READ_ONLY);
       }
     } catch (IOException e) {
@@ -141,28 +145,29 @@ final class PersistentKeyRing {
   private static KmsException unwritable(WriteFailureCause cause) {
     return KmsException.unwritable(
         "the region cannot save its keys: "
-            + new WriteProblem(WriteProblem.Target.KEY_RING, cause).words());
+            + new WriteProblem(WriteProblem.Target.KEY_RING, cause).describe());
   }
 
-  Optional<String> outerProblem() {
-    return format.outerProblem();
+  Optional<String> masterKeyProblem() {
+    return codec.masterKeyProblem();
   }
 
   /** Changes the ring. On return, the change is durable. */
   synchronized KeyRing change(Change change) throws KmsException {
     try {
-      for (RetryLoop retries = new RetryLoop(place.runtime(), Backoff.NEARBY, TIMEOUT);
-          !retries.isOver();
+      for (RetryLoop retries = new RetryLoop(locator.runtime(), Backoff.NEARBY, CHANGE_TIMEOUT);
+          !retries.isTimedOut();
           retries.pause()) {
-        DecryptedKeyRing newest = open(place.files().read(KeyRingStorage.RING));
-        KeyRing changed = change.apply(newest.ring());
-        if ((changed.equals(newest.ring()) && !newest.hasOldSeal()) || replace(newest, changed)) {
-          return changed;
+        DecryptedKeyRing current = open(locator.storage().read(KeyRingStorage.RING_FILE));
+        KeyRing updatedRing = change.apply(current.ring());
+        if ((updatedRing.equals(current.ring()) && !current.needsReseal())
+            || replace(current, updatedRing)) {
+          return updatedRing;
         }
       }
       throw KmsException.outage("cannot change the key ring: other agents keep changing it");
     } catch (IOException e) {
-      throw WriteProbe.refusal(e)
+      throw WriteProbe.failureCause(e)
           .map(PersistentKeyRing::unwritable)
           .orElseGet(() -> unavailable(e));
     } catch (InterruptedException e) {
@@ -172,17 +177,21 @@ final class PersistentKeyRing {
   }
 
   @GuardedBy("this")
-  private boolean replace(DecryptedKeyRing old, KeyRing changed) throws IOException, KmsException {
-    byte[] sealed = format.seal(changed, place.passwords());
+  private boolean replace(DecryptedKeyRing previous, KeyRing updatedRing)
+      throws IOException, KmsException {
+    byte[] sealed = codec.seal(updatedRing, locator.passwords());
 
-    if (!place.files().replace(KeyRingStorage.RING, Optional.of(old.file()), sealed)) {
+    if (!locator
+        .storage()
+        .replace(KeyRingStorage.RING_FILE, Optional.of(previous.file()), sealed)) {
       return false;
     }
-    last = new DecryptedKeyRing(new Content(sealed, ""), old.passwords(), changed, false);
-    if (old.hasOldSeal()) {
-      place.passwords().retire();
+    cached =
+        new DecryptedKeyRing(new Content(sealed, ""), previous.passwords(), updatedRing, false);
+    if (previous.needsReseal()) {
+      locator.passwords().deleteIfObsolete();
       LOG.atInfo()
-          .addKeyValue("region", changed.region())
+          .addKeyValue("region", updatedRing.region())
           .addKeyValue("file", fileName())
           .log("key ring sealed under its new password");
     }
@@ -193,71 +202,74 @@ final class PersistentKeyRing {
    * Migrates the key ring from the local directory to the S3 bucket, if the region shares its ring
    * through the bucket. A ring that is already there only gains the keys that it lacks.
    *
-   * @param accepted the id of the region's accepted ring, if any. A local ring with a different id
-   *     is not migrated
+   * @param acceptedRingId the id of the region's accepted ring, if any. A local ring with a
+   *     different id is not migrated
    */
-  synchronized void moveIn(RegionId region, Optional<KeyRingId> accepted) throws KmsException {
-    PersistentKeyRing local = new PersistentKeyRing(place.local(), random);
-    if (!place.isInBucket() || !local.isThere()) {
+  synchronized void migrateToBucket(RegionId region, Optional<KeyRingId> acceptedRingId)
+      throws KmsException {
+    PersistentKeyRing local = new PersistentKeyRing(locator.local(), random);
+    if (!locator.isInBucket() || !local.exists()) {
       return;
     }
-    KeyRing own = local.read();
-    if (!own.region().equals(region) || !own.ringId().equals(accepted.orElse(own.ringId()))) {
+    KeyRing localRing = local.read();
+    if (!localRing.region().equals(region)
+        || !localRing.ringId().equals(acceptedRingId.orElse(localRing.ringId()))) {
       return;
     }
-    create(own);
+    create(localRing);
     change(
-        newest -> {
-          KeyRingMerge merge = new KeyRingMerge(newest, own);
+        current -> {
+          KeyRingMerge merge = new KeyRingMerge(current, localRing);
           if (!merge.problems().isEmpty()) {
             throw new KmsException(
                 FailureCode.KEY_SERVICE_UNAVAILABLE,
                 "%s and %s hold different key rings: move the wrong one away"
-                    .formatted(place.directory(), place));
+                    .formatted(locator.directory(), locator));
           }
           return merge.result();
         });
     try {
-      place.directory().removeRing();
-      place.passwords().retire();
+      locator.directory().removeRing();
+      locator.passwords().deleteIfObsolete();
     } catch (IOException e) {
       throw local.unavailable(e);
     }
-    LOG.atInfo().addKeyValue("region", own.region()).log("key ring moved into the bucket");
+    LOG.atInfo().addKeyValue("region", localRing.region()).log("key ring moved into the bucket");
   }
 
   @GuardedBy("this")
-  private DecryptedKeyRing open(Optional<Content> found) throws IOException, KmsException {
-    Content file = found.orElseThrow(() -> new IOException("the file is missing"));
-    boolean hasOuterKey = ExternalMasterKey.hasSealed(file.bytes());
+  private DecryptedKeyRing open(Optional<Content> content) throws IOException, KmsException {
+    Content file = content.orElseThrow(() -> new IOException("the file is missing"));
+    boolean usesMasterKey = ExternalMasterKey.isCiphertext(file.bytes());
     List<String> passwords =
-        place.takesPassword(file.bytes()) ? place.passwords().all() : List.of();
-    if (!hasOuterKey && place.isInBucket()) {
+        locator.allowsPassword(file.bytes()) ? locator.passwords().all() : List.of();
+    if (!usesMasterKey && locator.isInBucket()) {
       throw new IOException(
           "Vault does not protect it, so it may be forged: restore it from a backup");
     }
-    if (last != null
-        && last.passwords().equals(passwords)
-        && Arrays.equals(last.file().bytes(), file.bytes())) {
-      last = new DecryptedKeyRing(file, passwords, last.ring(), last.hasOldSeal());
-      return last;
+    if (cached != null
+        && cached.passwords().equals(passwords)
+        && Arrays.equals(cached.file().bytes(), file.bytes())) {
+      cached = new DecryptedKeyRing(file, passwords, cached.ring(), cached.needsReseal());
+      return cached;
     }
     try {
-      KeyRing ring = format.open(file.bytes(), passwords);
-      last =
+      KeyRing ring = codec.open(file.bytes(), passwords);
+      cached =
           new DecryptedKeyRing(
               file,
               passwords,
               ring,
-              !hasOuterKey && (place.outer().isPresent() || !format.isUnder(passwords.get(0))));
-      return last;
+              !usesMasterKey
+                  && (locator.masterKey().isPresent() || !codec.usesPassword(passwords.get(0))));
+      return cached;
     } catch (GeneralSecurityException e) {
       throw unavailable(e);
     }
   }
 
   private String fileName() {
-    return place + "/" + KeyRingStorage.RING;
+    return locator + "/" + KeyRingStorage.RING_FILE;
   }
 
   private KmsException unavailable(Exception cause) {

@@ -30,41 +30,41 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for use by many threads and processes.
  */
 public final class RegionKeyRing {
-  private final KeyRingLocator place;
-  private final PersistentKeyRing stored;
-  private final KeyDirectiveTracker known;
+  private final KeyRingLocator locator;
+  private final PersistentKeyRing persistentRing;
+  private final KeyDirectiveTracker keyDirectives;
   private final InstantSource clock;
-  private final InstantSource certain;
+  private final InstantSource lowerBoundClock;
   private final SecureRandom random;
 
   // Deriving a public key is slow, and the monitor asks every two seconds. A ring has one signer.
-  private final Map<BackupSigner, String> signers = new ConcurrentHashMap<>();
-  private volatile @Nullable ExpectedKeyRing readAfter;
+  private final Map<BackupSigner, String> signerPublicKeys = new ConcurrentHashMap<>();
+  private volatile @Nullable ExpectedKeyRing lastExpected;
   private volatile boolean isUnwritable;
-  private volatile RestoredKeyVersions restored = new RestoredKeyVersions(Map.of());
+  private volatile RestoredKeyVersions restoredVersions = new RestoredKeyVersions(Map.of());
 
   /**
    * Creates the object without reading or creating the ring's file.
    *
-   * @param certain a clock that never runs ahead, used to decide when a key is due for destruction.
-   *     Destroying a key makes its data permanently unreadable
+   * @param lowerBoundClock a clock that never runs ahead, used to decide when a key is due for
+   *     destruction. Destroying a key makes its data permanently unreadable
    */
   public RegionKeyRing(
-      KeyRingLocator place,
-      KeyDirectiveTracker known,
+      KeyRingLocator locator,
+      KeyDirectiveTracker keyDirectives,
       InstantSource clock,
-      InstantSource certain,
+      InstantSource lowerBoundClock,
       SecureRandom random) {
-    this.place = place;
-    this.stored = new PersistentKeyRing(place, random);
-    this.known = known;
+    this.locator = locator;
+    this.persistentRing = new PersistentKeyRing(locator, random);
+    this.keyDirectives = keyDirectives;
     this.clock = clock;
-    this.certain = certain;
+    this.lowerBoundClock = lowerBoundClock;
     this.random = random;
   }
 
-  public KeyRingLocator location() {
-    return place;
+  public KeyRingLocator locator() {
+    return locator;
   }
 
   /**
@@ -72,7 +72,7 @@ public final class RegionKeyRing {
    * one.
    */
   public Kms keyService() {
-    return place.protect(new LocalKms(this, clock, random));
+    return locator.protect(new LocalKms(this, clock, random));
   }
 
   /**
@@ -81,7 +81,7 @@ public final class RegionKeyRing {
    * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if its location cannot be read
    */
   public boolean exists() throws KmsException {
-    return stored.isThere();
+    return persistentRing.exists();
   }
 
   /**
@@ -92,15 +92,15 @@ public final class RegionKeyRing {
    *     an outage
    */
   public void migrateToBucket() throws KmsException {
-    stored.moveIn(region(), known.ring().ringId());
+    persistentRing.migrateToBucket(region(), keyDirectives.ring().ringId());
   }
 
   /**
    * Returns why the external master key (Vault) cannot decrypt the key ring. Empty if it can, or if
    * the region has none. A working key is tested at most once a minute.
    */
-  public Optional<String> outerProblem() {
-    return stored.outerProblem();
+  public Optional<String> masterKeyProblem() {
+    return persistentRing.masterKeyProblem();
   }
 
   /**
@@ -110,15 +110,16 @@ public final class RegionKeyRing {
    * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if the ring cannot be written
    */
   public void create(IdSource ids) throws KmsException {
-    List<KeyRing.Entry> own =
+    List<KeyRing.Entry> builtInKeys =
         Stream.of(KeyReference.DEFAULT, KeyReference.SERVICE)
             .map(
                 alias ->
                     LocalKey.ofRegion(new KeyId(KeyId.PREFIX + ids.next()), alias, clock.instant()))
             .map(key -> new KeyRing.Entry(key, List.of(newMaterial())))
             .toList();
-    stored.create(
-        new KeyRing(new KeyRingId(KeyRingId.PREFIX + ids.next()), region(), own, List.of()));
+    persistentRing.create(
+        new KeyRing(
+            new KeyRingId(KeyRingId.PREFIX + ids.next()), region(), builtInKeys, List.of()));
   }
 
   /**
@@ -129,11 +130,12 @@ public final class RegionKeyRing {
    *     region, or no password opens it
    */
   public KeyRingDifferences check() throws KmsException {
-    ExpectedKeyRing expected = known.expected();
-    KeyRing ring = ofRegion(readAfter(expected));
-    restored = RestoredKeyVersions.read(place.files());
+    ExpectedKeyRing expected = keyDirectives.expected();
+    KeyRing ring = requireValidForRegion(readFor(expected));
+    restoredVersions = RestoredKeyVersions.read(locator.storage());
     isUnwritable = false;
-    return expected.findings(expected.accepts(ring) ? readable(expected, ring) : ring);
+    return expected.differences(
+        expected.accepts(ring) ? applyDueChangesIfWritable(expected, ring) : ring);
   }
 
   /**
@@ -142,7 +144,8 @@ public final class RegionKeyRing {
    * @throws KmsException if there is no ring, or no password opens it
    */
   public String backupSigner() throws KmsException {
-    return signers.computeIfAbsent(stored.recent().backupSigner(), BackupSigner::publicKey);
+    return signerPublicKeys.computeIfAbsent(
+        persistentRing.readCached().backupSigner(), BackupSigner::publicKey);
   }
 
   /**
@@ -153,11 +156,11 @@ public final class RegionKeyRing {
    * @throws KmsException if there is no ring, or no password opens it
    */
   public Optional<KeyRingBackupCopy> copy() throws KmsException {
-    ExpectedKeyRing expected = known.expected();
-    KeyRingBackupCopy copy = stored.copy();
+    ExpectedKeyRing expected = keyDirectives.expected();
+    KeyRingBackupCopy copy = persistentRing.copy();
     boolean isCurrent =
         expected.accepts(copy.ring())
-            && expected.missing(copy.ring()).isEmpty()
+            && expected.missingKeys(copy.ring()).isEmpty()
             && expected.accepted().needed().isEmpty();
     return isCurrent ? Optional.of(copy) : Optional.empty();
   }
@@ -167,8 +170,8 @@ public final class RegionKeyRing {
    * are due have been saved durably.
    */
   KeyRing forSealing() throws KmsException {
-    KeyRing ring = settled(known.expected(), stored.read());
-    stored.requireDurable();
+    KeyRing ring = persistDueChanges(keyDirectives.expected(), persistentRing.read());
+    persistentRing.requireDurable();
     return ring;
   }
 
@@ -177,26 +180,29 @@ public final class RegionKeyRing {
    * the ring cannot be written.
    */
   KeyRing current() throws KmsException {
-    ExpectedKeyRing expected = known.expected();
-    return readable(expected, stored.read());
+    ExpectedKeyRing expected = keyDirectives.expected();
+    return applyDueChangesIfWritable(expected, persistentRing.read());
   }
 
   /**
    * Returns the region's key ring, possibly from a cache, for frequent calls. It may lack changes
    * that the journal does not know yet.
    */
-  KeyRing recent() throws KmsException {
-    ExpectedKeyRing expected = known.expected();
-    return readable(expected, readAfter(expected));
+  KeyRing readCached() throws KmsException {
+    ExpectedKeyRing expected = keyDirectives.expected();
+    return applyDueChangesIfWritable(expected, readFor(expected));
   }
 
   /**
    * Returns the key ring, reloading it if the journal's key directives have changed. A ring cached
    * before that change would wrongly appear outdated.
    */
-  private KeyRing readAfter(ExpectedKeyRing expected) throws KmsException {
-    KeyRing ring = Objects.equals(expected, readAfter) ? stored.recent() : stored.read();
-    readAfter = expected;
+  private KeyRing readFor(ExpectedKeyRing expected) throws KmsException {
+    KeyRing ring =
+        Objects.equals(expected, lastExpected)
+            ? persistentRing.readCached()
+            : persistentRing.read();
+    lastExpected = expected;
     return ring;
   }
 
@@ -205,10 +211,11 @@ public final class RegionKeyRing {
    * journal's key states are applied, in memory. Rotating and destroying keys is postponed to the
    * next {@link #check}.
    */
-  private KeyRing readable(ExpectedKeyRing expected, KeyRing ring) throws KmsException {
-    if (!isUnwritable || !expected.accepts(ofRegion(ring))) {
+  private KeyRing applyDueChangesIfWritable(ExpectedKeyRing expected, KeyRing ring)
+      throws KmsException {
+    if (!isUnwritable || !expected.accepts(requireValidForRegion(ring))) {
       try {
-        return settled(expected, ring);
+        return persistDueChanges(expected, ring);
       } catch (KmsException e) {
         if (!e.isUnwritable()) {
           throw e;
@@ -219,27 +226,31 @@ public final class RegionKeyRing {
     return expected.withStates(ring);
   }
 
-  private KeyRing settled(ExpectedKeyRing expected, KeyRing ring) throws KmsException {
-    return due(expected, ring).equals(ring) && !stored.hasOldSeal() ? ring : change(same -> same);
+  private KeyRing persistDueChanges(ExpectedKeyRing expected, KeyRing ring) throws KmsException {
+    return withDueChanges(expected, ring).equals(ring) && !persistentRing.needsReseal()
+        ? ring
+        : change(unchanged -> unchanged);
   }
 
   /**
    * Changes the newest ring. On return, the change is durable and all agents of the region see it.
    */
   KeyRing change(PersistentKeyRing.Change change) throws KmsException {
-    ExpectedKeyRing expected = known.expected();
-    return stored.change(
-        newest -> {
-          KeyRing before = due(expected, newest);
+    ExpectedKeyRing expected = keyDirectives.expected();
+    return persistentRing.change(
+        currentRing -> {
+          KeyRing before = withDueChanges(expected, currentRing);
           KeyRing after = change.apply(before);
           before.requireRoomFor(after);
-          if (versions(after) > versions(before) && !expected.missing(before).isEmpty()) {
-            throw outdated();
+          if (countVersions(after) > countVersions(before)
+              && !expected.missingKeys(before).isEmpty()) {
+            throw outdatedException();
           }
           boolean rotated =
-              versions(after) > versions(before) && after.keys().size() == before.keys().size();
+              countVersions(after) > countVersions(before)
+                  && after.keys().size() == before.keys().size();
           if (rotated) {
-            refuseIf(known.needsUpgrade(before));
+            refuseIf(keyDirectives.needsUpgrade(before));
           }
           if (rotated && !expected.accepted().mayRotate()) {
             // Fail with a retryable code, because the task may have arrived before the directive
@@ -256,10 +267,11 @@ public final class RegionKeyRing {
    * Throws if the ring lacks any version of this key. Such a key must not encrypt new data, because
    * the missing version may be the newest.
    */
-  void requireWhole(KeyId keyId) throws KmsException {
-    ExpectedKeyRing expected = known.expected();
-    if (expected.missing(readAfter(expected)).stream().anyMatch(key -> key.keyId().equals(keyId))) {
-      throw outdated();
+  void requireAllVersions(KeyId keyId) throws KmsException {
+    ExpectedKeyRing expected = keyDirectives.expected();
+    if (expected.missingKeys(readFor(expected)).stream()
+        .anyMatch(key -> key.keyId().equals(keyId))) {
+      throw outdatedException();
     }
   }
 
@@ -267,8 +279,8 @@ public final class RegionKeyRing {
    * Throws if the latest directive about this key can be read only by a newer Sealift release. That
    * directive might disable the key, so the key must not be used.
    */
-  void requireUnderstood(KeyId keyId) throws KmsException {
-    refuseIf(known.needsUpgrade(keyId));
+  void requireReadableDirective(KeyId keyId) throws KmsException {
+    refuseIf(keyDirectives.needsUpgrade(keyId));
   }
 
   private static void refuseIf(Optional<String> reason) throws KmsException {
@@ -277,45 +289,46 @@ public final class RegionKeyRing {
     }
   }
 
-  private KmsException outdated() {
+  private KmsException outdatedException() {
     return new KmsException(
         FailureCode.KEY_NOT_FOUND,
         "the key ring of region %s is outdated: put the newest one back".formatted(region()));
   }
 
-  private static long versions(KeyRing ring) {
+  private static long countVersions(KeyRing ring) {
     return ring.keys().stream().mapToLong(entry -> entry.key().version()).sum();
   }
 
-  private KeyRing due(ExpectedKeyRing expected, KeyRing found) throws KmsException {
-    if (!expected.accepts(ofRegion(found))) {
+  private KeyRing withDueChanges(ExpectedKeyRing expected, KeyRing storedRing) throws KmsException {
+    if (!expected.accepts(requireValidForRegion(storedRing))) {
       throw new KmsException(
           FailureCode.KEY_SERVICE_UNAVAILABLE,
-          "%s does not hold the key ring of region %s".formatted(place, region()));
+          "%s does not hold the key ring of region %s".formatted(locator, region()));
     }
-    if (known.needsUpgrade(found).isPresent()) {
+    if (keyDirectives.needsUpgrade(storedRing).isPresent()) {
       // A key directive needs a newer Sealift. It may cancel a deletion or name key versions that
       // this ring lacks, so neither destroy nor rotate keys.
-      return expected.withStates(found);
+      return expected.withStates(storedRing);
     }
-    KeyRing ring = expected.withoutExpired(expected.withStates(found), certain.instant());
-    if (!expected.missing(ring).isEmpty() || !expected.accepted().mayRotate()) {
+    KeyRing ring =
+        expected.withoutExpired(expected.withStates(storedRing), lowerBoundClock.instant());
+    if (!expected.missingKeys(ring).isEmpty() || !expected.accepted().mayRotate()) {
       return ring;
     }
     Instant now = clock.instant();
     ring = expected.withSuccessors(ring, now, this::newMaterial);
     for (KeyRing.Entry entry : ring.keys()) {
-      if (entry.key().isDue(now) || restored.needsNewVersion(entry.key())) {
-        ring = ring.with(entry.changed(entry.key().rotated(now), newMaterial()));
+      if (entry.key().isRotationDue(now) || restoredVersions.needsNewVersion(entry.key())) {
+        ring = ring.with(entry.withKey(entry.key().rotated(now), newMaterial()));
       }
     }
     return ring;
   }
 
-  private KeyRing ofRegion(KeyRing ring) throws KmsException {
+  private KeyRing requireValidForRegion(KeyRing ring) throws KmsException {
     // Refuse to work without Vault if the region's images need it. This happens after restoring a
     // backup that was made before Vault was configured.
-    if (known.ring().needsVault() && place.outer().isEmpty()) {
+    if (keyDirectives.ring().needsVault() && locator.masterKey().isEmpty()) {
       throw new KmsException(
           FailureCode.KEY_SERVICE_UNAVAILABLE,
           "region %s has images under Vault: add its keys.vault settings".formatted(region()));
@@ -324,13 +337,13 @@ public final class RegionKeyRing {
       throw new KmsException(
           FailureCode.KEY_SERVICE_UNAVAILABLE,
           "cannot open key ring %s: it belongs to region %s, not %s"
-              .formatted(place, ring.region(), region()));
+              .formatted(locator, ring.region(), region()));
     }
     return ring;
   }
 
   RegionId region() {
-    return known.region();
+    return keyDirectives.region();
   }
 
   byte[] newMaterial() {

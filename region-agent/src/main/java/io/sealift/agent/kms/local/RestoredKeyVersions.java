@@ -17,27 +17,28 @@ import java.util.stream.Collectors;
  * @param versions the newest restored version of each key, by the key's id
  */
 record RestoredKeyVersions(Map<String, Integer> versions) {
-  private static final String NAME = "restored.json";
+  private static final String FILE_NAME = "restored.json";
 
   RestoredKeyVersions {
     versions = Map.copyOf(versions);
   }
 
-  static void note(KeyRingStorage files, KeyRing ring) throws IOException, KmsException {
+  static void write(KeyRingStorage storage, KeyRing ring) throws IOException, KmsException {
     Map<String, Integer> versions =
         ring.keys().stream()
             .map(KeyRing.Entry::key)
             .collect(Collectors.toMap(key -> key.keyId().value(), LocalKey::version));
-    files.write(NAME, files.read(NAME), StrictJson.bytes(new RestoredKeyVersions(versions)));
+    storage.write(
+        FILE_NAME, storage.read(FILE_NAME), StrictJson.bytes(new RestoredKeyVersions(versions)));
   }
 
   /**
    * Reads {@code restored.json}. A missing or damaged file counts as empty, because it must not
    * keep the site from using its keys.
    */
-  static RestoredKeyVersions read(KeyRingStorage files) throws KmsException {
+  static RestoredKeyVersions read(KeyRingStorage storage) throws KmsException {
     try {
-      Optional<ConditionalFileStorage.Content> file = files.recent(NAME);
+      Optional<ConditionalFileStorage.Content> file = storage.readCached(FILE_NAME);
       return file.isEmpty()
           ? new RestoredKeyVersions(Map.of())
           : ForwardCompatibleJson.read(file.get().bytes(), RestoredKeyVersions.class);

@@ -47,12 +47,12 @@ import org.jspecify.annotations.Nullable;
  * changes. Safe for use by many threads.
  */
 final class VaultClient {
-  static final Duration PAUSE = Duration.ofSeconds(5);
+  static final Duration OUTAGE_BACKOFF = Duration.ofSeconds(5);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final int MAX_ANSWER_BYTES = 64 << 10;
+  private static final int MAX_RESPONSE_BYTES = 64 << 10;
   private static final int MAX_TOKEN_BYTES = 8 << 10;
-  private static final Pattern SERVER =
+  private static final Pattern SERVER_URL_PATTERN =
       Pattern.compile("(https?)://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+])(:\\d{1,5})?(?=/)");
 
   /**
@@ -67,7 +67,7 @@ final class VaultClient {
   private final MeterRegistry meters;
   private final InstantSource clock;
   private volatile @Nullable Outage outage;
-  private Optional<SSLSocketFactory> trust = Optional.empty();
+  private Optional<SSLSocketFactory> socketFactory = Optional.empty();
 
   VaultClient(VaultSettings settings, MeterRegistry meters, InstantSource clock) {
     this.settings = settings;
@@ -92,20 +92,22 @@ final class VaultClient {
    * @throws KmsException marked as an outage, if Vault gives no usable response
    */
   TransitResult call(String operation, JsonNode body, String field) throws KmsException {
-    String token = token();
-    Outage last = outage;
-    if (last != null && last.token().equals(token) && clock.instant().isBefore(last.until())) {
-      throw KmsException.outage(last.reason());
+    String token = readToken();
+    Outage lastOutage = outage;
+    if (lastOutage != null
+        && lastOutage.token().equals(token)
+        && clock.instant().isBefore(lastOutage.until())) {
+      throw KmsException.outage(lastOutage.reason());
     }
     Timer.Sample sample = Timer.start(meters);
     String outcome = "unavailable";
     try {
-      TransitResult answer = answer(operation, send(operation, body, token), field);
-      outcome = answer.refusal().isEmpty() ? "ok" : "refused";
+      TransitResult result = parseResponse(operation, send(operation, body, token), field);
+      outcome = result.refusal().isEmpty() ? "ok" : "refused";
       outage = null;
-      return answer;
+      return result;
     } catch (IOException e) {
-      throw away("Vault at %s %s".formatted(settings.url(), e.getMessage()), token);
+      throw recordOutage("Vault at %s %s".formatted(settings.url(), e.getMessage()), token);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw KmsException.outage("the call to Vault was interrupted");
@@ -115,12 +117,12 @@ final class VaultClient {
     }
   }
 
-  private KmsException away(String reason, String token) {
-    outage = new Outage(reason, token, clock.instant().plus(PAUSE));
+  private KmsException recordOutage(String reason, String token) {
+    outage = new Outage(reason, token, clock.instant().plus(OUTAGE_BACKOFF));
     return KmsException.outage(reason);
   }
 
-  private String token() throws KmsException {
+  private String readToken() throws KmsException {
     try (InputStream input = Files.newInputStream(settings.tokenFile())) {
       String token =
           new String(input.readNBytes(MAX_TOKEN_BYTES), StandardCharsets.US_ASCII).strip();
@@ -129,7 +131,7 @@ final class VaultClient {
       }
       return token;
     } catch (IOException e) {
-      throw away(
+      throw recordOutage(
           "cannot read the token for Vault (keys.vault.token.file): " + StoreException.reason(e),
           "");
     }
@@ -146,14 +148,14 @@ final class VaultClient {
     if (response.status() != 307) {
       return response;
     }
-    Matcher active = SERVER.matcher(response.location());
+    Matcher activeServer = SERVER_URL_PATTERN.matcher(response.location());
     // The token and the keys must not cross the network in clear text.
-    if (!active.lookingAt()
-        || !(active.group(1).equals("https")
-            || isLocal(URI.create(settings.url() + path), active.group(2)))) {
+    if (!activeServer.lookingAt()
+        || !(activeServer.group(1).equals("https")
+            || isLocal(URI.create(settings.url() + path), activeServer.group(2)))) {
       throw new IOException("is a standby, and names no active server with TLS: set its api_addr");
     }
-    return send(URI.create(active.group() + path), body, token);
+    return send(URI.create(activeServer.group() + path), body, token);
   }
 
   private static boolean isLocal(URI standby, String activeHost) {
@@ -170,9 +172,9 @@ final class VaultClient {
                 "POST",
                 address,
                 headers,
-                HttpTarget.of(address, trust(), ProxySettings.NONE),
+                HttpTarget.of(address, socketFactory(), ProxySettings.NONE),
                 TIMEOUT.multipliedBy(2))
-            .fetch(body.toString().getBytes(StandardCharsets.UTF_8), MAX_ANSWER_BYTES);
+            .sendAsync(body.toString().getBytes(StandardCharsets.UTF_8), MAX_RESPONSE_BYTES);
     try {
       return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (TimeoutException e) {
@@ -181,7 +183,7 @@ final class VaultClient {
       throw new IOException(
           Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
                   .anyMatch(CertificateException.class::isInstance)
-              ? untrusted(e)
+              ? untrustedCertificateMessage(e)
               : "cannot be reached" + (e.getCause() instanceof SSLException ? " with TLS" : ""),
           e);
     } finally {
@@ -189,10 +191,10 @@ final class VaultClient {
     }
   }
 
-  private synchronized Optional<SSLSocketFactory> trust() throws IOException {
-    if (trust.isEmpty() && settings.authorities().isPresent()) {
+  private synchronized Optional<SSLSocketFactory> socketFactory() throws IOException {
+    if (socketFactory.isEmpty() && settings.authorities().isPresent()) {
       try {
-        trust =
+        socketFactory =
             Optional.of(
                 TrustedAuthorities.context(new ReloadingTrustStore(settings.authorities().get()))
                     .getSocketFactory());
@@ -200,16 +202,16 @@ final class VaultClient {
         throw new IOException("cannot be checked with keys.vault.ca: " + e.getMessage(), e);
       }
     }
-    return trust;
+    return socketFactory;
   }
 
   /**
    * Parses the response. It may come from a proxy, so only an error in Vault's JSON format counts
    * as a refusal.
    */
-  private TransitResult answer(String operation, BufferedResponse response, String field)
+  private TransitResult parseResponse(String operation, BufferedResponse response, String field)
       throws IOException {
-    JsonNode json = json(response.text());
+    JsonNode json = parseJson(response.text());
     String value = json.path("data").path(field).asText("");
     String error = TextSanitizer.printable(json.path("errors").path(0).asText("").strip());
     int status = response.status();
@@ -234,7 +236,7 @@ final class VaultClient {
         });
   }
 
-  private static JsonNode json(String body) {
+  private static JsonNode parseJson(String body) {
     try {
       return StrictJson.mapper().readTree(body);
     } catch (JsonProcessingException e) {
@@ -242,7 +244,7 @@ final class VaultClient {
     }
   }
 
-  private static String untrusted(Throwable error) {
+  private static String untrustedCertificateMessage(Throwable error) {
     return TlsErrorClassifier.of(error)
         .map(problem -> "shows a certificate that " + problem)
         .orElse(

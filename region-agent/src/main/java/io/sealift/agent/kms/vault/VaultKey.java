@@ -21,8 +21,9 @@ import java.util.regex.Pattern;
  * permissions.
  */
 public final class VaultKey implements ExternalMasterKey {
-  private static final Pattern FORM = Pattern.compile("vault:v[1-9]\\d{0,8}:([A-Za-z0-9+/=]{40,})");
-  private static final Duration QUIET_CHECKS = Duration.ofMinutes(1);
+  private static final Pattern CIPHERTEXT_PATTERN =
+      Pattern.compile("vault:v[1-9]\\d{0,8}:([A-Za-z0-9+/=]{40,})");
+  private static final Duration IDLE_CHECK_INTERVAL = Duration.ofMinutes(1);
 
   /**
    * A test ciphertext. If Vault can still decrypt it, the key has not been deleted or recreated.
@@ -33,8 +34,8 @@ public final class VaultKey implements ExternalMasterKey {
   private final VaultSettings settings;
   private final VaultClient client;
   private final InstantSource clock;
-  private volatile boolean exists;
-  private volatile Optional<Canary> witness = Optional.empty();
+  private volatile boolean keyExists;
+  private volatile Optional<Canary> canary = Optional.empty();
   private volatile Instant usedAt = Instant.MIN;
   private Instant checkedAt;
   private Optional<String> problem = Optional.empty();
@@ -61,30 +62,30 @@ public final class VaultKey implements ExternalMasterKey {
   }
 
   @Override
-  public String seal(byte[] plain, byte[] context) throws KmsException {
+  public String seal(byte[] plaintext, byte[] context) throws KmsException {
     requireSameKey();
-    requireKey();
-    VaultClient.TransitResult answer =
-        client.call("encrypt", body("plaintext", base64(plain), context), "ciphertext");
-    if (!isCiphertext(answer.value())) {
+    requireKeyExists();
+    VaultClient.TransitResult result =
+        client.call("encrypt", requestBody("plaintext", base64(plaintext), context), "ciphertext");
+    if (!isCiphertext(result.value())) {
       throw new KmsException(
           FailureCode.KEY_SERVICE_UNAVAILABLE,
           "Vault's key %s does not encrypt: %s"
-              .formatted(settings.key(), answer.refusal().orElse("its answer is malformed")));
+              .formatted(settings.key(), result.refusal().orElse("its answer is malformed")));
     }
     usedAt = clock.instant();
-    return answer.value();
+    return result.value();
   }
 
   /**
    * Checks that the key exists by trying to decrypt. Under a permissive policy, encrypting with a
    * misspelt name would create a key.
    */
-  private void requireKey() throws KmsException {
-    if (!exists) {
+  private void requireKeyExists() throws KmsException {
+    if (!keyExists) {
       decrypt("vault:v1:" + base64(new byte[32]), new byte[1]);
     }
-    if (!exists) {
+    if (!keyExists) {
       throw new KmsException(
           FailureCode.KEY_NOT_FOUND,
           "Vault at %s has no key %s: check keys.vault.key"
@@ -95,15 +96,15 @@ public final class VaultKey implements ExternalMasterKey {
   @Override
   public byte[] open(String sealed, byte[] context) throws KmsException {
     if (!isCiphertext(sealed)) {
-      throw refused("the ciphertext is malformed");
+      throw decryptionFailure("the ciphertext is malformed");
     }
-    VaultClient.TransitResult answer = decrypt(sealed, context);
-    if (answer.refusal().isPresent()) {
+    VaultClient.TransitResult result = decrypt(sealed, context);
+    if (result.refusal().isPresent()) {
       requireSameKey();
-      throw refused(answer.refusal().get());
+      throw decryptionFailure(result.refusal().get());
     }
     usedAt = clock.instant();
-    return bytes(answer.value())
+    return decodeCanonicalBase64(result.value())
         .orElseThrow(() -> KmsException.outage("Vault's answer is malformed"));
   }
 
@@ -112,11 +113,12 @@ public final class VaultKey implements ExternalMasterKey {
    * Otherwise new images and the key ring would need two different Vault keys of the same name.
    */
   private void requireSameKey() throws KmsException {
-    Optional<Canary> known = witness;
-    if (known.isEmpty()) {
+    Optional<Canary> currentCanary = canary;
+    if (currentCanary.isEmpty()) {
       return;
     }
-    Optional<String> refusal = decrypt(known.get().sealed(), known.get().context()).refusal();
+    Optional<String> refusal =
+        decrypt(currentCanary.get().sealed(), currentCanary.get().context()).refusal();
     usedAt = refusal.isEmpty() ? clock.instant() : Instant.MIN;
     if (refusal.isPresent()) {
       throw KmsException.outage(
@@ -126,13 +128,13 @@ public final class VaultKey implements ExternalMasterKey {
   }
 
   private VaultClient.TransitResult decrypt(String sealed, byte[] context) throws KmsException {
-    VaultClient.TransitResult answer =
-        client.call("decrypt", body("ciphertext", sealed, context), "plaintext");
-    exists = answer.refusal().filter(reason -> reason.contains("key not found")).isEmpty();
-    return answer;
+    VaultClient.TransitResult result =
+        client.call("decrypt", requestBody("ciphertext", sealed, context), "plaintext");
+    keyExists = result.refusal().filter(reason -> reason.contains("key not found")).isEmpty();
+    return result;
   }
 
-  private KmsException refused(String reason) {
+  private KmsException decryptionFailure(String reason) {
     return KmsException.lost(
         "Vault's key %s does not decrypt: %s".formatted(settings.key(), reason));
   }
@@ -143,13 +145,13 @@ public final class VaultKey implements ExternalMasterKey {
   }
 
   @Override
-  public synchronized Optional<String> problem(String sealed, byte[] context) {
-    witness = Optional.of(new Canary(sealed, context));
+  public synchronized Optional<String> findProblem(String sealed, byte[] context) {
+    canary = Optional.of(new Canary(sealed, context));
     Instant now = clock.instant();
     boolean isDue =
         problem.isPresent()
-            ? !now.isBefore(checkedAt.plus(VaultClient.PAUSE))
-            : isUnavailable() || !now.isBefore(usedAt.plus(QUIET_CHECKS));
+            ? !now.isBefore(checkedAt.plus(VaultClient.OUTAGE_BACKOFF))
+            : isUnavailable() || !now.isBefore(usedAt.plus(IDLE_CHECK_INTERVAL));
     if (isDue) {
       try {
         requireSameKey();
@@ -167,11 +169,11 @@ public final class VaultKey implements ExternalMasterKey {
    * encodings, which would let a modified ciphertext go undetected.
    */
   private static boolean isCiphertext(String text) {
-    Matcher form = FORM.matcher(text);
-    return form.matches() && bytes(form.group(1)).isPresent();
+    Matcher matcher = CIPHERTEXT_PATTERN.matcher(text);
+    return matcher.matches() && decodeCanonicalBase64(matcher.group(1)).isPresent();
   }
 
-  private static Optional<byte[]> bytes(String text) {
+  private static Optional<byte[]> decodeCanonicalBase64(String text) {
     try {
       byte[] decoded = Base64.getDecoder().decode(text);
       return base64(decoded).equals(text) ? Optional.of(decoded) : Optional.empty();
@@ -180,7 +182,7 @@ public final class VaultKey implements ExternalMasterKey {
     }
   }
 
-  private static JsonNode body(String field, String value, byte[] context) {
+  private static JsonNode requestBody(String field, String value, byte[] context) {
     return StrictJson.mapper()
         .createObjectNode()
         .put(field, value)
@@ -194,6 +196,7 @@ public final class VaultKey implements ExternalMasterKey {
   /** Returns the region's key in Vault, if the region uses Vault. */
   public static Optional<ExternalMasterKey> of(
       Optional<VaultSettings> vault, MeterRegistry meters) {
-    return vault.map(at -> new VaultKey(at, meters, SystemRuntime.INSTANCE.monotonic()));
+    return vault.map(
+        settings -> new VaultKey(settings, meters, SystemRuntime.INSTANCE.monotonic()));
   }
 }

@@ -30,7 +30,7 @@ public final class AgentIdLock implements AutoCloseable {
 
   // When a process closes any descriptor of a file, the kernel drops all locks that this process
   // holds on the file. So a lock file that is locked here must not even be opened.
-  private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+  private static final Set<Path> LOCKED_FILES = ConcurrentHashMap.newKeySet();
 
   private final Path file;
   private FileLock lock;
@@ -49,10 +49,11 @@ public final class AgentIdLock implements AutoCloseable {
     try {
       Path file =
           Files.createDirectories(root.resolve("agents")).toRealPath().resolve(agentId + ".lock");
-      Optional<AgentIdLock> lock = HELD.add(file) ? lock(file) : Optional.empty();
-      String refusal = "cannot use the store as agent %s: an agent with this id is already running";
+      Optional<AgentIdLock> lock = LOCKED_FILES.add(file) ? lock(file) : Optional.empty();
+      String messageFormat =
+          "cannot use the store as agent %s: an agent with this id is already running";
       return lock.orElseThrow(
-          () -> new StoreException(FailureCode.STORE_FAILED, refusal.formatted(agentId)));
+          () -> new StoreException(FailureCode.STORE_FAILED, messageFormat.formatted(agentId)));
     } catch (IOException e) {
       throw StoreException.of("lock the region's store", e);
     }
@@ -71,7 +72,7 @@ public final class AgentIdLock implements AutoCloseable {
    * id if the file cannot be examined. A cloned machine gets a different id. Holding the lock
    * proves that any earlier agent with the same machine id has exited.
    */
-  public static String machine(RoleRuntime runtime, Path root, AgentId agentId) {
+  public static String machineId(RoleRuntime runtime, Path root, AgentId agentId) {
     try {
       return runtime.bootId()
           + Files.getAttribute(root.resolve("agents").resolve(agentId + ".lock"), "fileKey");
@@ -94,7 +95,7 @@ public final class AgentIdLock implements AutoCloseable {
       return Optional.empty();
     } finally {
       if (!locked) {
-        HELD.remove(file);
+        LOCKED_FILES.remove(file);
       }
     }
   }
@@ -107,7 +108,7 @@ public final class AgentIdLock implements AutoCloseable {
       return Optional.of(
           FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
     } catch (IOException e) {
-      if (WriteProbe.refusal(e).isEmpty() || !Files.exists(file)) {
+      if (WriteProbe.failureCause(e).isEmpty() || !Files.exists(file)) {
         throw e;
       }
       return Optional.empty();
@@ -144,7 +145,7 @@ public final class AgentIdLock implements AutoCloseable {
     } catch (IOException e) {
       LOGGER.atWarn().setCause(e).log("releasing the store lock failed");
     } finally {
-      HELD.remove(file);
+      LOCKED_FILES.remove(file);
     }
   }
 }

@@ -33,14 +33,14 @@ public record DirectoryStoreLocation(Path root) implements StoreLocation {
 
   @Override
   public boolean fallBackToReading() throws StoreException {
-    return identity().isPresent() && WriteProbe.refusal(root).isPresent();
+    return identity().isPresent() && WriteProbe.failureCause(root).isPresent();
   }
 
   @Override
   public boolean isEmpty() throws StoreException {
-    try (DirectoryStream<Path> all =
-        Files.newDirectoryStream(root.resolve(StoreLayout.SNAPSHOTS))) {
-      return !all.iterator().hasNext();
+    try (DirectoryStream<Path> entries =
+        Files.newDirectoryStream(root.resolve(StoreLayout.SNAPSHOTS_DIRECTORY))) {
+      return !entries.iterator().hasNext();
     } catch (NoSuchFileException e) {
       return true;
     } catch (IOException e) {
@@ -64,12 +64,15 @@ public record DirectoryStoreLocation(Path root) implements StoreLocation {
   }
 
   @Override
-  public List<String> manifests() {
+  public List<String> manifestNames() {
     // Treat a directory that cannot be listed as empty. The file system check that follows reports
     // the problem.
-    return Stream.ofNullable(root.resolve(StoreLayout.SNAPSHOTS).toFile().list())
+    return Stream.ofNullable(root.resolve(StoreLayout.SNAPSHOTS_DIRECTORY).toFile().list())
         .flatMap(Stream::of)
-        .map(snapshot -> String.join("/", StoreLayout.SNAPSHOTS, snapshot, StoreLayout.MANIFEST))
+        .map(
+            snapshot ->
+                String.join(
+                    "/", StoreLayout.SNAPSHOTS_DIRECTORY, snapshot, StoreLayout.MANIFEST_FILE))
         .toList();
   }
 
@@ -86,30 +89,33 @@ public record DirectoryStoreLocation(Path root) implements StoreLocation {
   }
 
   @Override
-  public void createMarker(byte[] content) throws StoreException {
+  public void createIdentityFile(byte[] content) throws StoreException {
     try {
       Directories.create(root);
-      boolean unused = AtomicFile.create(marker(), content);
+      boolean unused = AtomicFile.create(identityFile(), content);
     } catch (IOException e) {
       throw StoreException.of("use %s as a store".formatted(root), e);
     }
   }
 
   @Override
-  public void replaceMarker(byte[] content) throws StoreException {
+  public void replaceIdentityFile(byte[] content) throws StoreException {
     try {
-      Path fresh = root.resolve("store-" + UUID.randomUUID() + ".tmp");
-      boolean unused = AtomicFile.create(fresh, content);
+      Path tempFile = root.resolve("store-" + UUID.randomUUID() + ".tmp");
+      boolean unused = AtomicFile.create(tempFile, content);
       Files.move(
-          fresh, marker(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+          tempFile,
+          identityFile(),
+          StandardCopyOption.ATOMIC_MOVE,
+          StandardCopyOption.REPLACE_EXISTING);
       Directories.sync(root);
     } catch (IOException e) {
       throw StoreException.of("mark the region's store", e);
     }
   }
 
-  private Path marker() {
-    return root.resolve(StoreLayout.MARKER);
+  private Path identityFile() {
+    return root.resolve(StoreLayout.IDENTITY_FILE);
   }
 
   @Override

@@ -38,12 +38,12 @@ import java.util.function.ObjIntConsumer;
 /** A store in a directory, with the layout of {@link StoreLayout}. */
 public final class FileStore implements SegmentStore {
   private static final int MAX_DELETE_ROUNDS = 100;
-  private final Path snapshots;
+  private final Path snapshotsDirectory;
   private final Path root;
   private final Optional<StoreId> storeId;
   private final DiskReserve disk;
-  private final TransferCache spare;
-  private final HungReadDetector reads = new HungReadDetector();
+  private final TransferCache cache;
+  private final HungReadDetector hungReadDetector = new HungReadDetector();
 
   /**
    * Opens a store that leaves {@code reserveBytes} free on its disk. Creates the directory if it
@@ -53,13 +53,13 @@ public final class FileStore implements SegmentStore {
    */
   public FileStore(Path root, long reserveBytes) throws StoreException {
     this.root = root;
-    this.snapshots = root.resolve(StoreLayout.SNAPSHOTS);
+    this.snapshotsDirectory = root.resolve(StoreLayout.SNAPSHOTS_DIRECTORY);
     try {
-      Directories.create(snapshots);
+      Directories.create(snapshotsDirectory);
       boolean unused = Directories.syncIfWritable(root);
-      this.storeId = storeId(root);
+      this.storeId = readStoreId(root);
       this.disk = new DiskReserve(root, reserveBytes);
-      this.spare = new TransferCache(root, disk);
+      this.cache = new TransferCache(root, disk);
     } catch (IOException e) {
       throw StoreException.of("create the region's store", e);
     }
@@ -67,16 +67,16 @@ public final class FileStore implements SegmentStore {
 
   @Override
   public boolean isMounted() throws StoreException {
-    return storeId(root).equals(storeId);
+    return readStoreId(root).equals(storeId);
   }
 
-  private static Optional<StoreId> storeId(Path root) throws StoreException {
+  private static Optional<StoreId> readStoreId(Path root) throws StoreException {
     return new DirectoryStoreLocation(root).identity().map(StoreIdentity::storeId);
   }
 
   @Override
-  public Runnable sweeper(OrphanFilePolicy rules) {
-    return new OrphanFileSweeper(this, rules);
+  public Runnable sweeper(OrphanFilePolicy policy) {
+    return new OrphanFileSweeper(this, policy);
   }
 
   @Override
@@ -85,7 +85,7 @@ public final class FileStore implements SegmentStore {
     try {
       Files.createDirectories(directory(snapshot));
       // Sync even if the directory existed, because its creator may have crashed before syncing.
-      Directories.sync(snapshots);
+      Directories.sync(snapshotsDirectory);
     } catch (IOException e) {
       throw StoreException.of("prepare snapshot " + snapshot, e);
     }
@@ -96,7 +96,7 @@ public final class FileStore implements SegmentStore {
     // Avoid Files.exists: it returns false on I/O errors, which could cause a wrong deletion.
     try {
       Files.readAttributes(
-          directory(snapshot).resolve(StoreLayout.MANIFEST), BasicFileAttributes.class);
+          directory(snapshot).resolve(StoreLayout.MANIFEST_FILE), BasicFileAttributes.class);
       return true;
     } catch (NoSuchFileException e) {
       return false;
@@ -110,11 +110,12 @@ public final class FileStore implements SegmentStore {
       throws StoreException {
     try {
       SegmentFileName name = new SegmentFileName(segment, attempt);
-      for (Path kept : spare.otherParts(snapshot, name)) {
-        SegmentFileWriter.deleteIfAbandoned(path(snapshot, TransferCache.attemptOf(kept, segment)));
+      for (Path partFile : cache.otherParts(snapshot, name)) {
+        SegmentFileWriter.deleteIfAbandoned(
+            path(snapshot, TransferCache.attemptOf(partFile, segment)));
       }
-      SegmentFileWriter file = new SegmentFileWriter(path(snapshot, name), spare);
-      file.keep(snapshot, name);
+      SegmentFileWriter file = new SegmentFileWriter(path(snapshot, name), cache);
+      file.linkIntoCache(snapshot, name);
       return file;
     } catch (NoSuchFileException e) {
       throw StoreException.notPrepared(snapshot);
@@ -126,7 +127,7 @@ public final class FileStore implements SegmentStore {
 
   @Override
   public StoredFile open(SnapshotId snapshot, SegmentFileName file) throws StoreException {
-    HungReadDetector.WatchedFile segment = reads.segment(snapshot, file.segment());
+    HungReadDetector.WatchedFile segment = hungReadDetector.segment(snapshot, file.segment());
     try {
       return segment.read(() -> new SegmentFileReader(segment, path(snapshot, file)));
     } catch (IOException e) {
@@ -138,11 +139,11 @@ public final class FileStore implements SegmentStore {
   /** Lists a snapshot's segment files, complete or not, that were last written before a time. */
   List<Path> writtenBefore(SnapshotId snapshot, Instant time) throws StoreException {
     List<Path> files = new ArrayList<>();
-    FileTime limit = FileTime.from(time);
+    FileTime cutoff = FileTime.from(time);
     try {
       for (Path entry : list(directory(snapshot))) {
-        if (StoreLayout.isOfAttempt(entry.getFileName().toString())
-            && writtenBefore(entry, limit)) {
+        if (StoreLayout.isSegmentFile(entry.getFileName().toString())
+            && writtenBefore(entry, cutoff)) {
           files.add(entry);
         }
       }
@@ -163,9 +164,9 @@ public final class FileStore implements SegmentStore {
     return entries;
   }
 
-  private static boolean writtenBefore(Path entry, FileTime limit) throws IOException {
+  private static boolean writtenBefore(Path entry, FileTime cutoff) throws IOException {
     try {
-      return Files.getLastModifiedTime(entry).compareTo(limit) < 0;
+      return Files.getLastModifiedTime(entry).compareTo(cutoff) < 0;
     } catch (NoSuchFileException e) {
       // Another agent deleted the file after it was listed.
       return false;
@@ -177,7 +178,9 @@ public final class FileStore implements SegmentStore {
     try {
       List<SegmentFileName> files =
           list(directory(snapshot)).stream()
-              .flatMap(entry -> StoreLayout.segment(entry.getFileName().toString()).stream())
+              .flatMap(
+                  entry ->
+                      StoreLayout.parseSegmentFileName(entry.getFileName().toString()).stream())
               .filter(file -> file.segment() == segment)
               .toList();
       if (!files.isEmpty()) {
@@ -193,7 +196,7 @@ public final class FileStore implements SegmentStore {
 
   /** When a snapshot was last added to the store or removed from it. Empty if that is not known. */
   Optional<Instant> changedAt() throws StoreException {
-    return changedAt(snapshots);
+    return changedAt(snapshotsDirectory);
   }
 
   /**
@@ -216,7 +219,7 @@ public final class FileStore implements SegmentStore {
 
   @Override
   public void retain(SnapshotId snapshot, Set<SegmentFileName> files) throws StoreException {
-    spare.deleteParts(snapshot);
+    cache.deleteParts(snapshot);
     for (Path file : writtenBefore(snapshot, Instant.MAX)) {
       if (StoreLayout.isStray(file.getFileName().toString(), files)) {
         deleteFile(snapshot, file);
@@ -236,9 +239,9 @@ public final class FileStore implements SegmentStore {
   public byte[] commit(SnapshotId snapshot, byte[] manifest) throws StoreException {
     Path directory = directory(snapshot);
     try {
-      boolean first = AtomicFile.create(directory.resolve(StoreLayout.MANIFEST), manifest);
+      boolean isFirst = AtomicFile.create(directory.resolve(StoreLayout.MANIFEST_FILE), manifest);
       requireMounted();
-      return first
+      return isFirst
           ? manifest
           : manifest(snapshot).orElseThrow(() -> StoreException.notPrepared(snapshot));
     } catch (NoSuchFileException e) {
@@ -250,9 +253,9 @@ public final class FileStore implements SegmentStore {
 
   @Override
   public Optional<byte[]> manifest(SnapshotId snapshot) throws StoreException {
-    Path path = directory(snapshot).resolve(StoreLayout.MANIFEST);
+    Path path = directory(snapshot).resolve(StoreLayout.MANIFEST_FILE);
     try {
-      return Optional.of(reads.manifest(snapshot).read(() -> readManifest(path)));
+      return Optional.of(hungReadDetector.manifest(snapshot).read(() -> readManifest(path)));
     } catch (NoSuchFileException e) {
       requireMounted();
       return Optional.empty();
@@ -272,36 +275,37 @@ public final class FileStore implements SegmentStore {
   }
 
   @Override
-  public void watch(Scheduler threads, Duration limit, ObjIntConsumer<SnapshotId> suspect) {
-    reads.watch(threads, limit, this::probe, suspect);
+  public void checkForHangs(
+      Scheduler scheduler, Duration hangTimeout, ObjIntConsumer<SnapshotId> onHang) {
+    hungReadDetector.checkForHangs(scheduler, hangTimeout, this::probe, onHang);
   }
 
   @Override
-  public void requireWorking(StoreException problem) throws StoreException {
+  public void requireAvailable(StoreException problem) throws StoreException {
     if (problem.isDiskError()) {
       // Also test a write: reading store.json may succeed from the page cache although the disk is
       // dead.
       requireMounted();
-      FileSystemCapabilityCheck.requireWrites(root);
+      FileSystemCapabilityCheck.requireWritable(root);
     }
   }
 
   @Override
-  public void requireWrites() throws StoreException {
-    FileSystemCapabilityCheck.requireWrites(root);
+  public void requireWritable() throws StoreException {
+    FileSystemCapabilityCheck.requireWritable(root);
   }
 
   private void probe() throws IOException, StoreException {
     requireMounted();
-    FileSystemCapabilityCheck.write(root);
+    FileSystemCapabilityCheck.probeWrite(root);
   }
 
   @Override
   public void delete(SnapshotId snapshot, Runnable progress) throws StoreException {
-    spare.deleteOf(snapshot);
+    cache.deleteFilesOf(snapshot);
     Path directory = directory(snapshot);
     try {
-      Files.deleteIfExists(directory.resolve(StoreLayout.MANIFEST));
+      Files.deleteIfExists(directory.resolve(StoreLayout.MANIFEST_FILE));
       if (Files.exists(directory)) {
         // Sync before any segment is deleted: a power cut must not bring back a manifest without
         // its files.
@@ -321,7 +325,7 @@ public final class FileStore implements SegmentStore {
             FailureCode.STORE_FAILED,
             "cannot delete snapshot %s: files keep appearing in it".formatted(snapshot));
       }
-      Directories.sync(snapshots);
+      Directories.sync(snapshotsDirectory);
     } catch (IOException e) {
       throw StoreException.of("delete snapshot " + snapshot, e);
     }
@@ -340,17 +344,17 @@ public final class FileStore implements SegmentStore {
 
   @Override
   public List<SnapshotId> snapshots() throws StoreException {
-    List<SnapshotId> found = new ArrayList<>();
+    List<SnapshotId> snapshotIds = new ArrayList<>();
     try {
-      for (Path entry : list(snapshots)) {
-        StoreLayout.snapshot(entry.getFileName().toString()).ifPresent(found::add);
+      for (Path entry : list(snapshotsDirectory)) {
+        StoreLayout.parseSnapshotId(entry.getFileName().toString()).ifPresent(snapshotIds::add);
       }
     } catch (IOException e) {
       throw StoreException.of("list the region's store", e);
     }
     // If the store is unmounted, the empty list would make all snapshots seem lost.
     requireMounted();
-    return found;
+    return snapshotIds;
   }
 
   @Override
@@ -367,11 +371,11 @@ public final class FileStore implements SegmentStore {
 
   @Override
   public TransferCache cache() {
-    return spare;
+    return cache;
   }
 
   private Path directory(SnapshotId snapshot) {
-    return snapshots.resolve(snapshot.value());
+    return snapshotsDirectory.resolve(snapshot.value());
   }
 
   private Path path(SnapshotId snapshot, SegmentFileName file) {

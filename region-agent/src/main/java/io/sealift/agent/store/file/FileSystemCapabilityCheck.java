@@ -52,7 +52,7 @@ public final class FileSystemCapabilityCheck {
   /**
    * Tests the store with a write, because a cache could answer a read for a dead disk or server.
    */
-  static void write(Path root) throws IOException {
+  static void probeWrite(Path root) throws IOException {
     Path file = Files.createTempFile(root, "probe-", ".tmp");
     try {
       Directories.sync(root);
@@ -62,9 +62,9 @@ public final class FileSystemCapabilityCheck {
   }
 
   /** Fails with {@code STALLED} if a write fails. A full disk does not count as a failure. */
-  static void requireWrites(Path root) throws StoreException {
+  static void requireWritable(Path root) throws StoreException {
     try {
-      write(root);
+      probeWrite(root);
     } catch (IOException e) {
       if (StoreException.of("write", e).code() != FailureCode.NO_SPACE) {
         throw new StoreException(
@@ -83,10 +83,10 @@ public final class FileSystemCapabilityCheck {
       delete(file, link, renamed);
       try (FileChannel channel =
           FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-        needs("syncs of files", () -> channel.force(true));
-        needs("file locks", () -> lock(channel));
+        requireFeature("syncs of files", () -> channel.force(true));
+        requireFeature("file locks", () -> lock(channel));
         Files.createFile(renamed);
-        needs(
+        requireFeature(
             "atomic renames",
             () ->
                 Files.move(
@@ -94,8 +94,8 @@ public final class FileSystemCapabilityCheck {
                     file,
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING));
-        needs("hard links", () -> Files.createLink(link, file));
-        needs("syncs of directories", () -> Directories.syncStrictly(root));
+        requireFeature("hard links", () -> Files.createLink(link, file));
+        requireFeature("syncs of directories", () -> Directories.syncStrictly(root));
       } finally {
         delete(file, link, renamed);
       }
@@ -118,17 +118,17 @@ public final class FileSystemCapabilityCheck {
     }
   }
 
-  private void needs(String feature, Step step) throws StoreException {
+  private void requireFeature(String feature, Step step) throws StoreException {
     try {
       step.run();
     } catch (UnsupportedOperationException e) {
-      throw lacks(feature, new IOException("not supported", e));
+      throw missingFeature(feature, new IOException("not supported", e));
     } catch (IOException e) {
-      throw lacks(feature, e);
+      throw missingFeature(feature, e);
     }
   }
 
-  private StoreException lacks(String feature, IOException cause) {
+  private StoreException missingFeature(String feature, IOException cause) {
     return new StoreException(
         StoreException.of("check the store", cause).code(),
         "cannot use %s as a store: its file system lacks %s (%s); use ext4, XFS, ZFS or NFS 4"

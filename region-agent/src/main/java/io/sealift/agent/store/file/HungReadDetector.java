@@ -34,7 +34,7 @@ final class HungReadDetector {
    * The maximum number of concurrent slow reads per snapshot, counted separately for its manifest
    * and its segments. Further reads are refused.
    */
-  private static final int MOST_SLOW = 4;
+  private static final int MAX_SLOW_READS = 4;
 
   /** A health check of the whole store, which fails or hangs unless the store works. */
   @FunctionalInterface
@@ -74,16 +74,17 @@ final class HungReadDetector {
      */
     <T> T read(Read<T> read) throws IOException, StoreException {
       @Nullable Refusal refusal = refusals.get(part);
-      if (refusal != null && flights.contains(refusal.flight())) {
+      if (refusal != null && inFlightReads.contains(refusal.inFlight())) {
         throw new StoreException(
-            refusal.code(), "a read of %s does not return".formatted(refusal.flight().file.name()));
+            refusal.code(),
+            "a read of %s does not return".formatted(refusal.inFlight().file.name()));
       }
-      InFlightRead flight = new InFlightRead(this);
-      flights.add(flight);
+      InFlightRead inFlight = new InFlightRead(this);
+      inFlightReads.add(inFlight);
       try {
         return read.get();
       } finally {
-        flights.remove(flight);
+        inFlightReads.remove(inFlight);
       }
     }
   }
@@ -91,23 +92,23 @@ final class HungReadDetector {
   /** A read in progress. Only the watchdog thread accesses its counters. */
   private static final class InFlightRead {
     final WatchedFile file;
-    long seconds;
+    long elapsedSeconds;
 
     /**
      * For how many seconds this read has stayed blocked while health probes of the store succeeded.
      */
-    long secondsAlone;
+    long secondsHungWhileHealthy;
 
     InFlightRead(WatchedFile file) {
       this.file = file;
     }
   }
 
-  private record Refusal(InFlightRead flight, FailureCode code) {}
+  private record Refusal(InFlightRead inFlight, FailureCode code) {}
 
-  private final Set<InFlightRead> flights = ConcurrentHashMap.newKeySet();
+  private final Set<InFlightRead> inFlightReads = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isProbing = new AtomicBoolean();
-  private final AtomicBoolean hasAnswered = new AtomicBoolean();
+  private final AtomicBoolean hasProbeSucceeded = new AtomicBoolean();
   private volatile Map<SnapshotPart, Refusal> refusals = Map.of();
 
   WatchedFile manifest(SnapshotId snapshot) {
@@ -119,50 +120,53 @@ final class HungReadDetector {
   }
 
   /**
-   * Passes to {@code suspect} each read that has hung for half of {@code limit} while the store
-   * otherwise works. Call it once a second: it counts calls instead of reading a clock, because the
-   * process may have been suspended.
+   * Passes to {@code onHang} each read that has hung for half of {@code hangTimeout} while the
+   * store otherwise works. Call it once a second: it counts calls instead of reading a clock,
+   * because the process may have been suspended.
    */
-  synchronized void watch(
-      Scheduler threads, Duration limit, Probe probe, ObjIntConsumer<SnapshotId> suspect) {
+  synchronized void checkForHangs(
+      Scheduler scheduler, Duration hangTimeout, Probe probe, ObjIntConsumer<SnapshotId> onHang) {
     // Mark the file as damaged before the attempt times out, so the retry does not hang too.
-    long damageSeconds = limit.toSeconds() / 2;
-    long slowSeconds = Math.max(2, limit.toSeconds() / 8);
-    boolean answered = hasAnswered.getAndSet(false);
+    long damageSeconds = hangTimeout.toSeconds() / 2;
+    long slowSeconds = Math.max(2, hangTimeout.toSeconds() / 8);
+    boolean probeSucceeded = hasProbeSucceeded.getAndSet(false);
     boolean needsProbe = false;
-    Map<SnapshotPart, Integer> slow = new HashMap<>();
-    Map<SnapshotPart, Refusal> next = new HashMap<>();
-    List<WatchedFile> found = new ArrayList<>();
-    for (InFlightRead flight :
-        flights.stream().sorted(Comparator.comparing(each -> each.file.name())).toList()) {
-      SnapshotPart part = flight.file.part;
-      flight.seconds++;
-      if (answered && flight.seconds > 2 && ++flight.secondsAlone == damageSeconds) {
-        found.add(flight.file);
+    Map<SnapshotPart, Integer> slowReadCounts = new HashMap<>();
+    Map<SnapshotPart, Refusal> newRefusals = new HashMap<>();
+    List<WatchedFile> damagedFiles = new ArrayList<>();
+    for (InFlightRead inFlight :
+        inFlightReads.stream().sorted(Comparator.comparing(read -> read.file.name())).toList()) {
+      SnapshotPart part = inFlight.file.part;
+      inFlight.elapsedSeconds++;
+      if (probeSucceeded
+          && inFlight.elapsedSeconds > 2
+          && ++inFlight.secondsHungWhileHealthy == damageSeconds) {
+        damagedFiles.add(inFlight.file);
       }
-      if (flight.secondsAlone >= damageSeconds) {
-        next.put(part, new Refusal(flight, FailureCode.SOURCE_CORRUPT));
+      if (inFlight.secondsHungWhileHealthy >= damageSeconds) {
+        newRefusals.put(part, new Refusal(inFlight, FailureCode.SOURCE_CORRUPT));
         continue;
       }
-      needsProbe |= flight.seconds >= 2;
-      if (flight.seconds >= slowSeconds && slow.merge(part, 1, Integer::sum) >= MOST_SLOW) {
-        next.putIfAbsent(part, new Refusal(flight, FailureCode.STALLED));
+      needsProbe |= inFlight.elapsedSeconds >= 2;
+      if (inFlight.elapsedSeconds >= slowSeconds
+          && slowReadCounts.merge(part, 1, Integer::sum) >= MAX_SLOW_READS) {
+        newRefusals.putIfAbsent(part, new Refusal(inFlight, FailureCode.STALLED));
       }
     }
-    refusals = next;
-    for (WatchedFile file : found) {
+    refusals = newRefusals;
+    for (WatchedFile file : damagedFiles) {
       LOGGER.atError().addKeyValue("file", file.name()).log("a read hangs in a store that works");
-      suspect.accept(file.part.snapshot(), file.segment);
+      onHang.accept(file.part.snapshot(), file.segment);
     }
     if (needsProbe && isProbing.compareAndSet(false, true)) {
-      threads.start("store-probe", () -> ask(probe));
+      scheduler.start("store-probe", () -> runProbe(probe));
     }
   }
 
-  private void ask(Probe probe) {
+  private void runProbe(Probe probe) {
     try {
       probe.run();
-      hasAnswered.set(true);
+      hasProbeSucceeded.set(true);
     } catch (IOException | StoreException e) {
       LOGGER.atDebug().setCause(e).log("the store failed a probe");
     } finally {

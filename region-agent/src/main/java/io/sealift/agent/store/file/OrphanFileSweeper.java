@@ -44,27 +44,27 @@ final class OrphanFileSweeper implements Runnable {
    * The store is listed again after this many sweeps (an hour), because some file systems do not
    * update a directory's modification time.
    */
-  private static final int SWEEPS_PER_LIST = 180;
+  private static final int SWEEPS_PER_LISTING = 180;
 
   private final FileStore store;
-  private final OrphanFilePolicy rules;
+  private final OrphanFilePolicy policy;
 
   // The committed snapshots without stray files, with the time of their last change. They are not
   // read again until they change. In the order of their last check.
-  private final Map<SnapshotId, Instant> clean = new LinkedHashMap<>();
+  private final Map<SnapshotId, Instant> cleanSnapshots = new LinkedHashMap<>();
 
   /**
    * The snapshots that every sweep must examine, because they are uncommitted or may contain
    * unreferenced files.
    */
-  private List<SnapshotId> unsettled = List.of();
+  private List<SnapshotId> dirtySnapshots = List.of();
 
-  private Optional<Instant> listedChange = Optional.empty();
-  private long sweeps;
+  private Optional<Instant> changedAtLastListing = Optional.empty();
+  private long sweepCount;
 
-  OrphanFileSweeper(FileStore store, OrphanFilePolicy rules) {
+  OrphanFileSweeper(FileStore store, OrphanFilePolicy policy) {
     this.store = store;
-    this.rules = rules;
+    this.policy = policy;
   }
 
   /** Runs one sweep. Errors are logged, and the next sweep tries again. */
@@ -72,60 +72,64 @@ final class OrphanFileSweeper implements Runnable {
   public void run() {
     List<SnapshotId> uncommitted = new ArrayList<>();
     try {
-      List<SnapshotId> due = toSweep();
-      for (SnapshotId snapshot : due) {
-        if (!isCommitted(snapshot)) {
+      List<SnapshotId> dueSnapshots = snapshotsToSweep();
+      for (SnapshotId snapshot : dueSnapshots) {
+        if (!trySweep(snapshot)) {
           uncommitted.add(snapshot);
         }
       }
-      unsettled = withoutClean(due);
+      dirtySnapshots = withoutClean(dueSnapshots);
     } catch (StoreException e) {
       LOGGER.atWarn().setCause(e).log("sweep of the store ended early");
       return;
     }
-    rules.inventory().accept(uncommitted);
+    policy.inventory().accept(uncommitted);
   }
 
   /**
    * Returns the snapshots to examine in this sweep: all that may contain unreferenced files, and a
    * batch of the others that were checked least recently.
    */
-  private List<SnapshotId> toSweep() throws StoreException {
-    Optional<Instant> changed = store.changedAt();
-    sweeps++;
-    if (changed.isEmpty() || !changed.equals(listedChange) || sweeps % SWEEPS_PER_LIST == 0) {
-      List<SnapshotId> all = store.snapshots();
-      clean.keySet().retainAll(Set.copyOf(all));
-      unsettled = withoutClean(all);
+  private List<SnapshotId> snapshotsToSweep() throws StoreException {
+    Optional<Instant> changedAt = store.changedAt();
+    sweepCount++;
+    if (changedAt.isEmpty()
+        || !changedAt.equals(changedAtLastListing)
+        || sweepCount % SWEEPS_PER_LISTING == 0) {
+      List<SnapshotId> allSnapshots = store.snapshots();
+      cleanSnapshots.keySet().retainAll(Set.copyOf(allSnapshots));
+      dirtySnapshots = withoutClean(allSnapshots);
       // Remember the directory's modification time only if it is not recent. Timestamps are coarse,
       // so a snapshot added right now might not change it.
-      listedChange = changed.filter(rules.clock().instant().minus(FILE_TIME_PRECISION)::isAfter);
+      changedAtLastListing =
+          changedAt.filter(policy.clock().instant().minus(FILE_TIME_PRECISION)::isAfter);
     }
-    return Stream.concat(unsettled.stream(), clean.keySet().stream().limit(CLEAN_PER_SWEEP))
+    return Stream.concat(
+            dirtySnapshots.stream(), cleanSnapshots.keySet().stream().limit(CLEAN_PER_SWEEP))
         .toList();
   }
 
   private List<SnapshotId> withoutClean(List<SnapshotId> snapshots) {
-    return snapshots.stream().filter(snapshot -> !clean.containsKey(snapshot)).toList();
+    return snapshots.stream().filter(snapshot -> !cleanSnapshots.containsKey(snapshot)).toList();
   }
 
   // Also sweeps the snapshot. Only logs errors, so one bad manifest does not end the sweep.
-  private boolean isCommitted(SnapshotId snapshot) {
+  private boolean trySweep(SnapshotId snapshot) {
     try {
-      return sweepCommitted(snapshot);
+      return sweepIfCommitted(snapshot);
     } catch (StoreException e) {
       LOGGER.atWarn().addKeyValue("snapshotId", snapshot).setCause(e).log("snapshot not swept");
       return true;
     }
   }
 
-  private boolean sweepCommitted(SnapshotId snapshot) throws StoreException {
-    Instant old = rules.clock().instant().minus(rules.strayAge());
-    @Nullable Instant known = clean.remove(snapshot);
+  private boolean sweepIfCommitted(SnapshotId snapshot) throws StoreException {
+    Instant cutoff = policy.clock().instant().minus(policy.minStrayAge());
+    @Nullable Instant lastChangedAt = cleanSnapshots.remove(snapshot);
     // Read the modification time before listing, so the next sweep sees any later change.
-    Optional<Instant> changed = store.changedAt(snapshot);
-    if (changed.isPresent() && changed.get().equals(known)) {
-      clean.put(snapshot, changed.get());
+    Optional<Instant> changedAt = store.changedAt(snapshot);
+    if (changedAt.isPresent() && changedAt.get().equals(lastChangedAt)) {
+      cleanSnapshots.put(snapshot, changedAt.get());
       return true;
     }
     // List the files before reading the manifest. A manifest never changes, so an old file that it
@@ -135,16 +139,17 @@ final class OrphanFileSweeper implements Runnable {
     if (manifest.isEmpty()) {
       return false;
     }
-    Set<SegmentFileName> named = rules.namedFiles().listedIn(manifest.get());
-    Predicate<Path> isStray = file -> StoreLayout.isStray(file.getFileName().toString(), named);
+    Set<SegmentFileName> referencedFiles = policy.referencedFiles().listedIn(manifest.get());
+    Predicate<Path> isStray =
+        file -> StoreLayout.isStray(file.getFileName().toString(), referencedFiles);
     if (files.stream().noneMatch(isStray)) {
       // Mark the snapshot as clean only if its last change is old. Timestamps are coarse, so a file
       // added right now might go unnoticed.
-      changed.filter(old::isAfter).ifPresent(time -> clean.put(snapshot, time));
+      changedAt.filter(cutoff::isAfter).ifPresent(time -> cleanSnapshots.put(snapshot, time));
       return true;
     }
-    List<Path> strays = store.writtenBefore(snapshot, old).stream().filter(isStray).toList();
-    rules.deleteStrays(snapshot, strays, file -> store.deleteFile(snapshot, file));
+    List<Path> strays = store.writtenBefore(snapshot, cutoff).stream().filter(isStray).toList();
+    policy.deleteStrays(snapshot, strays, file -> store.deleteFile(snapshot, file));
     return true;
   }
 }

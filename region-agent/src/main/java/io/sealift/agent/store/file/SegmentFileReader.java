@@ -34,15 +34,15 @@ final class SegmentFileReader implements StoredFile {
 
   @Override
   public void read(ByteBuffer target, long position) throws StoreException {
-    long at = position;
+    long offset = position;
     try {
       while (target.hasRemaining()) {
-        long from = at;
-        int count = file.read(() -> channel.read(target, from));
+        long readOffset = offset;
+        int count = file.read(() -> channel.read(target, readOffset));
         if (count < 0) {
-          throw new EOFException("the file ends at byte " + at);
+          throw new EOFException("the file ends at byte " + offset);
         }
-        at += count;
+        offset += count;
       }
     } catch (IOException e) {
       throw StoreException.ofSegment(file.name(), e);

@@ -26,35 +26,35 @@ final class SegmentFileWriter implements WritableSegmentFile {
    * The bytes written between two checks of the disk's free space. Each attempt can therefore use
    * up this much of the space that the store should leave free.
    */
-  private static final long UNCHECKED_BYTES = 8 << 20;
+  private static final long SPACE_CHECK_INTERVAL_BYTES = 8 << 20;
 
   /**
    * The {@code .part} files that this process is writing, which {@link #deleteIfAbandoned} spares.
    * That method may delete a file that another agent is still writing. This is safe: that agent's
    * attempt fails and is retried.
    */
-  private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
+  private static final Set<Path> OPEN_PART_FILES = ConcurrentHashMap.newKeySet();
 
   private final Path path;
-  private final Path part;
+  private final Path partFile;
 
-  private final TransferCache spare;
+  private final TransferCache cache;
   private final FileChannel channel;
   private boolean closed;
   private long uncheckedBytes;
 
-  SegmentFileWriter(Path path, TransferCache spare) throws IOException {
+  SegmentFileWriter(Path path, TransferCache cache) throws IOException {
     this.path = path;
-    this.part = partOf(path);
+    this.partFile = partOf(path);
 
-    this.spare = spare;
-    spare.requireRoom();
+    this.cache = cache;
+    cache.requireRoom();
     this.channel =
         FileChannel.open(
-            part,
+            partFile,
             Set.of(
                 StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE));
-    OPEN.add(part);
+    OPEN_PART_FILES.add(partFile);
   }
 
   /**
@@ -63,20 +63,20 @@ final class SegmentFileWriter implements WritableSegmentFile {
    * next attempt.
    */
   static void deleteIfAbandoned(Path path) throws IOException {
-    Path part = partOf(path);
-    if (!OPEN.contains(part)) {
-      Files.deleteIfExists(part);
+    Path partFile = partOf(path);
+    if (!OPEN_PART_FILES.contains(partFile)) {
+      Files.deleteIfExists(partFile);
     }
   }
 
   private static Path partOf(Path path) {
-    return path.resolveSibling(path.getFileName() + StoreLayout.PART);
+    return path.resolveSibling(path.getFileName() + StoreLayout.PART_SUFFIX);
   }
 
   /** Hard-links the file into the transfer cache, so that a later attempt can resume from it. */
-  void keep(SnapshotId snapshot, SegmentFileName name) {
+  void linkIntoCache(SnapshotId snapshot, SegmentFileName name) {
     try {
-      Files.createLink(spare.newPart(snapshot, name), part);
+      Files.createLink(cache.newPart(snapshot, name), partFile);
     } catch (IOException e) {
       LOGGER
           .atWarn()
@@ -96,15 +96,15 @@ final class SegmentFileWriter implements WritableSegmentFile {
 
   @Override
   public void write(ByteBuffer bytes, long position) throws StoreException {
-    long at = position;
+    long offset = position;
     uncheckedBytes += bytes.remaining();
     try {
-      if (uncheckedBytes >= UNCHECKED_BYTES) {
-        spare.requireRoom();
+      if (uncheckedBytes >= SPACE_CHECK_INTERVAL_BYTES) {
+        cache.requireRoom();
         uncheckedBytes = 0;
       }
       while (bytes.hasRemaining()) {
-        at += channel.write(bytes, at);
+        offset += channel.write(bytes, offset);
       }
     } catch (IOException e) {
       throw StoreException.of("write segment file " + path.getFileName(), e);
@@ -112,9 +112,9 @@ final class SegmentFileWriter implements WritableSegmentFile {
   }
 
   @Override
-  public void read(ByteBuffer into, long position) throws StoreException {
+  public void read(ByteBuffer target, long position) throws StoreException {
     try {
-      WritableSegmentFile.readFully(channel, into, position);
+      WritableSegmentFile.readFully(channel, target, position);
     } catch (IOException e) {
       throw StoreException.of("read segment file " + path.getFileName(), e);
     }
@@ -138,7 +138,7 @@ final class SegmentFileWriter implements WritableSegmentFile {
       channel.close();
       // After the rename, never delete the file on a failure: a repeated upload of the segment may
       // already have reported it to the engine.
-      Files.move(part, path);
+      Files.move(partFile, path);
       closed = true;
       Directories.sync(path.resolveSibling(""));
     } catch (IOException e) {
@@ -148,14 +148,14 @@ final class SegmentFileWriter implements WritableSegmentFile {
 
   @Override
   public void close() {
-    OPEN.remove(part);
+    OPEN_PART_FILES.remove(partFile);
     if (closed) {
       return;
     }
     closed = true;
     try {
       channel.close();
-      Files.deleteIfExists(part);
+      Files.deleteIfExists(partFile);
     } catch (IOException e) {
       // Only log the failure: the leftover file is deleted when its snapshot is committed or
       // deleted.

@@ -45,9 +45,9 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
   private static final int RANGE_NOT_SATISFIABLE = 416;
 
   /** The timeout for small S3 requests, including retries. So a frozen server is noticed soon. */
-  private static final Duration QUICK = Duration.ofSeconds(12);
+  private static final Duration SMALL_REQUEST_TIMEOUT = Duration.ofSeconds(12);
 
-  private static final int SMALL_BYTES = 4096;
+  private static final int SMALL_REQUEST_BYTES = 4096;
 
   private final BucketUrl url;
   private final S3Client client;
@@ -94,9 +94,9 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
    * the object does not exist.
    */
   Optional<Content> read(String name, int maxBytes) throws StoreException {
-    GetObjectRequest.Builder request = get(name);
-    if (maxBytes <= SMALL_BYTES) {
-      request.overrideConfiguration(call -> call.apiCallTimeout(QUICK));
+    GetObjectRequest.Builder request = getRequest(name);
+    if (maxBytes <= SMALL_REQUEST_BYTES) {
+      request.overrideConfiguration(config -> config.apiCallTimeout(SMALL_REQUEST_TIMEOUT));
     }
     try (ResponseInputStream<GetObjectResponse> body = client.getObject(request.build())) {
       byte[] bytes = body.readNBytes(maxBytes);
@@ -120,12 +120,12 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
   Optional<ObjectRange> read(String name, ByteRange range) throws StoreException {
     try {
       ResponseInputStream<GetObjectResponse> body =
-          client.getObject(get(name).range(range.toString()).build());
-      Matcher answered =
+          client.getObject(getRequest(name).range(range.toString()).build());
+      Matcher contentRange =
           Pattern.compile("bytes %d-\\d+/(\\d{1,18})".formatted(range.first()))
               .matcher(String.valueOf(body.response().contentRange()));
-      if (answered.matches()) {
-        return Optional.of(new ObjectRange(body, Long.parseLong(answered.group(1))));
+      if (contentRange.matches()) {
+        return Optional.of(new ObjectRange(body, Long.parseLong(contentRange.group(1))));
       }
       body.abort();
       if (Objects.equals(body.response().contentLength(), 0L)) {
@@ -140,15 +140,15 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
     }
   }
 
-  private GetObjectRequest.Builder get(String name) {
+  private GetObjectRequest.Builder getRequest(String name) {
     return GetObjectRequest.builder().bucket(url.bucket()).key(url.key(name));
   }
 
   void write(String name, byte[] bytes) throws StoreException {
     try {
-      client.putObject(put(name).build(), RequestBody.fromBytes(bytes));
+      client.putObject(putRequest(name).build(), RequestBody.fromBytes(bytes));
     } catch (SdkException e) {
-      throw writeFailed("write to", e);
+      throw recordWriteFailure("write to", e);
     }
   }
 
@@ -160,42 +160,47 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
    */
   boolean create(String name, RequestBody body, boolean isConditional) throws StoreException {
     return send(
-        isConditional ? put(name).ifNoneMatch("*") : put(name), body, Set.of(PRECONDITION_FAILED));
+        isConditional ? putRequest(name).ifNoneMatch("*") : putRequest(name),
+        body,
+        Set.of(PRECONDITION_FAILED));
   }
 
   @Override
-  public boolean replace(String name, Optional<String> expected, byte[] bytes)
+  public boolean replace(String name, Optional<String> expectedVersion, byte[] bytes)
       throws StoreException {
     RequestBody body = RequestBody.fromBytes(bytes);
     return send(
-        expected.isEmpty() ? put(name).ifNoneMatch("*") : put(name).ifMatch(expected.get()),
+        expectedVersion.isEmpty()
+            ? putRequest(name).ifNoneMatch("*")
+            : putRequest(name).ifMatch(expectedVersion.get()),
         body,
         Set.of(PRECONDITION_FAILED, CONFLICT));
   }
 
   /**
-   * Sends a PUT, and returns false if the response status is in {@code refusals}. After a conflict,
-   * the object's state is unknown, so the caller must read it again.
+   * Sends a PUT, and returns false if the response status is in {@code conflictStatuses}. After a
+   * conflict, the object's state is unknown, so the caller must read it again.
    */
-  private boolean send(PutObjectRequest.Builder request, RequestBody body, Set<Integer> refusals)
+  private boolean send(
+      PutObjectRequest.Builder request, RequestBody body, Set<Integer> conflictStatuses)
       throws StoreException {
     try {
       client.putObject(request.build(), body);
       return true;
     } catch (SdkException e) {
-      if (!refusals.contains(status(e))) {
-        throw writeFailed("write to", e);
+      if (!conflictStatuses.contains(status(e))) {
+        throw recordWriteFailure("write to", e);
       }
       if (e.numAttempts() != null && e.numAttempts() > 1) {
         // The SDK has retried, so the outcome is unknown: the precondition may have failed only
         // because the first try succeeded.
-        throw writeFailed("write to", new LostResponseException());
+        throw recordWriteFailure("write to", new LostResponseException());
       }
       return false;
     }
   }
 
-  private StoreException writeFailed(String action, Exception cause) {
+  private StoreException recordWriteFailure(String action, Exception cause) {
     failedWrites.incrementAndGet();
     return BucketErrors.of(action, url, cause);
   }
@@ -205,12 +210,12 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
     return failedWrites.get();
   }
 
-  private PutObjectRequest.Builder put(String name) {
+  private PutObjectRequest.Builder putRequest(String name) {
     return PutObjectRequest.builder().bucket(url.bucket()).key(url.key(name));
   }
 
   static int status(@Nullable Throwable error) {
-    return error instanceof S3Exception refusal ? refusal.statusCode() : 0;
+    return error instanceof S3Exception s3Error ? s3Error.statusCode() : 0;
   }
 
   /** Deletes the object, if it exists. */
@@ -218,8 +223,8 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
     try {
       client.deleteObject(request -> request.bucket(url.bucket()).key(url.key(name)));
     } catch (SdkException e) {
-      if (!(e instanceof S3Exception refusal && BucketErrors.code(refusal).equals("NoSuchKey"))) {
-        throw writeFailed("delete from", e);
+      if (!(e instanceof S3Exception s3Error && BucketErrors.code(s3Error).equals("NoSuchKey"))) {
+        throw recordWriteFailure("delete from", e);
       }
     }
   }
@@ -255,9 +260,9 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
           request ->
               request
                   .bucket(url.bucket())
-                  .prefix(url.key(ObjectNames.SNAPSHOTS))
+                  .prefix(url.key(ObjectNames.SNAPSHOTS_PREFIX))
                   .maxKeys(1)
-                  .overrideConfiguration(call -> call.apiCallTimeout(QUICK)));
+                  .overrideConfiguration(config -> config.apiCallTimeout(SMALL_REQUEST_TIMEOUT)));
     } catch (SdkException e) {
       throw BucketErrors.of("list", url, e);
     }
@@ -274,14 +279,15 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
               request ->
                   request
                       .bucket(url.bucket())
-                      .overrideConfiguration(call -> call.apiCallTimeout(QUICK)))
+                      .overrideConfiguration(
+                          config -> config.apiCallTimeout(SMALL_REQUEST_TIMEOUT)))
           .rules()
           .stream()
           .filter(rule -> LifecycleRules.deletesBelow(rule, url.key("")))
           .findFirst()
           .map(rule -> Objects.toString(rule.id(), ""));
     } catch (SdkException e) {
-      if (BucketErrors.mistake(e).isEmpty()
+      if (BucketErrors.permanentProblem(e).isEmpty()
           && status(e) != HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
         throw BucketErrors.of("read the lifecycle rules of", url, e);
       }
@@ -290,10 +296,10 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
   }
 
   /** Whether any object under the prefix has a name that matches the predicate. */
-  boolean hasAny(String prefix, Predicate<String> name) throws StoreException {
+  boolean hasAny(String prefix, Predicate<String> nameFilter) throws StoreException {
     try {
       return objects(prefix).stream()
-          .anyMatch(object -> name.test(object.key().substring(url.key("").length())));
+          .anyMatch(object -> nameFilter.test(object.key().substring(url.key("").length())));
     } catch (SdkException e) {
       throw BucketErrors.of("list", url, e);
     }

@@ -19,7 +19,7 @@ public final class BucketConfig {
   public static final ConfigKey<URI> ENDPOINT =
       ConfigKey.optional(
           "s3.endpoint",
-          new ConfigType<>("URL", BucketConfig::endpoint),
+          new ConfigType<>("URL", BucketConfig::parseEndpoint),
           "Address of the S3 server. Default: AWS_ENDPOINT_URL, or else Amazon S3.");
   public static final ConfigKey<String> REGION =
       ConfigKey.optional(
@@ -49,7 +49,7 @@ public final class BucketConfig {
    * The local disk space for buffering segments until they are uploaded to the bucket. It fits two
    * segments of the maximum size, 2 GiB.
    */
-  private static final long SCRATCH_BYTES = 4L << 30;
+  private static final long MAX_SCRATCH_BYTES = 4L << 30;
 
   public static final List<ConfigKey<?>> KEYS =
       List.of(URL, ENDPOINT, REGION, ADDRESSING, AUTHORITY, CREDENTIALS);
@@ -80,14 +80,14 @@ public final class BucketConfig {
                     values.get(ADDRESSING),
                     values.find(AUTHORITY),
                     values.find(CREDENTIALS),
-                    SCRATCH_BYTES));
+                    MAX_SCRATCH_BYTES));
   }
 
   /**
    * Returns a check that rejects an S3 URL in a directory setting, where it would be treated as a
    * local path.
    */
-  public static ConfigCheck notIn(ConfigKey<Path> directory) {
+  public static ConfigCheck rejectBucketUrlIn(ConfigKey<Path> directory) {
     return values ->
         values.find(directory).filter(path -> path.startsWith("s3:")).stream()
             .map(
@@ -97,7 +97,7 @@ public final class BucketConfig {
             .toList();
   }
 
-  static URI endpoint(String text) {
+  static URI parseEndpoint(String text) {
     if (!text.matches("https?://([A-Za-z0-9.-]+|\\[[0-9a-fA-F:]+])(:\\d{1,5})?(/[\\w./-]*)?")) {
       throw new IllegalArgumentException("must be an address such as https://s3.example:9000");
     }

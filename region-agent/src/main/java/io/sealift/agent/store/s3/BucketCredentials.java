@@ -17,7 +17,8 @@ import software.amazon.awssdk.profiles.ProfileFile;
  */
 final class BucketCredentials implements AwsCredentialsProvider, AutoCloseable {
   private final Optional<Path> file;
-  private final DefaultCredentialsProvider usual = DefaultCredentialsProvider.builder().build();
+  private final DefaultCredentialsProvider defaultProvider =
+      DefaultCredentialsProvider.builder().build();
 
   /** No usable S3 credentials were found. The message tells the operator what to set. */
   static final class MissingCredentialsException extends RuntimeException {
@@ -33,7 +34,7 @@ final class BucketCredentials implements AwsCredentialsProvider, AutoCloseable {
   @Override
   public AwsCredentials resolveCredentials() {
     try {
-      return file.map(BucketCredentials::read).orElseGet(usual::resolveCredentials);
+      return file.map(BucketCredentials::read).orElseGet(defaultProvider::resolveCredentials);
     } catch (SdkException
         | IllegalArgumentException
         | IllegalStateException
@@ -61,6 +62,6 @@ final class BucketCredentials implements AwsCredentialsProvider, AutoCloseable {
 
   @Override
   public void close() {
-    usual.close();
+    defaultProvider.close();
   }
 }

@@ -20,7 +20,8 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * never reported as damaged data.
  */
 final class BucketErrors {
-  private static final Set<String> FULL = Set.of("QuotaExceeded", "XMinioAdminBucketQuotaExceeded");
+  private static final Set<String> BUCKET_FULL_CODES =
+      Set.of("QuotaExceeded", "XMinioAdminBucketQuotaExceeded");
   private static final int INSUFFICIENT_STORAGE = 507;
 
   private BucketErrors() {}
@@ -31,10 +32,13 @@ final class BucketErrors {
    */
   static StoreException of(String verb, BucketUrl url, Exception cause) {
     boolean isFull =
-        cause instanceof S3Exception refusal
-            && (refusal.statusCode() == INSUFFICIENT_STORAGE || FULL.contains(code(refusal)));
+        cause instanceof S3Exception s3Error
+            && (s3Error.statusCode() == INSUFFICIENT_STORAGE
+                || BUCKET_FULL_CODES.contains(code(s3Error)));
     String reason =
-        isFull ? "no space left in the bucket" : mistake(cause).orElseGet(() -> outage(cause));
+        isFull
+            ? "no space left in the bucket"
+            : permanentProblem(cause).orElseGet(() -> describeOutage(cause));
     return new StoreException(
         isFull ? FailureCode.NO_SPACE : FailureCode.STORE_UNAVAILABLE,
         TextSanitizer.printable("cannot %s %s: %s".formatted(verb, url, reason)),
@@ -45,7 +49,7 @@ final class BucketErrors {
    * Returns why a readable bucket has rejected a write, or empty if the failure is a general
    * outage.
    */
-  static Optional<WriteFailureCause> refusal(StoreException failure) {
+  static Optional<WriteFailureCause> writeRefusal(StoreException failure) {
     if (failure.code() == FailureCode.NO_SPACE) {
       return Optional.of(WriteFailureCause.FULL);
     }
@@ -61,14 +65,14 @@ final class BucketErrors {
    * credentials or an untrusted certificate. Empty for a transient error, such as throttling or a
    * 5xx status.
    */
-  static Optional<String> mistake(@Nullable Throwable error) {
+  static Optional<String> permanentProblem(@Nullable Throwable error) {
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-      if (cause instanceof S3Exception refusal) {
-        return refusal.isThrottlingException()
-                || refusal.statusCode() >= 500
-                || refusal.statusCode() == 409
+      if (cause instanceof S3Exception s3Error) {
+        return s3Error.isThrottlingException()
+                || s3Error.statusCode() >= 500
+                || s3Error.statusCode() == 409
             ? Optional.empty()
-            : Optional.of(refused(refusal));
+            : Optional.of(describeRefusal(s3Error));
       } else if (cause instanceof BucketCredentials.MissingCredentialsException) {
         return Optional.ofNullable(cause.getMessage());
       } else if (TlsErrorClassifier.isPlaintextPort(cause)) {
@@ -83,52 +87,53 @@ final class BucketErrors {
     return Optional.empty();
   }
 
-  private static String refused(S3Exception refusal) {
-    return switch (code(refusal)) {
+  private static String describeRefusal(S3Exception s3Error) {
+    return switch (code(s3Error)) {
       case "NoSuchBucket" -> "the bucket does not exist; create it, or correct its name";
       case "InvalidObjectState" -> "the object is archived; restore it on the server";
       case "RequestTimeTooSkewed" -> "the clocks of the agent and the server differ; set them";
       case "PermanentRedirect", "AuthorizationHeaderMalformed" ->
           "the bucket is in another region of the server; set s3.region";
-      default -> byStatus(refusal);
+      default -> describeByStatus(s3Error);
     };
   }
 
-  private static String byStatus(S3Exception refusal) {
-    String answer = answer(refusal);
-    return switch (refusal.statusCode()) {
+  private static String describeByStatus(S3Exception s3Error) {
+    String statusText = statusText(s3Error);
+    return switch (s3Error.statusCode()) {
       case 401, 403 ->
           "the server refuses the credentials (%s); check the access key and its rights"
-              .formatted(answer);
+              .formatted(statusText);
       case 413 ->
-          "the server or its proxy refuses large objects (%s); raise its limit".formatted(answer);
+          "the server or its proxy refuses large objects (%s); raise its limit"
+              .formatted(statusText);
       default ->
           "the server refuses the request (%s); check s3.endpoint and s3.addressing%s"
-              .formatted(answer, answer.equals("400") ? "; a TLS port needs https://" : "");
+              .formatted(statusText, statusText.equals("400") ? "; a TLS port needs https://" : "");
     };
   }
 
-  private static String outage(Throwable error) {
-    if (error instanceof S3Exception refusal) {
-      return (refusal.isThrottlingException()
+  private static String describeOutage(Throwable error) {
+    if (error instanceof S3Exception s3Error) {
+      return (s3Error.isThrottlingException()
               ? "the server throttles requests (%s)"
               : "the server has an error (%s)")
-          .formatted(answer(refusal));
+          .formatted(statusText(s3Error));
     } else if (error instanceof UnknownHostException) {
       return "the server's name is unknown (%s)".formatted(error.getMessage());
     }
     return error.getCause() != null
-        ? outage(error.getCause())
+        ? describeOutage(error.getCause())
         : "the server does not answer (%.120s)"
             .formatted(Objects.toString(error.getMessage(), error.getClass().getSimpleName()));
   }
 
-  private static String answer(S3Exception refusal) {
-    return "%d %.64s".formatted(refusal.statusCode(), code(refusal)).strip();
+  private static String statusText(S3Exception s3Error) {
+    return "%d %.64s".formatted(s3Error.statusCode(), code(s3Error)).strip();
   }
 
-  static String code(S3Exception refusal) {
-    return Objects.toString(refusal.awsErrorDetails().errorCode(), "");
+  static String code(S3Exception s3Error) {
+    return Objects.toString(s3Error.awsErrorDetails().errorCode(), "");
   }
 
   /**
@@ -136,8 +141,9 @@ final class BucketErrors {
    * server is down.
    */
   static boolean mayConcernOneObject(StoreException error) {
-    return error.getCause() instanceof S3Exception refusal
-        ? refusal.statusCode() == 500 || code(refusal).equals("InvalidObjectState")
-        : error.getCause() instanceof IOException cut && !(cut instanceof SocketTimeoutException);
+    return error.getCause() instanceof S3Exception s3Error
+        ? s3Error.statusCode() == 500 || code(s3Error).equals("InvalidObjectState")
+        : error.getCause() instanceof IOException ioError
+            && !(ioError instanceof SocketTimeoutException);
   }
 }

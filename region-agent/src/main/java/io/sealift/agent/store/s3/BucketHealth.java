@@ -16,7 +16,7 @@ final class BucketHealth {
   private static final Logger LOGGER = LoggerFactory.getLogger(BucketHealth.class);
 
   /** Requests cost money, so a healthy bucket is read only once in this many checks. */
-  private static final int QUIET_CHECKS = 3;
+  private static final int CHECKS_PER_PROBE = 3;
 
   /**
    * The size of the test object. Servers store smaller objects inline with their metadata, which
@@ -27,13 +27,13 @@ final class BucketHealth {
   private final BucketClient bucket;
   private final UploadFailureTracker uploads =
       new UploadFailureTracker(SystemRuntime.INSTANCE.monotonic());
-  private final String probe = ConditionalWriteProbe.newTestObject();
+  private final String probeObjectName = ConditionalWriteProbe.newTestObjectName();
 
   private volatile Optional<String> readProblem = Optional.empty();
   private volatile Optional<StoreException> writeProblem = Optional.empty();
 
-  private long checks;
-  private long explainedWrites;
+  private long checkCount;
+  private long handledWriteFailures;
 
   /** An action that sends S3 requests to test the bucket, and throws if one fails. */
   @FunctionalInterface
@@ -49,26 +49,27 @@ final class BucketHealth {
    * Probes the bucket with a read, and also with a write if an earlier write has failed. Called by
    * one thread only.
    */
-  void check(Requests read) {
-    Optional<String> before = outage();
-    boolean isWriteSuspect = bucket.failedWrites() > explainedWrites || writeProblem.isPresent();
-    if (++checks % QUIET_CHECKS != 0 && before.isEmpty() && !isWriteSuspect) {
+  void check(Requests readProbe) {
+    Optional<String> previousOutage = outage();
+    boolean isWriteSuspect =
+        bucket.failedWrites() > handledWriteFailures || writeProblem.isPresent();
+    if (++checkCount % CHECKS_PER_PROBE != 0 && previousOutage.isEmpty() && !isWriteSuspect) {
       return;
     }
-    readProblem = problemOf(read);
+    readProblem = problemOf(readProbe);
     if (readProblem.isEmpty() && isWriteSuspect) {
-      explainedWrites = bucket.failedWrites();
+      handledWriteFailures = bucket.failedWrites();
       try {
-        tryAll();
+        probeReadWrite();
         writeProblem = Optional.empty();
       } catch (StoreException e) {
         writeProblem = Optional.of(e);
       }
     }
-    if (!outage().equals(before)) {
+    if (!outage().equals(previousOutage)) {
       // Reset the count of failed uploads when an outage starts or ends, because the outage caused
       // them.
-      uploads.forget();
+      uploads.reset();
       outage()
           .ifPresentOrElse(
               reason ->
@@ -78,10 +79,10 @@ final class BucketHealth {
   }
 
   /** Tests the bucket by writing, reading and deleting a test object. */
-  synchronized void tryAll() throws StoreException {
-    bucket.write(probe, new byte[PROBE_BYTES]);
-    boolean isStored = bucket.read(probe).isPresent();
-    bucket.delete(probe);
+  synchronized void probeReadWrite() throws StoreException {
+    bucket.write(probeObjectName, new byte[PROBE_BYTES]);
+    boolean isStored = bucket.read(probeObjectName).isPresent();
+    bucket.delete(probeObjectName);
     if (!isStored) {
       throw new StoreException(
           FailureCode.STORE_UNAVAILABLE, "%s does not return a new object".formatted(bucket));
@@ -106,15 +107,17 @@ final class BucketHealth {
    * block work, because only a further upload can show that the bucket has recovered.
    */
   Optional<String> problem() {
-    return refusal().isPresent() ? Optional.empty() : outage().or(uploads::problem);
+    return writeRefusal().isPresent() ? Optional.empty() : outage().or(uploads::problem);
   }
 
   /**
    * Returns why the bucket rejects writes, if it does. This does not count as a {@link #problem},
    * because images can still be read.
    */
-  Optional<WriteFailureCause> refusal() {
-    return readProblem.isEmpty() ? writeProblem.flatMap(BucketErrors::refusal) : Optional.empty();
+  Optional<WriteFailureCause> writeRefusal() {
+    return readProblem.isEmpty()
+        ? writeProblem.flatMap(BucketErrors::writeRefusal)
+        : Optional.empty();
   }
 
   Optional<String> outage() {

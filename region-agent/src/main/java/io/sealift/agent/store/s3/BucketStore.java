@@ -38,9 +38,9 @@ import software.amazon.awssdk.core.sync.RequestBody;
  */
 final class BucketStore implements SegmentStore {
   /** A range that is long enough for the head of a usual segment. */
-  private static final ByteRange HEAD = new ByteRange(0, 8 << 10);
+  private static final ByteRange HEAD_RANGE = new ByteRange(0, 8 << 10);
 
-  private static final int MAX_OPEN = 10_000;
+  private static final int MAX_PREPARED_SNAPSHOTS = 10_000;
 
   private final StoreLocation location;
   private final BucketClient bucket;
@@ -48,16 +48,16 @@ final class BucketStore implements SegmentStore {
   private final boolean isConditional;
   private final Optional<StoreId> storeId;
   private final BucketHealth health;
-  private final LostObjectDetector unreadable;
-  private final DiskBufferedObjectCache buffered;
+  private final LostObjectDetector lostObjects;
+  private final DiskBufferedObjectCache objectCache;
 
   /**
    * The snapshots known to be prepared but not committed. Caching this saves S3 requests before
    * each segment is written.
    */
-  private final Cache<SnapshotId, Boolean> open =
+  private final Cache<SnapshotId, Boolean> preparedSnapshots =
       Caffeine.newBuilder()
-          .maximumSize(MAX_OPEN)
+          .maximumSize(MAX_PREPARED_SNAPSHOTS)
           .expireAfterAccess(Duration.ofMinutes(10))
           .executor(Runnable::run)
           .build();
@@ -71,8 +71,9 @@ final class BucketStore implements SegmentStore {
     this.isConditional = isConditional;
     this.storeId = location.identity().map(StoreIdentity::storeId);
     this.health = new BucketHealth(bucket);
-    this.buffered = new DiskBufferedObjectCache(scratch, SystemRuntime.INSTANCE.monotonic());
-    this.unreadable = new LostObjectDetector(health::tryAll, SystemRuntime.INSTANCE.monotonic());
+    this.objectCache = new DiskBufferedObjectCache(scratch, SystemRuntime.INSTANCE.monotonic());
+    this.lostObjects =
+        new LostObjectDetector(health::probeReadWrite, SystemRuntime.INSTANCE.monotonic());
   }
 
   @Override
@@ -87,7 +88,7 @@ final class BucketStore implements SegmentStore {
           FailureCode.STORE_UNAVAILABLE,
           ("%s has lost its object %s, or holds another store now; if a lifecycle rule deletes"
                   + " objects, remove it at once")
-              .formatted(location, StoreLayout.MARKER));
+              .formatted(location, StoreLayout.IDENTITY_FILE));
     }
   }
 
@@ -97,7 +98,7 @@ final class BucketStore implements SegmentStore {
    */
   @Override
   public boolean checkHealth() {
-    buffered.closeIdle();
+    objectCache.closeIdle();
     health.check(this::requireMounted);
     return true;
   }
@@ -109,11 +110,11 @@ final class BucketStore implements SegmentStore {
 
   @Override
   public Optional<WriteFailureCause> writeRefusal() {
-    return health.refusal();
+    return health.writeRefusal();
   }
 
   @Override
-  public void requireWorking(StoreException problem) throws StoreException {
+  public void requireAvailable(StoreException problem) throws StoreException {
     // NEEDS_UPGRADE counts as an outage, but affects only one snapshot, not the whole store.
     if (problem.code().isOutage() && problem.code() != FailureCode.NEEDS_UPGRADE) {
       throw problem;
@@ -127,29 +128,30 @@ final class BucketStore implements SegmentStore {
 
   @Override
   public TransferCache cache() {
-    return scratch.spareFiles();
+    return scratch.cache();
   }
 
   @Override
   public List<SnapshotId> snapshots() throws StoreException {
     // List all objects instead of listing folders with a delimiter, because some servers list
     // folders that have no objects any more.
-    Set<SnapshotId> found = new LinkedHashSet<>();
+    Set<SnapshotId> snapshotIds = new LinkedHashSet<>();
     bucket.list(
-        ObjectNames.SNAPSHOTS, entry -> ObjectNames.snapshotOf(entry.name()).ifPresent(found::add));
+        ObjectNames.SNAPSHOTS_PREFIX,
+        entry -> ObjectNames.snapshotOf(entry.name()).ifPresent(snapshotIds::add));
     requireMounted();
-    return List.copyOf(found);
+    return List.copyOf(snapshotIds);
   }
 
   @Override
   public void prepare(SnapshotId snapshot) throws StoreException {
     requireMounted();
-    bucket.write(ObjectNames.prepared(snapshot), new byte[0]);
+    bucket.write(ObjectNames.preparedMarker(snapshot), new byte[0]);
   }
 
   @Override
   public void requireUnfinished(SnapshotId snapshot) throws StoreException {
-    if (open.getIfPresent(snapshot) == null) {
+    if (preparedSnapshots.getIfPresent(snapshot) == null) {
       SegmentStore.super.requireUnfinished(snapshot);
     }
   }
@@ -159,34 +161,34 @@ final class BucketStore implements SegmentStore {
       throws StoreException {
     // Fail early, or the segment would cross a slow link, and then fail to be stored.
     health.requireWritable();
-    if (open.getIfPresent(snapshot) == null) {
+    if (preparedSnapshots.getIfPresent(snapshot) == null) {
       requirePrepared(snapshot);
-      open.put(snapshot, true);
+      preparedSnapshots.put(snapshot, true);
     }
     String name = ObjectNames.segment(snapshot, new SegmentFileName(segment, attempt));
     return new SegmentUpload(
         scratch,
         scratch.newFile(snapshot, new SegmentFileName(segment, attempt)),
         health.uploads(),
-        (file, isRepeated) -> {
-          if (!bucket.create(name, file, isConditional && !isRepeated)) {
+        (file, isRetry) -> {
+          if (!bucket.create(name, file, isConditional && !isRetry)) {
             throw new StoreException(
                 FailureCode.STORE_FAILED, "cannot write %s: it exists".formatted(name));
           }
-          keepIfPrepared(snapshot, name);
+          deleteUnlessPrepared(snapshot, name);
         });
   }
 
   private void requirePrepared(SnapshotId snapshot) throws StoreException {
-    if (!has(ObjectNames.prepared(snapshot))) {
+    if (!exists(ObjectNames.preparedMarker(snapshot))) {
       throw StoreException.notPrepared(snapshot);
     }
   }
 
-  private void keepIfPrepared(SnapshotId snapshot, String written) throws StoreException {
-    if (!has(ObjectNames.prepared(snapshot))) {
-      open.invalidate(snapshot);
-      bucket.delete(written);
+  private void deleteUnlessPrepared(SnapshotId snapshot, String objectName) throws StoreException {
+    if (!exists(ObjectNames.preparedMarker(snapshot))) {
+      preparedSnapshots.invalidate(snapshot);
+      bucket.delete(objectName);
       throw StoreException.notPrepared(snapshot);
     }
   }
@@ -195,7 +197,7 @@ final class BucketStore implements SegmentStore {
    * Whether the object exists. Uses GET, because the answer to HEAD does not tell a missing object
    * from a missing bucket.
    */
-  private boolean has(String name) throws StoreException {
+  private boolean exists(String name) throws StoreException {
     return find(() -> bucket.read(name, 1)).isPresent();
   }
 
@@ -205,43 +207,43 @@ final class BucketStore implements SegmentStore {
    */
   private <T> Optional<T> find(LostObjectDetector.Read<Optional<T>> lookup) throws StoreException {
     health.requireReadable();
-    Optional<T> found = lookup.get();
-    if (found.isEmpty()) {
+    Optional<T> result = lookup.get();
+    if (result.isEmpty()) {
       requireMounted();
     }
-    return found;
+    return result;
   }
 
   @Override
   public StoredFile open(SnapshotId snapshot, SegmentFileName file) throws StoreException {
     // Drop the buffered copy: it may hold the damaged block that this call is about to check.
-    buffered.forget(ObjectNames.segment(snapshot, file));
-    return open(snapshot, file, HEAD);
+    objectCache.evict(ObjectNames.segment(snapshot, file));
+    return open(snapshot, file, HEAD_RANGE);
   }
 
   @Override
   public StoredFile openPart(
-      SnapshotId snapshot, SegmentFileName file, long fileBytes, ByteRange first)
+      SnapshotId snapshot, SegmentFileName file, long fileBytes, ByteRange firstRange)
       throws StoreException {
     health.requireReadable();
-    Optional<StoredFile> shared =
-        first.length() == fileBytes
+    Optional<StoredFile> cachedFile =
+        firstRange.length() == fileBytes
             ? Optional.empty()
-            : buffered.open(
+            : objectCache.open(
                 ObjectNames.segment(snapshot, file),
                 fileBytes,
                 () -> open(snapshot, file, new ByteRange(0, fileBytes)));
-    return shared.isPresent() ? shared.get() : open(snapshot, file, first);
+    return cachedFile.isPresent() ? cachedFile.get() : open(snapshot, file, firstRange);
   }
 
   @Override
-  public StoredFile open(SnapshotId snapshot, SegmentFileName file, ByteRange first)
+  public StoredFile open(SnapshotId snapshot, SegmentFileName file, ByteRange firstRange)
       throws StoreException {
     String segment = "segment %d of snapshot %s".formatted(file.segment(), snapshot);
     return new ObjectReader(
         bucket.url(),
         segment,
-        unreadable,
+        lostObjects,
         range ->
             find(() -> bucket.read(ObjectNames.segment(snapshot, file), range))
                 .orElseThrow(
@@ -249,13 +251,13 @@ final class BucketStore implements SegmentStore {
                         new StoreException(
                             FailureCode.SOURCE_CORRUPT,
                             segment + " is missing from the region's store, or too short")),
-        first);
+        firstRange);
   }
 
   @Override
   public List<SegmentFileName> files(SnapshotId snapshot, int segment) throws StoreException {
     return bucket.names(ObjectNames.folder(snapshot) + StoreLayout.prefixOf(segment)).stream()
-        .flatMap(name -> StoreLayout.segment(ObjectNames.fileOf(name)).stream())
+        .flatMap(name -> StoreLayout.parseSegmentFileName(ObjectNames.fileOf(name)).stream())
         .toList();
   }
 
@@ -266,15 +268,15 @@ final class BucketStore implements SegmentStore {
    */
   @Override
   public synchronized byte[] commit(SnapshotId snapshot, byte[] manifest) throws StoreException {
-    open.invalidate(snapshot);
-    Optional<byte[]> earlier = manifest(snapshot);
-    if (earlier.isPresent()) {
-      return earlier.get();
+    preparedSnapshots.invalidate(snapshot);
+    Optional<byte[]> existingManifest = manifest(snapshot);
+    if (existingManifest.isPresent()) {
+      return existingManifest.get();
     }
     requirePrepared(snapshot);
     String name = ObjectNames.manifest(snapshot);
     boolean isFirst = bucket.create(name, RequestBody.fromBytes(manifest), isConditional);
-    keepIfPrepared(snapshot, name);
+    deleteUnlessPrepared(snapshot, name);
     return isFirst
         ? manifest
         : manifest(snapshot).orElseThrow(() -> StoreException.notPrepared(snapshot));
@@ -282,7 +284,7 @@ final class BucketStore implements SegmentStore {
 
   @Override
   public Optional<byte[]> manifest(SnapshotId snapshot) throws StoreException {
-    return unreadable
+    return lostObjects
         .read(
             "the manifest of snapshot " + snapshot,
             0,
@@ -296,7 +298,7 @@ final class BucketStore implements SegmentStore {
 
   @Override
   public boolean isCommitted(SnapshotId snapshot) throws StoreException {
-    return has(ObjectNames.manifest(snapshot));
+    return exists(ObjectNames.manifest(snapshot));
   }
 
   @Override
@@ -311,12 +313,12 @@ final class BucketStore implements SegmentStore {
 
   @Override
   public void delete(SnapshotId snapshot, Runnable progress) throws StoreException {
-    cache().deleteOf(snapshot);
+    cache().deleteFilesOf(snapshot);
     requireMounted();
-    open.invalidate(snapshot);
-    bucket.delete(ObjectNames.prepared(snapshot));
+    preparedSnapshots.invalidate(snapshot);
+    bucket.delete(ObjectNames.preparedMarker(snapshot));
     bucket.delete(ObjectNames.manifest(snapshot));
-    buffered.forget(ObjectNames.folder(snapshot));
+    objectCache.evict(ObjectNames.folder(snapshot));
     for (String name : bucket.names(ObjectNames.folder(snapshot))) {
       bucket.delete(name);
       progress.run();
@@ -325,7 +327,7 @@ final class BucketStore implements SegmentStore {
   }
 
   @Override
-  public Runnable sweeper(OrphanFilePolicy rules) {
-    return new OrphanObjectSweeper(this, bucket, health, rules);
+  public Runnable sweeper(OrphanFilePolicy policy) {
+    return new OrphanObjectSweeper(this, bucket, health, policy);
   }
 }

@@ -19,21 +19,21 @@ import software.amazon.awssdk.core.sync.RequestBody;
 /** A bucket that holds a store, or will hold one. */
 public final class BucketStoreLocation implements StoreLocation {
   private final BucketSettings settings;
-  private final Path scratch;
+  private final Path scratchDirectory;
   private final BucketClient bucket;
-  private @Nullable Boolean hasConditions;
+  private @Nullable Boolean hasConditionalWrites;
   private boolean refusesWrites;
 
   /**
    * Creates the S3 client, without sending a request.
    *
-   * @param scratch the agent's directory for segments before their upload
+   * @param scratchDirectory the agent's directory for segments before their upload
    * @throws StoreException if no S3 client can be created from the settings of the bucket
    */
-  public BucketStoreLocation(BucketSettings settings, Path scratch, MeterRegistry meters)
+  public BucketStoreLocation(BucketSettings settings, Path scratchDirectory, MeterRegistry meters)
       throws StoreException {
     this.settings = settings;
-    this.scratch = scratch;
+    this.scratchDirectory = scratchDirectory;
     this.bucket = new BucketClient(settings, meters);
   }
 
@@ -45,9 +45,9 @@ public final class BucketStoreLocation implements StoreLocation {
       bucket.requireListable();
       requireNoExpiry();
       StoreIdentityFile.requireCurrentFormat(this);
-      boolean unused = hasConditions();
+      boolean unused = hasConditionalWrites();
     } catch (StoreException e) {
-      if (e.code().isOutage() && BucketErrors.mistake(e).isPresent()) {
+      if (e.code().isOutage() && BucketErrors.permanentProblem(e).isPresent()) {
         throw new StoreException(FailureCode.STORE_FAILED, String.valueOf(e.getMessage()), e);
       }
       throw e;
@@ -64,16 +64,16 @@ public final class BucketStoreLocation implements StoreLocation {
     }
   }
 
-  private synchronized boolean hasConditions() throws StoreException {
-    if (hasConditions == null) {
+  private synchronized boolean hasConditionalWrites() throws StoreException {
+    if (hasConditionalWrites == null) {
       try {
-        hasConditions = ConditionalWriteProbe.holds(bucket);
+        hasConditionalWrites = ConditionalWriteProbe.isSupported(bucket);
       } catch (StoreException e) {
-        refusesWrites = BucketErrors.refusal(e).isPresent();
+        refusesWrites = BucketErrors.writeRefusal(e).isPresent();
         throw e;
       }
     }
-    return hasConditions;
+    return hasConditionalWrites;
   }
 
   @Override
@@ -83,24 +83,25 @@ public final class BucketStoreLocation implements StoreLocation {
     }
     // A read-only bucket cannot be tested for conditional writes. Assume that they work if it holds
     // a key ring, which is stored there only if they do.
-    hasConditions = bucket.hasAny(ConditionalFileStorage.KEYS, name -> true);
+    hasConditionalWrites = bucket.hasAny(ConditionalFileStorage.KEYS_PREFIX, name -> true);
     return true;
   }
 
   @Override
   public Optional<ConditionalFileStorage> sharedFiles() throws StoreException {
-    return hasConditions() ? Optional.of(bucket) : Optional.empty();
+    return hasConditionalWrites() ? Optional.of(bucket) : Optional.empty();
   }
 
   @Override
   public boolean isEmpty() throws StoreException {
-    return !bucket.hasAny(ObjectNames.SNAPSHOTS, name -> ObjectNames.snapshotOf(name).isPresent());
+    return !bucket.hasAny(
+        ObjectNames.SNAPSHOTS_PREFIX, name -> ObjectNames.snapshotOf(name).isPresent());
   }
 
   @Override
-  public List<String> manifests() throws StoreException {
-    return bucket.names(ObjectNames.SNAPSHOTS).stream()
-        .filter(name -> ObjectNames.fileOf(name).equals(StoreLayout.MANIFEST))
+  public List<String> manifestNames() throws StoreException {
+    return bucket.names(ObjectNames.SNAPSHOTS_PREFIX).stream()
+        .filter(name -> ObjectNames.fileOf(name).equals(StoreLayout.MANIFEST_FILE))
         .toList();
   }
 
@@ -110,14 +111,15 @@ public final class BucketStoreLocation implements StoreLocation {
   }
 
   @Override
-  public void createMarker(byte[] content) throws StoreException {
+  public void createIdentityFile(byte[] content) throws StoreException {
     boolean unused =
-        bucket.create(StoreLayout.MARKER, RequestBody.fromBytes(content), hasConditions());
+        bucket.create(
+            StoreLayout.IDENTITY_FILE, RequestBody.fromBytes(content), hasConditionalWrites());
   }
 
   @Override
-  public void replaceMarker(byte[] content) throws StoreException {
-    bucket.write(StoreLayout.MARKER, content);
+  public void replaceIdentityFile(byte[] content) throws StoreException {
+    bucket.write(StoreLayout.IDENTITY_FILE, content);
   }
 
   @Override
@@ -125,8 +127,8 @@ public final class BucketStoreLocation implements StoreLocation {
     return new BucketStore(
         this,
         bucket,
-        hasConditions(),
-        new ScratchSpace(scratch, settings.scratchBytes(), reserveBytes));
+        hasConditionalWrites(),
+        new ScratchSpace(scratchDirectory, settings.scratchBytes(), reserveBytes));
   }
 
   @Override

@@ -12,7 +12,7 @@ public record BucketUrl(String bucket, String prefix) {
   public static final String SCHEME = "s3://";
 
   private static final int MAX_LENGTH = 200;
-  private static final Pattern FORM =
+  private static final Pattern URL_PATTERN =
       Pattern.compile(SCHEME + "([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])((?:/\\w[\\w.-]*)*)/?");
 
   /**
@@ -20,13 +20,13 @@ public record BucketUrl(String bucket, String prefix) {
    * that omits the URL.
    */
   public static BucketUrl parse(String text) {
-    Matcher parts = FORM.matcher(text);
-    if (text.length() > MAX_LENGTH || !parts.matches()) {
+    Matcher matcher = URL_PATTERN.matcher(text);
+    if (text.length() > MAX_LENGTH || !matcher.matches()) {
       throw new IllegalArgumentException(
           "must be s3://BUCKET or s3://BUCKET/PREFIX, with up to 200 letters, digits, dots and"
               + " hyphens; a bucket has 3 to 63 of them, in lower case");
     }
-    return new BucketUrl(parts.group(1), parts.group(2).replaceFirst("/", ""));
+    return new BucketUrl(matcher.group(1), matcher.group(2).replaceFirst("/", ""));
   }
 
   /** Returns the key of the object for a file of the store. */

@@ -33,7 +33,7 @@ final class ConditionalWriteProbe {
   private static final int NOT_IMPLEMENTED = 501;
 
   private final BucketClient bucket;
-  private final String name = newTestObject();
+  private final String name = newTestObjectName();
 
   private ConditionalWriteProbe(BucketClient bucket) {
     this.bucket = bucket;
@@ -43,13 +43,13 @@ final class ConditionalWriteProbe {
    * Returns whether the server enforces conditional writes: of several concurrent conditional
    * writes to one test object, exactly one must succeed. Fails if the bucket cannot be written.
    */
-  static boolean holds(BucketClient bucket) throws StoreException {
+  static boolean isSupported(BucketClient bucket) throws StoreException {
     ConditionalWriteProbe probe = new ConditionalWriteProbe(bucket);
     for (int tries = 1; ; tries++) {
       try {
-        boolean holds = probe.run();
+        boolean isSupported = probe.run();
         bucket.delete(probe.name);
-        return holds;
+        return isSupported;
       } catch (StoreException e) {
         if (tries == MAX_TRIES || !(e.getCause() instanceof BucketClient.LostResponseException)) {
           throw e;
@@ -64,7 +64,8 @@ final class ConditionalWriteProbe {
     try {
       // Let writers race twice: to create the object (If-None-Match), then to replace it.
       for (int race = 0; race < 2; race++) {
-        if (winners(threads, bucket.read(name).map(ConditionalFileStorage.Content::version)) != 1) {
+        if (countWinners(threads, bucket.read(name).map(ConditionalFileStorage.Content::version))
+            != 1) {
           return false;
         }
       }
@@ -84,7 +85,7 @@ final class ConditionalWriteProbe {
     }
   }
 
-  private int winners(ExecutorService threads, Optional<String> version)
+  private int countWinners(ExecutorService threads, Optional<String> version)
       throws InterruptedException, ExecutionException {
     // Write random bytes: equal bytes would keep the ETag, and let several writers succeed.
     Callable<Boolean> writer =
@@ -92,13 +93,13 @@ final class ConditionalWriteProbe {
             bucket.replace(
                 name, version, UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII));
     int winners = 0;
-    for (Future<Boolean> won : threads.invokeAll(Collections.nCopies(WRITERS, writer))) {
-      winners += won.get() ? 1 : 0;
+    for (Future<Boolean> result : threads.invokeAll(Collections.nCopies(WRITERS, writer))) {
+      winners += result.get() ? 1 : 0;
     }
     return winners;
   }
 
-  static String newTestObject() {
+  static String newTestObjectName() {
     return PREFIX + UUID.randomUUID();
   }
 

@@ -13,24 +13,24 @@ import org.jspecify.annotations.Nullable;
  * S3 request streams it into a scratch file, as far as readers need it. Thread-safe.
  */
 final class DiskBufferedObject implements StoredFile {
-  private static final int PIECE_BYTES = 64 << 10;
+  private static final int CHUNK_BYTES = 64 << 10;
 
   /**
    * The largest forward gap between two reads, in pieces of 64 KiB, that is downloaded to keep
    * using the same S3 request. A larger gap starts a new request.
    */
-  private static final int MAX_GAP_PIECES = 256;
+  private static final int MAX_GAP_CHUNKS = 256;
 
   private final StoredFile source;
   private final FileChannel file;
-  private final BitSet present = new BitSet();
-  private int next;
+  private final BitSet bufferedChunks = new BitSet();
+  private int nextChunk;
 
   /**
    * Whether any read has seeked backwards. Once set, the download no longer skips ahead, because
    * two readers at distant offsets would cause a new S3 request for each read.
    */
-  private boolean wentBack;
+  private boolean hasSeekedBack;
 
   private volatile @Nullable StoreException failure;
 
@@ -54,9 +54,10 @@ final class DiskBufferedObject implements StoredFile {
 
   @Override
   public synchronized void read(ByteBuffer target, long position) throws StoreException {
-    StoreException earlier = failure;
-    if (earlier != null) {
-      throw new StoreException(earlier.code(), String.valueOf(earlier.getMessage()), earlier);
+    StoreException previousFailure = failure;
+    if (previousFailure != null) {
+      throw new StoreException(
+          previousFailure.code(), String.valueOf(previousFailure.getMessage()), previousFailure);
     }
     long end = position + target.remaining();
     try {
@@ -75,11 +76,14 @@ final class DiskBufferedObject implements StoredFile {
    */
   private boolean readBuffered(ByteBuffer target, long end) throws StoreException {
     try {
-      int wanted = present.nextClearBit((int) ((end - target.remaining()) / PIECE_BYTES));
-      if ((long) wanted * PIECE_BYTES < end) {
-        wentBack |= wanted < next;
-        boolean continues = wanted >= next && (wentBack || wanted - next <= MAX_GAP_PIECES);
-        receive(continues ? next : wanted, end);
+      int firstMissingChunk =
+          bufferedChunks.nextClearBit((int) ((end - target.remaining()) / CHUNK_BYTES));
+      if ((long) firstMissingChunk * CHUNK_BYTES < end) {
+        hasSeekedBack |= firstMissingChunk < nextChunk;
+        boolean continues =
+            firstMissingChunk >= nextChunk
+                && (hasSeekedBack || firstMissingChunk - nextChunk <= MAX_GAP_CHUNKS);
+        download(continues ? nextChunk : firstMissingChunk, end);
       }
       while (target.hasRemaining()) {
         if (file.read(target, end - target.remaining()) < 0) {
@@ -92,15 +96,15 @@ final class DiskBufferedObject implements StoredFile {
     }
   }
 
-  private void receive(int firstPiece, long end) throws IOException, StoreException {
-    ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
-    for (next = firstPiece; (long) next * PIECE_BYTES < end; next++) {
-      long start = (long) next * PIECE_BYTES;
-      source.read(piece.clear().limit((int) Math.min(PIECE_BYTES, lengthBytes() - start)), start);
-      for (piece.flip(); piece.hasRemaining(); ) {
-        file.write(piece, start + piece.position());
+  private void download(int firstChunk, long end) throws IOException, StoreException {
+    ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+    for (nextChunk = firstChunk; (long) nextChunk * CHUNK_BYTES < end; nextChunk++) {
+      long start = (long) nextChunk * CHUNK_BYTES;
+      source.read(chunk.clear().limit((int) Math.min(CHUNK_BYTES, lengthBytes() - start)), start);
+      for (chunk.flip(); chunk.hasRemaining(); ) {
+        file.write(chunk, start + chunk.position());
       }
-      present.set(next);
+      bufferedChunks.set(nextChunk);
     }
   }
 

@@ -20,11 +20,11 @@ import java.util.function.BiPredicate;
  * segment is fetched in over 100 ranges, and each would otherwise cost an S3 request. Thread-safe.
  */
 final class DiskBufferedObjectCache {
-  static final Duration IDLE = Duration.ofSeconds(20);
+  static final Duration IDLE_TIMEOUT = Duration.ofSeconds(20);
 
   private final ScratchSpace space;
   private final InstantSource clock;
-  private final Map<String, RefCountedObject> open = new HashMap<>();
+  private final Map<String, RefCountedObject> objects = new HashMap<>();
 
   DiskBufferedObjectCache(ScratchSpace space, InstantSource clock) {
     this.space = space;
@@ -35,62 +35,65 @@ final class DiskBufferedObjectCache {
    * Returns a reader for the cached object, which the caller must close exactly once. Empty if
    * there is not enough scratch space.
    *
-   * @param whole opens the whole object in the bucket; called only on a cache miss
+   * @param opener opens the whole object in the bucket; called only on a cache miss
    */
-  Optional<StoredFile> open(String name, long bytes, LostObjectDetector.Read<StoredFile> whole)
+  Optional<StoredFile> open(String name, long bytes, LostObjectDetector.Read<StoredFile> opener)
       throws StoreException {
-    Optional<StoredFile> known = join(name);
-    if (known.isPresent()) {
-      return known;
+    Optional<StoredFile> cached = acquireCached(name);
+    if (cached.isPresent()) {
+      return cached;
     }
-    Optional<FileChannel> file = space.newSpareFile(bytes);
+    Optional<FileChannel> file = space.newReadBufferFile(bytes);
     if (file.isEmpty()) {
       return Optional.empty();
     }
     try {
       return Optional.of(
-          add(name, new RefCountedObject(new DiskBufferedObject(whole.get(), file.get()))));
+          add(name, new RefCountedObject(new DiskBufferedObject(opener.get(), file.get()))));
     } catch (StoreException e) {
       ScratchSpace.delete(file.get());
       throw e;
     }
   }
 
-  private synchronized Optional<StoredFile> join(String name) {
-    return Optional.ofNullable(open.get(name))
-        .filter(shared -> !shared.object.hasFailed())
-        .map(RefCountedObject::use);
+  private synchronized Optional<StoredFile> acquireCached(String name) {
+    return Optional.ofNullable(objects.get(name))
+        .filter(cachedObject -> !cachedObject.object.hasFailed())
+        .map(RefCountedObject::retain);
   }
 
-  private StoredFile add(String name, RefCountedObject shared) {
-    StoredFile used = shared.use();
+  private StoredFile add(String name, RefCountedObject cachedObject) {
+    StoredFile reader = cachedObject.retain();
     RefCountedObject replaced;
     synchronized (this) {
-      replaced = open.put(name, shared);
+      replaced = objects.put(name, cachedObject);
     }
     if (replaced != null) {
       replaced.close();
     }
-    return used;
+    return reader;
   }
 
   /** Evicts the cached objects with this name prefix, so that later reads go to the bucket. */
-  void forget(String prefix) {
-    remove((name, shared) -> name.startsWith(prefix)).forEach(RefCountedObject::close);
+  void evict(String prefix) {
+    remove((name, cachedObject) -> name.startsWith(prefix)).forEach(RefCountedObject::close);
   }
 
   void closeIdle() {
-    Instant limit = clock.instant().minus(IDLE);
-    remove((name, shared) -> shared.users.get() == 1 && !shared.usedAt.isAfter(limit))
+    Instant cutoff = clock.instant().minus(IDLE_TIMEOUT);
+    remove(
+            (name, cachedObject) ->
+                cachedObject.referenceCount.get() == 1 && !cachedObject.usedAt.isAfter(cutoff))
         .forEach(RefCountedObject::close);
   }
 
-  private synchronized List<RefCountedObject> remove(BiPredicate<String, RefCountedObject> chosen) {
+  private synchronized List<RefCountedObject> remove(BiPredicate<String, RefCountedObject> filter) {
     List<RefCountedObject> removed = new ArrayList<>();
-    open.entrySet()
+    objects
+        .entrySet()
         .removeIf(
             entry ->
-                chosen.test(entry.getKey(), entry.getValue()) && removed.add(entry.getValue()));
+                filter.test(entry.getKey(), entry.getValue()) && removed.add(entry.getValue()));
     return removed;
   }
 
@@ -100,15 +103,15 @@ final class DiskBufferedObjectCache {
    */
   private final class RefCountedObject implements StoredFile {
     private final DiskBufferedObject object;
-    private final AtomicInteger users = new AtomicInteger(1);
+    private final AtomicInteger referenceCount = new AtomicInteger(1);
     private volatile Instant usedAt = clock.instant();
 
     RefCountedObject(DiskBufferedObject object) {
       this.object = object;
     }
 
-    StoredFile use() {
-      users.incrementAndGet();
+    StoredFile retain() {
+      referenceCount.incrementAndGet();
       return this;
     }
 
@@ -125,7 +128,7 @@ final class DiskBufferedObjectCache {
     @Override
     public void close() {
       usedAt = clock.instant();
-      if (users.decrementAndGet() == 0) {
+      if (referenceCount.decrementAndGet() == 0) {
         object.close();
       }
     }

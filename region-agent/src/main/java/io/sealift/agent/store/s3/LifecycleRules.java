@@ -23,12 +23,12 @@ final class LifecycleRules {
             rule.filter(), LifecycleRuleFilter.builder().prefix(rule.prefix()).build());
     // A rule that filters by tags is harmless, because Sealift's objects have no tags.
     boolean needsTags = filter.tag() != null || (filter.and() != null && filter.and().hasTags());
-    String covered =
+    String rulePrefix =
         Objects.toString(filter.and() == null ? filter.prefix() : filter.and().prefix(), "");
     return rule.status() == ExpirationStatus.ENABLED
         && rule.expiration() != null
         && (rule.expiration().days() != null || rule.expiration().date() != null)
         && !needsTags
-        && (prefix.startsWith(covered) || covered.startsWith(prefix));
+        && (prefix.startsWith(rulePrefix) || rulePrefix.startsWith(prefix));
   }
 }

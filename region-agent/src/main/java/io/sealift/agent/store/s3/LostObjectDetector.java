@@ -23,10 +23,10 @@ final class LostObjectDetector {
 
   private record ObjectOffset(String name, long position) {}
 
-  private final BucketHealth.Requests trial;
+  private final BucketHealth.Requests serverProbe;
   private final InstantSource clock;
-  private final Cache<ObjectOffset, Instant> failingSince = bounded();
-  private final Cache<String, Boolean> lost = bounded();
+  private final Cache<ObjectOffset, Instant> failingSince = newBoundedCache();
+  private final Cache<String, Boolean> lostObjects = newBoundedCache();
 
   /** A read of one object. */
   @FunctionalInterface
@@ -35,15 +35,15 @@ final class LostObjectDetector {
   }
 
   /**
-   * Creates a detector. {@code trial} checks that the server works in general, by writing and
+   * Creates a detector. {@code serverProbe} checks that the server works in general, by writing and
    * reading a test object.
    */
-  LostObjectDetector(BucketHealth.Requests trial, InstantSource clock) {
-    this.trial = trial;
+  LostObjectDetector(BucketHealth.Requests serverProbe, InstantSource clock) {
+    this.serverProbe = serverProbe;
     this.clock = clock;
   }
 
-  private static <K, V> Cache<K, V> bounded() {
+  private static <K, V> Cache<K, V> newBoundedCache() {
     return Caffeine.newBuilder()
         .maximumSize(MAX_FAILURES)
         .expireAfterAccess(TIMEOUT)
@@ -56,32 +56,32 @@ final class LostObjectDetector {
    * the server otherwise works. {@code name} appears in error messages.
    */
   <T> T read(String name, long position, Read<T> read) throws StoreException {
-    ObjectOffset place = new ObjectOffset(name, position);
+    ObjectOffset objectOffset = new ObjectOffset(name, position);
     try {
       T result = read.get();
-      failingSince.invalidate(place);
+      failingSince.invalidate(objectOffset);
       return result;
     } catch (StoreException e) {
       if (!e.code().isOutage()) {
         throw e;
       }
-      if (!BucketErrors.mayConcernOneObject(e) || !works()) {
-        failingSince.invalidate(place);
+      if (!BucketErrors.mayConcernOneObject(e) || !isServerHealthy()) {
+        failingSince.invalidate(objectOffset);
         throw e;
       }
       Instant now = clock.instant();
       boolean isLost =
-          lost.getIfPresent(name) != null
-              || failingSince.get(place, first -> now).plus(TIMEOUT).isBefore(now);
+          lostObjects.getIfPresent(name) != null
+              || failingSince.get(objectOffset, key -> now).plus(TIMEOUT).isBefore(now);
       if (isLost) {
-        lost.put(name, true);
+        lostObjects.put(name, true);
       }
       throw new StoreException(
           isLost ? FailureCode.SOURCE_CORRUPT : e.code(), name + ": " + e.getMessage(), e);
     }
   }
 
-  private boolean works() {
-    return BucketHealth.problemOf(trial).isEmpty();
+  private boolean isServerHealthy() {
+    return BucketHealth.problemOf(serverProbe).isEmpty();
   }
 }

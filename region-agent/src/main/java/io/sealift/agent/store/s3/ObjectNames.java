@@ -7,24 +7,24 @@ import java.util.Optional;
 
 /** The names of a store's objects. They equal the relative file paths in a directory store. */
 final class ObjectNames {
-  static final String SNAPSHOTS = StoreLayout.SNAPSHOTS + "/";
+  static final String SNAPSHOTS_PREFIX = StoreLayout.SNAPSHOTS_DIRECTORY + "/";
 
   private ObjectNames() {}
 
   static String folder(SnapshotId snapshot) {
-    return SNAPSHOTS + snapshot + "/";
+    return SNAPSHOTS_PREFIX + snapshot + "/";
   }
 
   /**
    * Returns the name of the empty marker object that shows that a snapshot exists. S3 has no
    * directories, so writers check this marker before they add files.
    */
-  static String prepared(SnapshotId snapshot) {
+  static String preparedMarker(SnapshotId snapshot) {
     return folder(snapshot) + "prepared";
   }
 
   static String manifest(SnapshotId snapshot) {
-    return folder(snapshot) + StoreLayout.MANIFEST;
+    return folder(snapshot) + StoreLayout.MANIFEST_FILE;
   }
 
   static String segment(SnapshotId snapshot, SegmentFileName file) {
@@ -37,8 +37,8 @@ final class ObjectNames {
    */
   static Optional<SnapshotId> snapshotOf(String name) {
     String[] parts = name.split("/", -1);
-    return parts.length == 3 && name.startsWith(SNAPSHOTS) && !parts[2].isEmpty()
-        ? StoreLayout.snapshot(parts[1])
+    return parts.length == 3 && name.startsWith(SNAPSHOTS_PREFIX) && !parts[2].isEmpty()
+        ? StoreLayout.parseSnapshotId(parts[1])
         : Optional.empty();
   }
 

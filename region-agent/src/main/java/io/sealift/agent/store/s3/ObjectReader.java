@@ -24,13 +24,13 @@ final class ObjectReader implements StoredFile {
    * The read-ahead factor: each range request asks for this multiple of the bytes that were read
    * sequentially so far.
    */
-  private static final int GROWTH = 16;
+  private static final int READ_AHEAD_FACTOR = 16;
 
   /**
    * The maximum number of unread bytes that are drained from a response to keep its connection
    * reusable.
    */
-  private static final int DRAIN_BYTES = 64 << 10;
+  private static final int MAX_DRAIN_BYTES = 64 << 10;
 
   /** Requests a range of the object. Fails if the object is missing. */
   @FunctionalInterface
@@ -40,43 +40,44 @@ final class ObjectReader implements StoredFile {
 
   private final BucketUrl url;
   private final String name;
-  private final LostObjectDetector unreadable;
-  private final RangeFetcher ranges;
+  private final LostObjectDetector lostObjects;
+  private final RangeFetcher rangeFetcher;
   private final long lengthBytes;
 
   /**
-   * The open S3 response, which delivers the object's bytes from offset {@link #next} to {@link
-   * #end}.
+   * The open S3 response, which delivers the object's bytes from offset {@link #nextOffset} to
+   * {@link #responseEnd}.
    */
   private ResponseInputStream<?> body;
 
-  private long next;
-  private long end;
-  private long rowStart;
+  private long nextOffset;
+  private long responseEnd;
+  private long sequentialStart;
 
   /**
-   * Opens the object by requesting the range {@code first}, whose response also gives the object's
-   * length.
+   * Opens the object by requesting the range {@code firstRange}, whose response also gives the
+   * object's length.
    *
    * @param name what error messages call the segment
    */
   ObjectReader(
       BucketUrl url,
       String name,
-      LostObjectDetector unreadable,
-      RangeFetcher ranges,
-      ByteRange first)
+      LostObjectDetector lostObjects,
+      RangeFetcher rangeFetcher,
+      ByteRange firstRange)
       throws StoreException {
-    BucketClient.ObjectRange part = unreadable.read(name, first.first(), () -> ranges.get(first));
-    this.unreadable = unreadable;
+    BucketClient.ObjectRange response =
+        lostObjects.read(name, firstRange.first(), () -> rangeFetcher.get(firstRange));
+    this.lostObjects = lostObjects;
     this.url = url;
     this.name = name;
-    this.ranges = ranges;
-    this.lengthBytes = part.objectBytes();
-    this.body = part.bytes();
-    this.next = first.first();
-    this.rowStart = next;
-    this.end = Math.min(first.end(), lengthBytes);
+    this.rangeFetcher = rangeFetcher;
+    this.lengthBytes = response.objectBytes();
+    this.body = response.bytes();
+    this.nextOffset = firstRange.first();
+    this.sequentialStart = nextOffset;
+    this.responseEnd = Math.min(firstRange.end(), lengthBytes);
   }
 
   @Override
@@ -92,20 +93,20 @@ final class ObjectReader implements StoredFile {
     }
     // Identify this read by its end offset. Opening the object is tracked by start offset, so
     // each successful reopening would otherwise reset this read's failure record.
-    unreadable.read(name, position + target.remaining(), () -> fill(target, position));
+    lostObjects.read(name, position + target.remaining(), () -> fill(target, position));
   }
 
   private ByteBuffer fill(ByteBuffer target, long position) throws StoreException {
-    if (position != next) {
+    if (position != nextOffset) {
       close();
-      next = position;
-      end = position;
-      rowStart = position;
+      nextOffset = position;
+      responseEnd = position;
+      sequentialStart = position;
     }
-    for (boolean isNew = false; target.hasRemaining(); ) {
-      if (next == end) {
-        request(Math.max(target.remaining(), GROWTH * (next - rowStart)));
-        isNew = true;
+    for (boolean isNewResponse = false; target.hasRemaining(); ) {
+      if (nextOffset == responseEnd) {
+        request(Math.max(target.remaining(), READ_AHEAD_FACTOR * (nextOffset - sequentialStart)));
+        isNewResponse = true;
       }
       try {
         receive(target);
@@ -113,7 +114,7 @@ final class ObjectReader implements StoredFile {
         abort();
         // Servers disconnect idle readers, so if the stream is from an earlier read, loop and
         // request the range again. Only the failure of a fresh stream is an error.
-        if (isNew) {
+        if (isNewResponse) {
           throw BucketErrors.of("read", url, e);
         }
       }
@@ -123,37 +124,37 @@ final class ObjectReader implements StoredFile {
 
   private void request(long bytes) throws StoreException {
     close();
-    ByteRange range = new ByteRange(next, Math.min(next + bytes, lengthBytes));
-    body = ranges.get(range).bytes();
-    end = range.end();
+    ByteRange range = new ByteRange(nextOffset, Math.min(nextOffset + bytes, lengthBytes));
+    body = rangeFetcher.get(range).bytes();
+    responseEnd = range.end();
   }
 
   private void receive(ByteBuffer target) throws IOException {
-    int wanted = (int) Math.min(target.remaining(), end - next);
-    int count = body.read(target.array(), target.arrayOffset() + target.position(), wanted);
+    int length = (int) Math.min(target.remaining(), responseEnd - nextOffset);
+    int count = body.read(target.array(), target.arrayOffset() + target.position(), length);
     if (count < 0) {
       throw new EOFException("its answer ended early");
     }
     target.position(target.position() + count);
-    next += count;
+    nextOffset += count;
   }
 
   private void abort() {
     body.abort();
-    end = next;
+    responseEnd = nextOffset;
   }
 
   @Override
   public synchronized void close() {
-    if (end - next > DRAIN_BYTES) {
+    if (responseEnd - nextOffset > MAX_DRAIN_BYTES) {
       abort();
       return;
     }
-    try (InputStream rest = body) {
-      rest.skipNBytes(end - next);
+    try (InputStream stream = body) {
+      stream.skipNBytes(responseEnd - nextOffset);
     } catch (IOException | UncheckedIOException | SdkException e) {
       LOGGER.atDebug().setCause(e).log("the connection to the S3 server is not used again");
     }
-    end = next;
+    responseEnd = nextOffset;
   }
 }

@@ -22,43 +22,44 @@ import org.slf4j.LoggerFactory;
  */
 final class OrphanObjectSweeper implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(OrphanObjectSweeper.class);
-  private static final Duration PERIOD = Duration.ofHours(1);
+  private static final Duration SWEEP_INTERVAL = Duration.ofHours(1);
 
   private final BucketStore store;
   private final BucketClient bucket;
   private final BucketHealth health;
-  private final OrphanFilePolicy rules;
+  private final OrphanFilePolicy policy;
 
   /**
    * The object count of each snapshot that had no unreferenced objects at the last sweep. A
    * snapshot is skipped while its count stays the same.
    */
-  private Map<SnapshotId, Integer> clean = Map.of();
+  private Map<SnapshotId, Integer> cleanObjectCounts = Map.of();
 
   private Instant sweptAt = Instant.EPOCH;
 
   OrphanObjectSweeper(
-      BucketStore store, BucketClient bucket, BucketHealth health, OrphanFilePolicy rules) {
+      BucketStore store, BucketClient bucket, BucketHealth health, OrphanFilePolicy policy) {
     this.store = store;
     this.bucket = bucket;
     this.health = health;
-    this.rules = rules;
+    this.policy = policy;
   }
 
   @Override
   public void run() {
-    Instant now = rules.clock().instant();
-    if (Duration.between(sweptAt, now).abs().compareTo(PERIOD) < 0 || !health.isReadable()) {
+    Instant now = policy.clock().instant();
+    if (Duration.between(sweptAt, now).abs().compareTo(SWEEP_INTERVAL) < 0
+        || !health.isReadable()) {
       return;
     }
     sweptAt = now;
-    Pass pass = new Pass(now.minus(rules.strayAge()));
+    Pass pass = new Pass(now.minus(policy.minStrayAge()));
     try {
       store.requireMounted();
       bucket.list("", pass::visit);
       pass.endSnapshot();
-      clean = pass.stillClean;
-      rules.inventory().accept(pass.uncommitted);
+      cleanObjectCounts = pass.stillClean;
+      policy.inventory().accept(pass.uncommitted);
     } catch (StoreException e) {
       LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("sweep of the store ended early");
     }
@@ -69,37 +70,37 @@ final class OrphanObjectSweeper implements Runnable {
     final Map<SnapshotId, Integer> stillClean = new HashMap<>();
     final List<SnapshotId> uncommitted = new ArrayList<>();
     private final List<BucketClient.Entry> objects = new ArrayList<>();
-    private final Instant old;
-    private Optional<SnapshotId> current = Optional.empty();
+    private final Instant cutoff;
+    private Optional<SnapshotId> currentSnapshot = Optional.empty();
 
-    Pass(Instant old) {
-      this.old = old;
+    Pass(Instant cutoff) {
+      this.cutoff = cutoff;
     }
 
     void visit(BucketClient.Entry entry) throws StoreException {
       Optional<SnapshotId> snapshot = ObjectNames.snapshotOf(entry.name());
       if (snapshot.isPresent()) {
-        if (!snapshot.equals(current)) {
+        if (!snapshot.equals(currentSnapshot)) {
           endSnapshot();
-          current = snapshot;
+          currentSnapshot = snapshot;
         }
         objects.add(entry);
       } else if (ConditionalWriteProbe.isTestObject(entry.name())
-          && entry.writtenAt().isBefore(old)) {
+          && entry.writtenAt().isBefore(cutoff)) {
         bucket.delete(entry.name());
       }
     }
 
     void endSnapshot() throws StoreException {
-      if (current.isPresent()) {
-        SnapshotId snapshot = current.get();
+      if (currentSnapshot.isPresent()) {
+        SnapshotId snapshot = currentSnapshot.get();
         try {
-          if (clean.getOrDefault(snapshot, 0) == objects.size() || sweep(snapshot)) {
+          if (cleanObjectCounts.getOrDefault(snapshot, 0) == objects.size() || sweep(snapshot)) {
             stillClean.put(snapshot, objects.size());
           }
         } catch (StoreException e) {
           // A damaged manifest must not prevent the sweep of other snapshots.
-          store.requireWorking(e);
+          store.requireAvailable(e);
           LOGGER.atWarn().addKeyValue("snapshotId", snapshot).setCause(e).log("snapshot not swept");
         }
       }
@@ -116,15 +117,16 @@ final class OrphanObjectSweeper implements Runnable {
         uncommitted.add(snapshot);
         return false;
       }
-      Set<SegmentFileName> named = rules.namedFiles().listedIn(manifest.get());
+      Set<SegmentFileName> referencedFiles = policy.referencedFiles().listedIn(manifest.get());
       List<BucketClient.Entry> strays =
           objects.stream()
-              .filter(object -> StoreLayout.isStray(ObjectNames.fileOf(object.name()), named))
+              .filter(
+                  object -> StoreLayout.isStray(ObjectNames.fileOf(object.name()), referencedFiles))
               .toList();
-      rules.deleteStrays(
+      policy.deleteStrays(
           snapshot,
           strays.stream()
-              .filter(stray -> stray.writtenAt().isBefore(old))
+              .filter(stray -> stray.writtenAt().isBefore(cutoff))
               .map(BucketClient.Entry::name)
               .toList(),
           bucket::delete);

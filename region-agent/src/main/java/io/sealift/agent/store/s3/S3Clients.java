@@ -65,7 +65,7 @@ public final class S3Clients {
     Optional<URI> endpoint = endpoint(settings);
     S3ClientBuilder builder =
         S3Client.builder()
-            .httpClientBuilder(http(settings))
+            .httpClientBuilder(httpClientBuilder(settings))
             .region(region(settings))
             // "Expect: 100-continue" costs a round trip for each upload.
             .serviceConfiguration(s3 -> s3.expectContinueEnabled(false))
@@ -81,8 +81,9 @@ public final class S3Clients {
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .overrideConfiguration(
-                all ->
-                    all.retryStrategy(RetryMode.STANDARD)
+                config ->
+                    config
+                        .retryStrategy(RetryMode.STANDARD)
                         .addExecutionInterceptor(new RequestCounter(meters)));
     endpoint.ifPresent(builder::endpointOverride);
     return builder.build();
@@ -98,7 +99,7 @@ public final class S3Clients {
                       .map(System::getenv)
                       .filter(text -> text != null && !text.isBlank())
                       .findFirst()
-                      .map(BucketConfig::endpoint));
+                      .map(BucketConfig::parseEndpoint));
     } catch (IllegalArgumentException e) {
       throw new StoreException(FailureCode.STORE_FAILED, "AWS_ENDPOINT_URL " + e.getMessage(), e);
     }
@@ -108,7 +109,8 @@ public final class S3Clients {
    * Configures the Apache HTTP client for S3. Unlike the JDK's clients, it tries each address of
    * the server's name in turn.
    */
-  private static Apache5HttpClient.Builder http(BucketSettings settings) throws StoreException {
+  private static Apache5HttpClient.Builder httpClientBuilder(BucketSettings settings)
+      throws StoreException {
     Apache5HttpClient.Builder http =
         Apache5HttpClient.builder()
             .connectionTimeout(CONNECT_TIMEOUT)
@@ -120,8 +122,8 @@ public final class S3Clients {
       return http;
     }
     try {
-      TrustManager[] trust = {new ReloadingTrustStore(settings.authority().get())};
-      return http.tlsTrustManagersProvider(() -> trust);
+      TrustManager[] trustManagers = {new ReloadingTrustStore(settings.authority().get())};
+      return http.tlsTrustManagersProvider(() -> trustManagers);
     } catch (IOException e) {
       throw StoreException.of("use s3.ca", e);
     }

@@ -34,27 +34,27 @@ final class ScratchSpace {
   private static final Logger LOGGER = LoggerFactory.getLogger(ScratchSpace.class);
 
   /** The most files that buffer objects for reading. Each keeps a connection to the S3 server. */
-  private static final int MAX_SPARE_FILES = 64;
+  private static final int MAX_READ_BUFFER_FILES = 64;
 
   /**
    * How long an attempt waits for scratch space before it fails. The failure shows users why their
    * copy is delayed.
    */
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration RESERVE_TIMEOUT = Duration.ofSeconds(30);
 
   private final Path directory;
   private final long limitBytes;
   private final DiskReserve disk;
-  private final TransferCache spareFiles;
-  private final Map<FileOwner, Long> taken = new HashMap<>();
-  private final Map<FileChannel, Long> spare = new HashMap<>();
+  private final TransferCache cache;
+  private final Map<FileOwner, Long> reservations = new HashMap<>();
+  private final Map<FileChannel, Long> readBufferFiles = new HashMap<>();
 
   /** The upload that owns a scratch file. Its methods may be called from any thread. */
   interface FileOwner {
     /**
      * Whether the file's upload is stuck. Java cannot interrupt a write to an unresponsive server.
      */
-    boolean hangs();
+    boolean isHung();
 
     /** Closes the file, and releases the scratch space reserved for it. */
     void close();
@@ -66,14 +66,14 @@ final class ScratchSpace {
     try {
       Directories.create(directory);
       this.disk = new DiskReserve(directory, reserveBytes);
-      this.spareFiles = new TransferCache(directory, disk);
+      this.cache = new TransferCache(directory, disk);
     } catch (IOException e) {
       throw StoreException.of("use %s for scratch files".formatted(directory), e);
     }
   }
 
-  TransferCache spareFiles() {
-    return spareFiles;
+  TransferCache cache() {
+    return cache;
   }
 
   /**
@@ -83,12 +83,12 @@ final class ScratchSpace {
   FileChannel newFile(SnapshotId snapshot, SegmentFileName name) throws StoreException {
     try {
       return FileChannel.open(
-          spareFiles.newPart(snapshot, name),
+          cache.newPart(snapshot, name),
           StandardOpenOption.CREATE_NEW,
           StandardOpenOption.READ,
           StandardOpenOption.WRITE);
     } catch (IOException e) {
-      throw failed(e);
+      throw toStoreException(e);
     }
   }
 
@@ -104,7 +104,7 @@ final class ScratchSpace {
           StandardOpenOption.WRITE,
           StandardOpenOption.DELETE_ON_CLOSE);
     } catch (IOException e) {
-      throw failed(e);
+      throw toStoreException(e);
     }
   }
 
@@ -112,14 +112,14 @@ final class ScratchSpace {
    * Opens a temporary file for caching an object that is being read, and reserves these bytes until
    * it is closed. Empty unless half of the space stays free for uploads.
    */
-  synchronized Optional<FileChannel> newSpareFile(long bytes) {
+  synchronized Optional<FileChannel> newReadBufferFile(long bytes) {
     try {
       if (usedBytes() + bytes > Math.min(limitBytes, disk.freeBytes()) / 2
-          || spare.size() == MAX_SPARE_FILES) {
+          || readBufferFiles.size() == MAX_READ_BUFFER_FILES) {
         return Optional.empty();
       }
       FileChannel file = newFile();
-      spare.put(file, bytes);
+      readBufferFiles.put(file, bytes);
       return Optional.of(file);
     } catch (IOException | StoreException e) {
       LOGGER.atDebug().setCause(e).log("no scratch file for a segment that is sent");
@@ -128,8 +128,9 @@ final class ScratchSpace {
   }
 
   private long usedBytes() {
-    spare.keySet().removeIf(file -> !file.isOpen());
-    return Stream.concat(taken.values().stream(), spare.values().stream()).reduce(0L, Long::sum);
+    readBufferFiles.keySet().removeIf(file -> !file.isOpen());
+    return Stream.concat(reservations.values().stream(), readBufferFiles.values().stream())
+        .reduce(0L, Long::sum);
   }
 
   static void delete(FileChannel file) {
@@ -143,7 +144,7 @@ final class ScratchSpace {
   /**
    * Reserves scratch space for a file. Waits until the bytes fit into the limit and onto the disk.
    */
-  void take(FileOwner user, long bytes, StopSignal stop) throws FailureException {
+  void reserve(FileOwner owner, long bytes, StopSignal stop) throws FailureException {
     if (bytes > limitBytes) {
       throw new StoreException(
           FailureCode.NO_SPACE,
@@ -151,24 +152,24 @@ final class ScratchSpace {
               .formatted((bytes >> 20) + 1, limitBytes >> 20));
     }
     try {
-      RetryLoop wait = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, TIMEOUT);
-      while (!tryTake(user, bytes)) {
+      RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, RESERVE_TIMEOUT);
+      while (!tryReserve(owner, bytes)) {
         stop.check();
-        if (wait.isOver()) {
+        if (retries.isTimedOut()) {
           throw new IOException("other segments fill its disk, or use all of its limit");
         }
       }
     } catch (IOException e) {
-      throw failed(e);
+      throw toStoreException(e);
     } catch (InterruptedException e) {
       throw StoreException.interrupted(e);
     }
   }
 
-  private synchronized boolean tryTake(FileOwner user, long bytes)
+  private synchronized boolean tryReserve(FileOwner owner, long bytes)
       throws IOException, InterruptedException {
-    List.copyOf(taken.keySet()).stream().filter(FileOwner::hangs).forEach(FileOwner::close);
-    spareFiles.evictFor(Math.min(limitBytes, usedBytes() + bytes));
+    List.copyOf(reservations.keySet()).stream().filter(FileOwner::isHung).forEach(FileOwner::close);
+    cache.evictFor(Math.min(limitBytes, usedBytes() + bytes));
     for (boolean waited = false;
         usedBytes() + bytes > Math.min(limitBytes, disk.freeBytes());
         waited = true) {
@@ -178,14 +179,14 @@ final class ScratchSpace {
       if (waited) {
         return false;
       }
-      wait(StopSignal.CHECK_MILLIS);
+      wait(StopSignal.CHECK_INTERVAL_MILLIS);
     }
-    taken.put(user, bytes);
+    reservations.put(owner, bytes);
     return true;
   }
 
-  synchronized void free(FileOwner user) {
-    taken.remove(user);
+  synchronized void release(FileOwner owner) {
+    reservations.remove(owner);
     notifyAll();
   }
 
@@ -194,7 +195,7 @@ final class ScratchSpace {
    * that the copy waits. {@code NO_SPACE} would mislead: another agent may have scratch space, and
    * deleting images from the bucket frees none.
    */
-  static StoreException failed(IOException cause) {
+  static StoreException toStoreException(IOException cause) {
     return new StoreException(
         FailureCode.STORE_UNAVAILABLE,
         "cannot write to the agent's scratch directory: " + StoreException.reason(cause),

@@ -24,17 +24,17 @@ import software.amazon.awssdk.core.sync.RequestBody;
 final class SegmentUpload implements WritableSegmentFile, ScratchSpace.FileOwner {
 
   private static final int BUFFER_BYTES = 128 << 10;
-  private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
-  private static final Duration HUNG = Duration.ofMinutes(2);
+  private static final Duration MAX_RETRY_TIME = Duration.ofMinutes(1);
+  private static final Duration HANG_TIMEOUT = Duration.ofMinutes(2);
 
   /** Uploads the finished scratch file to the bucket. */
   @FunctionalInterface
   interface Destination {
     /**
-     * Uploads the segment file to the bucket. If {@code isRepeated} is true, an earlier call may
-     * have stored the file already.
+     * Uploads the segment file to the bucket. If {@code isRetry} is true, an earlier call may have
+     * stored the file already.
      */
-    void put(RequestBody file, boolean isRepeated) throws StoreException;
+    void put(RequestBody file, boolean isRetry) throws StoreException;
   }
 
   private final ScratchSpace space;
@@ -43,7 +43,7 @@ final class SegmentUpload implements WritableSegmentFile, ScratchSpace.FileOwner
   private final FileChannel file;
   private final long startNanos = System.nanoTime();
   private StopSignal stop = StopSignal.NONE;
-  private volatile OptionalLong sentAtNanos = OptionalLong.empty();
+  private volatile OptionalLong lastSentNanos = OptionalLong.empty();
   private long lengthBytes;
 
   SegmentUpload(
@@ -56,7 +56,7 @@ final class SegmentUpload implements WritableSegmentFile, ScratchSpace.FileOwner
 
   @Override
   public void reserve(long maxBytes, StopSignal signal) throws FailureException {
-    space.take(this, maxBytes, signal);
+    space.reserve(this, maxBytes, signal);
     stop = signal;
   }
 
@@ -68,17 +68,17 @@ final class SegmentUpload implements WritableSegmentFile, ScratchSpace.FileOwner
         file.write(bytes, end - bytes.remaining());
       }
     } catch (IOException e) {
-      throw ScratchSpace.failed(e);
+      throw ScratchSpace.toStoreException(e);
     }
     lengthBytes = Math.max(lengthBytes, end);
   }
 
   @Override
-  public void read(ByteBuffer into, long position) throws StoreException {
+  public void read(ByteBuffer target, long position) throws StoreException {
     try {
-      WritableSegmentFile.readFully(file, into, position);
+      WritableSegmentFile.readFully(file, target, position);
     } catch (IOException e) {
-      throw ScratchSpace.failed(e);
+      throw ScratchSpace.toStoreException(e);
     }
   }
 
@@ -87,7 +87,7 @@ final class SegmentUpload implements WritableSegmentFile, ScratchSpace.FileOwner
     try {
       file.force(false);
     } catch (IOException e) {
-      throw ScratchSpace.failed(e);
+      throw ScratchSpace.toStoreException(e);
     }
   }
 
@@ -96,7 +96,7 @@ final class SegmentUpload implements WritableSegmentFile, ScratchSpace.FileOwner
     try {
       file.truncate(length);
     } catch (IOException e) {
-      throw ScratchSpace.failed(e);
+      throw ScratchSpace.toStoreException(e);
     }
     lengthBytes = Math.min(lengthBytes, length);
   }
@@ -111,36 +111,37 @@ final class SegmentUpload implements WritableSegmentFile, ScratchSpace.FileOwner
         new RetryLoop(
             SystemRuntime.INSTANCE,
             Backoff.CONNECTION,
-            Duration.ofNanos(Math.min(System.nanoTime() - startNanos, MAX_TIMEOUT.toNanos())));
+            Duration.ofNanos(Math.min(System.nanoTime() - startNanos, MAX_RETRY_TIME.toNanos())));
     RequestBody body =
         RequestBody.fromContentProvider(
             () -> new BufferedInputStream(new FileBytes(), BUFFER_BYTES),
             lengthBytes,
             "application/octet-stream");
-    for (boolean isRepeated = false; ; isRepeated = true) {
+    for (boolean isRetry = false; ; isRetry = true) {
       try {
-        stop.uploading(true);
-        destination.put(body, isRepeated);
-        uploads.succeeded(lengthBytes);
+        stop.setUploading(true);
+        destination.put(body, isRetry);
+        uploads.recordSuccess(lengthBytes);
         return;
       } catch (StoreException e) {
-        check();
+        checkStopSignal();
         if (e.code().isOutage()) {
-          uploads.failed(lengthBytes, String.valueOf(e.getMessage()));
+          uploads.recordFailure(lengthBytes, String.valueOf(e.getMessage()));
         }
         e.awaitRetry(retries);
       } finally {
-        stop.uploading(false);
+        stop.setUploading(false);
       }
     }
   }
 
   @Override
-  public boolean hangs() {
-    return sentAtNanos.stream().anyMatch(last -> System.nanoTime() - last > HUNG.toNanos());
+  public boolean isHung() {
+    return lastSentNanos.stream()
+        .anyMatch(last -> System.nanoTime() - last > HANG_TIMEOUT.toNanos());
   }
 
-  private void check() throws StoreException {
+  private void checkStopSignal() throws StoreException {
     try {
       stop.check();
     } catch (FailureException e) {
@@ -156,28 +157,28 @@ final class SegmentUpload implements WritableSegmentFile, ScratchSpace.FileOwner
     private long position;
 
     @Override
-    public int read(byte[] into, int offset, int length) throws IOException {
+    public int read(byte[] target, int offset, int length) throws IOException {
       try {
         stop.check();
       } catch (FailureException e) {
         throw AbortedException.create("the upload was stopped", e);
       }
-      sentAtNanos = OptionalLong.of(System.nanoTime());
-      int count = file.read(ByteBuffer.wrap(into, offset, length), position);
+      lastSentNanos = OptionalLong.of(System.nanoTime());
+      int count = file.read(ByteBuffer.wrap(target, offset, length), position);
       position += Math.max(0, count);
       return count;
     }
 
     @Override
     public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+      byte[] buffer = new byte[1];
+      return read(buffer, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(buffer[0]);
     }
   }
 
   @Override
   public void close() {
     ScratchSpace.delete(file);
-    space.free(this);
+    space.release(this);
   }
 }

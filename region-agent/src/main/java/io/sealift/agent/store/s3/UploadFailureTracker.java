@@ -19,38 +19,38 @@ final class UploadFailureTracker {
    * How long a failed upload is remembered. It must expire, because without further uploads nothing
    * would clear it.
    */
-  static final Duration KEPT = Duration.ofMinutes(5);
+  static final Duration FAILURE_EXPIRY = Duration.ofMinutes(5);
 
   private final InstantSource clock;
   private int failures;
   private long smallestBytes;
   private String lastReason = "";
-  private Instant lastAt = Instant.EPOCH;
+  private Instant lastFailureAt = Instant.EPOCH;
 
   UploadFailureTracker(InstantSource clock) {
     this.clock = clock;
   }
 
-  synchronized void failed(long bytes, String reason) {
+  synchronized void recordFailure(long bytes, String reason) {
     failures = recentFailures() + 1;
     smallestBytes = failures == 1 ? bytes : Math.min(smallestBytes, bytes);
     lastReason = "uploads of %d bytes or more fail: %s".formatted(smallestBytes, reason);
-    lastAt = clock.instant();
+    lastFailureAt = clock.instant();
     if (failures == MIN_FAILURES) {
       LOGGER.atWarn().addKeyValue("reason", lastReason).log("uploads to the bucket fail");
     }
   }
 
-  synchronized void succeeded(long bytes) {
+  synchronized void recordSuccess(long bytes) {
     if (bytes >= smallestBytes) {
       if (failures >= MIN_FAILURES) {
         LOGGER.atInfo().log("uploads to the bucket work again");
       }
-      forget();
+      reset();
     }
   }
 
-  synchronized void forget() {
+  synchronized void reset() {
     failures = 0;
   }
 
@@ -59,6 +59,6 @@ final class UploadFailureTracker {
   }
 
   private int recentFailures() {
-    return clock.instant().isBefore(lastAt.plus(KEPT)) ? failures : 0;
+    return clock.instant().isBefore(lastFailureAt.plus(FAILURE_EXPIRY)) ? failures : 0;
   }
 }

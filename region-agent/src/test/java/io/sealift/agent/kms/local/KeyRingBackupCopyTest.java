@@ -55,7 +55,7 @@ class KeyRingBackupCopyTest {
   private void rotate() throws KmsException {
     directory.change(
         ring ->
-            ring.with(ring.require(KEY).changed(ring.require(KEY).key().rotated(NOW), material())));
+            ring.with(ring.require(KEY).withKey(ring.require(KEY).key().rotated(NOW), material())));
   }
 
   private void putBack(KeyRingBackupCopy copy) throws IOException {
@@ -72,7 +72,7 @@ class KeyRingBackupCopyTest {
   @Test
   void aNewerRingIsNotTouchedAndADestroyedKeyStaysDestroyed() throws Exception {
     KeyRingBackupCopy backup = KeyRingBackupCopy.read(place());
-    directory.change(ring -> ring.with(entry(LATER)).destroying(KEY));
+    directory.change(ring -> ring.with(entry(LATER)).withDestroyed(KEY));
     byte[] newer = file();
 
     assertThat(backup.restoreTo(place(), NOW))
@@ -147,14 +147,14 @@ class KeyRingBackupCopyTest {
 
   @Test
   void aNewVersionOrKeyIsUnsavedUntilTheNextBackup() throws Exception {
-    String saved = KeyRingBackupCopy.read(place()).state();
-    assertThat(KeyRingBackupCopy.read(place()).state()).isEqualTo(saved);
+    String saved = KeyRingBackupCopy.read(place()).fileHash();
+    assertThat(KeyRingBackupCopy.read(place()).fileHash()).isEqualTo(saved);
 
     rotate();
-    String rotated = KeyRingBackupCopy.read(place()).state();
+    String rotated = KeyRingBackupCopy.read(place()).fileHash();
     directory.change(newest -> newest.with(entry(LATER)));
 
-    assertThat(List.of(saved, rotated, KeyRingBackupCopy.read(place()).state()))
+    assertThat(List.of(saved, rotated, KeyRingBackupCopy.read(place()).fileHash()))
         .doesNotHaveDuplicates();
   }
 

@@ -78,8 +78,8 @@ class KeyRingBucketIT extends KmsContract {
         clock);
   }
 
-  private Kms agent(KeyRingLocator place) throws KmsException {
-    return LoneKms.ring(place, REGION, clock).keyService();
+  private Kms agent(KeyRingLocator locator) throws KmsException {
+    return LoneKms.ring(locator, REGION, clock).keyService();
   }
 
   @Override
@@ -101,11 +101,11 @@ class KeyRingBucketIT extends KmsContract {
   void agentsThatStartAndChangeTheRingAtOnceLoseNoKey() throws Exception {
     List<FutureTask<Kms>> agents = new ArrayList<>();
     for (String name : List.of("a", "b", "c")) {
-      KeyRingLocator place = place(name);
+      KeyRingLocator locator = place(name);
       agents.add(
           new FutureTask<>(
               () -> {
-                Kms kms = agent(place);
+                Kms kms = agent(locator);
                 for (int key = 0; key < 5; key++) {
                   create(kms, new KeyId("key-" + name + key), OWNER);
                 }
@@ -125,25 +125,27 @@ class KeyRingBucketIT extends KmsContract {
   void readsCostNoRequestsAndADirectiveShowsTheChangeOfAnotherAgent() throws Exception {
     Kms other = kms();
     create(other, KEY, OWNER);
-    KeyDirectiveTracker known = new KeyDirectiveTracker(REGION);
-    RegionKeyRing ring = new RegionKeyRing(place("two"), known, clock, clock, new SecureRandom());
-    LoneKms.create(ring, REGION, known, new RandomIdSource());
+    KeyDirectiveTracker keyDirectives = new KeyDirectiveTracker(REGION);
+    RegionKeyRing ring =
+        new RegionKeyRing(place("two"), keyDirectives, clock, clock, new SecureRandom());
+    LoneKms.create(ring, REGION, keyDirectives, new RandomIdSource());
     Kms kms = ring.keyService();
-    KeyWrapper keys = new CachingKeyWrapper(kms, kms, new ManualRuntime(clock, clock));
+    KeyWrapper keyWrapper = new CachingKeyWrapper(kms, kms, new ManualRuntime(clock, clock));
     WrappedKey wrapped = wrapOnce(other, CUSTOMER, OWNER);
-    keys.unwrap(wrapped, CONTEXT).close();
+    keyWrapper.unwrap(wrapped, CONTEXT).close();
     long before = requests();
     for (int read = 0; read < 100; read++) {
-      keys.unwrap(wrapped, CONTEXT).close();
+      keyWrapper.unwrap(wrapped, CONTEXT).close();
       ring.check();
     }
     assertThat(requests()).isEqualTo(before);
 
     change(other, KeyAction.ROTATE, OWNER);
-    known.apply(new KeyKnown(change(other, KeyAction.DISABLE, OWNER), List.of(), Optional.empty()));
+    keyDirectives.apply(
+        new KeyKnown(change(other, KeyAction.DISABLE, OWNER), List.of(), Optional.empty()));
 
     assertThat(ring.check().missing()).isEmpty();
-    assertRefused(FailureCode.KEY_DISABLED, () -> keys.unwrap(wrapped, CONTEXT));
+    assertRefused(FailureCode.KEY_DISABLED, () -> keyWrapper.unwrap(wrapped, CONTEXT));
   }
 
   @Test
@@ -200,8 +202,8 @@ class KeyRingBucketIT extends KmsContract {
     }
     assertThat(backup.restoreTo(place("two"), NOW).changes()).isEmpty();
 
-    KeyRingStorage files = place("two").files();
-    files.write(KeyRingStorage.RING, files.read(KeyRingStorage.RING), new byte[9]);
+    KeyRingStorage storage = place("two").storage();
+    storage.write(KeyRingStorage.RING_FILE, storage.read(KeyRingStorage.RING_FILE), new byte[9]);
     assertThat(backup.restoreTo(place("two"), NOW).changes()).hasSize(2).endsWith("restored");
     kms().unwrap(wrapped, CONTEXT).close();
   }
@@ -210,7 +212,9 @@ class KeyRingBucketIT extends KmsContract {
   void aRingUnderAPasswordIsRefusedInTheBucket() throws Exception {
     agent(KeyRingLocator.in(home.resolve("one")));
     Path local = home.resolve("one/keys.sealed");
-    place("one").files().write(KeyRingStorage.RING, Optional.empty(), Files.readAllBytes(local));
+    place("one")
+        .storage()
+        .write(KeyRingStorage.RING_FILE, Optional.empty(), Files.readAllBytes(local));
     Files.delete(local);
 
     assertThatThrownBy(() -> agent(place("one")))

@@ -78,8 +78,8 @@ class KeyRingPasswordsTest {
       Files.delete(home.resolve("keys/keys.sealed"));
     }
 
-    KeyRingLocator place = place(Optional.of("echo new"));
-    KeyRingBackupCopy.of(saved, place).restoreTo(place, Instant.EPOCH);
+    KeyRingLocator locator = place(Optional.of("echo new"));
+    KeyRingBackupCopy.of(saved, locator).restoreTo(locator, Instant.EPOCH);
 
     assertThat(start(Optional.of("echo new"))).isEqualTo(id);
     assertThat(home.toFile().list()).containsExactly("keys");
@@ -91,9 +91,9 @@ class KeyRingPasswordsTest {
     Optional<String> directory = Optional.of(home.toString());
     Files.writeString(home.resolve("ring"), "secret");
 
-    assertThat(KeyRingPasswords.lines(PasswordCommand.credential("ring", directory)))
+    assertThat(KeyRingPasswords.parseLines(PasswordCommand.loadCredential("ring", directory)))
         .containsExactly("secret");
-    assertThatThrownBy(() -> PasswordCommand.credential("other", directory))
+    assertThatThrownBy(() -> PasswordCommand.loadCredential("other", directory))
         .hasMessageContaining("LoadCredential=other");
   }
 
@@ -111,9 +111,9 @@ class KeyRingPasswordsTest {
     start(Optional.empty());
     byte[] before = Files.readAllBytes(home.resolve("keys/keys.sealed"));
 
-    KeyRingFileCodec format = new KeyRingFileCodec(Optional.empty(), new SecureRandom());
+    KeyRingFileCodec codec = new KeyRingFileCodec(Optional.empty(), new SecureRandom());
     KeyRingPasswords passwords = place(Optional.empty()).passwords();
-    byte[] after = format.seal(format.open(before, passwords.all()), passwords);
+    byte[] after = codec.seal(codec.open(before, passwords.all()), passwords);
     Files.write(home.resolve("keys/keys.sealed"), after);
 
     assertThat(after).isNotEqualTo(before);

@@ -19,9 +19,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Unwraps data keys with a ring's file, even if its keys are disabled. It never writes. */
-public record KeyRingReader(KeyRingLocator place) implements KeyWrapper {
+public record KeyRingReader(KeyRingLocator locator) implements KeyWrapper {
   @Override
-  public KeyWrapper on(KeyAuditContext work) {
+  public KeyWrapper on(KeyAuditContext auditContext) {
     return this;
   }
 
@@ -38,12 +38,13 @@ public record KeyRingReader(KeyRingLocator place) implements KeyWrapper {
       String sealed = new String(Base64.getDecoder().decode(blob), StandardCharsets.US_ASCII);
       blob =
           Base64.getEncoder()
-              .encodeToString(place.outer().orElseThrow().open(sealed, context.canonicalBytes()));
+              .encodeToString(
+                  locator.masterKey().orElseThrow().open(sealed, context.canonicalBytes()));
     }
-    return new PersistentKeyRing(place, new SecureRandom())
+    return new PersistentKeyRing(locator, new SecureRandom())
         .read()
         .require(wrapped.keyId())
-        .seal(wrapped.keyVersion())
+        .cipher(wrapped.keyVersion())
         .open(blob, context.canonicalBytes())
         .map(DataKey::takeOwnershipOf)
         .orElseThrow(
@@ -52,7 +53,7 @@ public record KeyRingReader(KeyRingLocator place) implements KeyWrapper {
 
   /** Returns the state of each key in the ring's file. */
   public Map<KeyId, KeyState> states() throws KmsException {
-    return new PersistentKeyRing(place, new SecureRandom())
+    return new PersistentKeyRing(locator, new SecureRandom())
         .read().keys().stream()
             .map(KeyRing.Entry::key)
             .collect(Collectors.toMap(LocalKey::keyId, LocalKey::state));

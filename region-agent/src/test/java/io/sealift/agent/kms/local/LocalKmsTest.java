@@ -270,11 +270,11 @@ class LocalKmsTest extends KeyVersionContract {
   void theRingFileShowsNothingOfItsKeys() throws Exception {
     Kms kms = kms();
     create(kms, KEY, OWNER);
-    try (GeneratedDataKey pair = kms.generateDataKey(CUSTOMER, OWNER, CONTEXT)) {
+    try (GeneratedDataKey dataKey = kms.generateDataKey(CUSTOMER, OWNER, CONTEXT)) {
       String file = Files.readString(home.resolve("keys/keys.sealed"), StandardCharsets.ISO_8859_1);
 
       assertThat(file).doesNotContain(KEY.value()).doesNotContain(OWNER.value());
-      assertThat(pair).asString().doesNotContain("[B");
+      assertThat(dataKey).asString().doesNotContain("[B");
     }
   }
 

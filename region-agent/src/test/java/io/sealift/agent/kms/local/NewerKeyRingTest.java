@@ -22,22 +22,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A restore moves a damaged key ring away, but must leave that of a later release. */
 class NewerKeyRingTest {
-  private final KeyRingLocator place;
+  private final KeyRingLocator locator;
   private final KeyRingBackupCopy backup;
   private final Path file;
 
   NewerKeyRingTest(@TempDir Path root) throws Exception {
-    place = KeyRingLocator.in(root.resolve("keys"));
-    var unused = LoneKms.ring(place, new RegionId("north"), Clock.systemUTC()).keyService();
-    backup = KeyRingBackupCopy.read(place);
-    file = root.resolve("keys").resolve(KeyRingStorage.RING);
+    locator = KeyRingLocator.in(root.resolve("keys"));
+    var unused = LoneKms.ring(locator, new RegionId("north"), Clock.systemUTC()).keyService();
+    backup = KeyRingBackupCopy.read(locator);
+    file = root.resolve("keys").resolve(KeyRingStorage.RING_FILE);
   }
 
   private void assertRefused(byte[] ring, String reason) throws IOException {
     Files.write(file, ring);
-    assertThatThrownBy(() -> new PersistentKeyRing(place, new SecureRandom()).change(same -> same))
+    assertThatThrownBy(
+            () -> new PersistentKeyRing(locator, new SecureRandom()).change(same -> same))
         .hasMessageContaining(reason);
-    assertThatThrownBy(() -> backup.restoreTo(place, Instant.EPOCH)).hasMessageContaining(reason);
+    assertThatThrownBy(() -> backup.restoreTo(locator, Instant.EPOCH)).hasMessageContaining(reason);
     assertThat(file).hasBinaryContent(ring);
   }
 
@@ -45,7 +46,7 @@ class NewerKeyRingTest {
   @CsvSource({"later, needs a newer Sealift", "needsRelease, needs Sealift 99.0.0"})
   void aNewFieldIsNeverDropped(String field, String reason) throws Exception {
     PasswordCipher seal =
-        PasswordCipher.of(place.passwords().all().get(0), Files.readAllBytes(file)).orElseThrow();
+        PasswordCipher.of(locator.passwords().all().get(0), Files.readAllBytes(file)).orElseThrow();
     ObjectNode ring = StrictJson.mapper().valueToTree(backup.ring());
 
     assertRefused(
@@ -60,6 +61,6 @@ class NewerKeyRingTest {
 
     Files.write(file, flipped);
 
-    assertThat(backup.restoreTo(place, Instant.EPOCH).changes()).contains("restored");
+    assertThat(backup.restoreTo(locator, Instant.EPOCH).changes()).contains("restored");
   }
 }

@@ -57,7 +57,7 @@ class RegionKeyRingTest {
 
   @TempDir private Path home;
   private final ManualTime clock = new ManualTime(Instant.parse("2026-01-01T00:00:00Z"));
-  private final KeyDirectiveTracker known = new KeyDirectiveTracker(REGION);
+  private final KeyDirectiveTracker keyDirectives = new KeyDirectiveTracker(REGION);
   private final RandomIdSource ids = new RandomIdSource();
   private Instant latest = Instant.MAX;
   private RegionKeyRing ring;
@@ -69,7 +69,7 @@ class RegionKeyRingTest {
     ring =
         new RegionKeyRing(
             KeyRingLocator.in(home),
-            known,
+            keyDirectives,
             clock,
             () -> clock.instant().isBefore(latest) ? clock.instant() : latest,
             new SecureRandom());
@@ -81,7 +81,8 @@ class RegionKeyRingTest {
   }
 
   private void newer(String recordKey) {
-    known.markNeedsUpgrade(recordKey, new NewerReleaseException(ReleaseNumber.parse("99.0.0")));
+    keyDirectives.markNeedsUpgrade(
+        recordKey, new NewerReleaseException(ReleaseNumber.parse("99.0.0")));
   }
 
   @Test
@@ -114,13 +115,13 @@ class RegionKeyRingTest {
   }
 
   private void mayDestroy(boolean may) {
-    known.apply(
+    keyDirectives.apply(
         new KeyRingAccepted(
             REGION, Optional.of(ringId), Optional.empty(), true, may, true, List.of(), false));
   }
 
   private void journal(KeyDescription key, Integer... lost) {
-    known.apply(new KeyKnown(key, List.of(lost), Optional.empty()));
+    keyDirectives.apply(new KeyKnown(key, List.of(lost), Optional.empty()));
   }
 
   private KeyDescription change(KeyAction action, KeyId key) throws KmsException {
@@ -135,13 +136,13 @@ class RegionKeyRingTest {
             OWNER,
             "",
             Optional.of(7),
-            Optional.of(KeyRotation.LEAST_INTERVAL_SECONDS)
+            Optional.of(KeyRotation.MIN_INTERVAL_SECONDS)
                 .filter(seconds -> action == KeyAction.SET_ROTATION)));
   }
 
   private WrappedKey wrap(KeyReference key) throws KmsException {
-    try (GeneratedDataKey pair = kms.generateDataKey(key, OWNER, CONTEXT)) {
-      return pair.wrapped();
+    try (GeneratedDataKey dataKey = kms.generateDataKey(key, OWNER, CONTEXT)) {
+      return dataKey.wrapped();
     }
   }
 
@@ -165,7 +166,7 @@ class RegionKeyRingTest {
 
   @Test
   void aRingFromAJoinLineGetsOneNewVersionOfEachKey() throws Exception {
-    ring.copy().orElseThrow().retireVersions(ring.location());
+    ring.copy().orElseThrow().retireVersions(ring.locator());
     ring.check();
     ring.check();
 
@@ -216,14 +217,14 @@ class RegionKeyRingTest {
     journal(change(KeyAction.SET_ROTATION, KEY));
     WrappedKey wrapped = wrap(KeyReference.of(KEY));
     byte[] before = backup();
-    known.assume(Optional.of(ringId));
-    known.holdBack(true);
+    keyDirectives.assume(Optional.of(ringId));
+    keyDirectives.setIgnoreDirectives(true);
     clock.advance(Duration.ofDays(8));
 
     kms.unwrap(wrapped, CONTEXT).close();
 
     assertThat(backup()).isEqualTo(before);
-    known.holdBack(false);
+    keyDirectives.setIgnoreDirectives(false);
     assertThat(key().orElseThrow().version()).isEqualTo(2);
   }
 
@@ -393,7 +394,7 @@ class RegionKeyRingTest {
   }
 
   private void storeNeeds(KeyId... keys) {
-    known.apply(
+    keyDirectives.apply(
         new KeyRingAccepted(
             REGION,
             Optional.of(ringId),
@@ -407,7 +408,7 @@ class RegionKeyRingTest {
 
   @Test
   void aRingFromBeforeVaultIsRefusedAndEncryptsNothing() {
-    known.apply(
+    keyDirectives.apply(
         new KeyRingAccepted(
             REGION, Optional.of(ringId), Optional.empty(), true, true, true, List.of(), true));
 
@@ -420,11 +421,12 @@ class RegionKeyRingTest {
   void aRingThatIsFullOfDescriptionsStillDisablesKeys() throws KmsException {
     KeyRing.Entry large =
         new KeyRing.Entry(
-            LocalKey.ofCustomer(LATER, OWNER, "x".repeat(KeyRing.MAX_CHARACTERS), clock.instant()),
+            LocalKey.ofCustomer(
+                LATER, OWNER, "x".repeat(KeyRing.MAX_DESCRIPTION_CHARACTERS), clock.instant()),
             List.of(ring.newMaterial()));
     assertThatThrownBy(() -> ring.change(old -> old.with(large))).hasMessageContaining("no room");
 
-    new PersistentKeyRing(ring.location(), new SecureRandom()).change(old -> old.with(large));
+    new PersistentKeyRing(ring.locator(), new SecureRandom()).change(old -> old.with(large));
     assertThat(change(KeyAction.DISABLE, KEY).state()).isEqualTo(KeyState.DISABLED);
   }
 
@@ -443,7 +445,7 @@ class RegionKeyRingTest {
 
     assertThatThrownBy(() -> full.requireRoomFor(full.with(more))).hasMessageContaining("no room");
     full.requireRoomFor(full.with(new KeyRing.Entry(old.key().disabled(), old.material())));
-    full.requireRoomFor(full.destroying(KEY));
+    full.requireRoomFor(full.withDestroyed(KEY));
   }
 
   @Test
@@ -451,10 +453,10 @@ class RegionKeyRingTest {
     Instant now = clock.instant();
     LocalKey misdated =
         LocalKey.ofCustomer(KEY, OWNER, "", now)
-            .rotatedEvery(Optional.of(Duration.ofDays(7).toSeconds()), now)
+            .withRotationInterval(Optional.of(Duration.ofDays(7).toSeconds()), now)
             .rotated(now.plus(Duration.ofDays(400)));
 
-    assertThat(misdated.isDue(now)).isTrue();
-    assertThat(misdated.rotated(now).isDue(now)).isFalse();
+    assertThat(misdated.isRotationDue(now)).isTrue();
+    assertThat(misdated.rotated(now).isRotationDue(now)).isFalse();
   }
 }

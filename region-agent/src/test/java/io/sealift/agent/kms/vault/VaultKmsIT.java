@@ -81,18 +81,18 @@ class VaultKmsIT extends KeyVersionContract {
   void aDiskCostsOneCallEachMinuteAndSoDoesAnAgentAtRest() throws Exception {
     RegionKeyRing ring = ring("contract");
     Kms kms = ring.keyService();
-    KeyWrapper keys = new CachingKeyWrapper(kms, kms, new ManualRuntime(clock, clock));
+    KeyWrapper keyWrapper = new CachingKeyWrapper(kms, kms, new ManualRuntime(clock, clock));
     long atStart = calls();
     WrappedKey wrapped = wrapOnce(kms, KeyReference.DEFAULT, OWNER);
     for (int second = 0; second < 600; second++, clock.advance(Duration.ofSeconds(1))) {
-      keys.unwrap(wrapped, CONTEXT).close();
-      keys.uncached().unwrap(wrapped, CONTEXT).close();
-      assertThat(ring.outerProblem()).isEmpty();
+      keyWrapper.unwrap(wrapped, CONTEXT).close();
+      keyWrapper.uncached().unwrap(wrapped, CONTEXT).close();
+      assertThat(ring.masterKeyProblem()).isEmpty();
     }
     assertThat(calls() - atStart).isEqualTo(10);
 
     for (int second = 0; second < 600; second++, clock.advance(Duration.ofSeconds(1))) {
-      assertThat(ring.outerProblem()).isEmpty();
+      assertThat(ring.masterKeyProblem()).isEmpty();
     }
     assertThat(calls() - atStart).isEqualTo(20);
   }
@@ -100,20 +100,20 @@ class VaultKmsIT extends KeyVersionContract {
   @Test
   void aRevokedTokenStopsACachedKeyUntilTheFileHasANewOne() throws Exception {
     Kms kms = ring("revoked").keyService();
-    KeyWrapper keys = new CachingKeyWrapper(kms, kms, new ManualRuntime(clock, clock));
+    KeyWrapper keyWrapper = new CachingKeyWrapper(kms, kms, new ManualRuntime(clock, clock));
     WrappedKey wrapped = wrapOnce(kms, KeyReference.DEFAULT, OWNER);
-    keys.unwrap(wrapped, CONTEXT).close();
+    keyWrapper.unwrap(wrapped, CONTEXT).close();
 
     vault.revoke("revoked");
     clock.advance(Duration.ofMinutes(1));
     long before = calls();
     for (int read = 0; read < 10; read++) {
-      assertRefused(FailureCode.KEY_SERVICE_UNAVAILABLE, () -> keys.unwrap(wrapped, CONTEXT));
+      assertRefused(FailureCode.KEY_SERVICE_UNAVAILABLE, () -> keyWrapper.unwrap(wrapped, CONTEXT));
     }
     assertThat(calls() - before).isEqualTo(1);
 
     vault.newToken("revoked");
-    keys.unwrap(wrapped, CONTEXT).close();
+    keyWrapper.unwrap(wrapped, CONTEXT).close();
   }
 
   @Test
@@ -166,20 +166,20 @@ class VaultKmsIT extends KeyVersionContract {
     clock.advance(Duration.ofMinutes(1));
 
     assertRefused(FailureCode.KEY_NOT_FOUND, () -> ring.keyService().unwrap(wrapped, CONTEXT));
-    assertThat(ring.outerProblem().orElseThrow()).contains("too old");
+    assertThat(ring.masterKeyProblem().orElseThrow()).contains("too old");
   }
 
   @Test
   void nothingIsEncryptedWhileTheKeyDoesNotOpenTheRing() throws Exception {
     RegionKeyRing ring = ring("replaced");
-    assertThat(ring.outerProblem()).isEmpty();
+    assertThat(ring.masterKeyProblem()).isEmpty();
     vault.post("transit/keys/replaced/rotate", Map.of());
     vault.post("transit/keys/replaced/config", Map.of("min_decryption_version", 2));
 
     assertRefused(
         FailureCode.KEY_SERVICE_UNAVAILABLE,
         () -> wrapOnce(ring.keyService(), KeyReference.DEFAULT, OWNER));
-    assertThat(ring.outerProblem().orElseThrow()).contains("do not create it again");
+    assertThat(ring.masterKeyProblem().orElseThrow()).contains("do not create it again");
   }
 
   @Test
@@ -187,7 +187,7 @@ class VaultKmsIT extends KeyVersionContract {
     withoutVault();
     KeyRingBackupCopy older = KeyRingBackupCopy.read(KeyRingLocator.in(home));
 
-    assertThat(ring("contract").copy().orElseThrow().state()).isNotEqualTo(older.state());
+    assertThat(ring("contract").copy().orElseThrow().fileHash()).isNotEqualTo(older.fileHash());
     KeyRingLocator wrong = KeyRingLocator.of(vault.keys("wrong", home), Optional::empty);
     assertThatThrownBy(() -> older.restoreTo(wrong, NOW))
         .hasMessageContaining("check keys.vault.key");

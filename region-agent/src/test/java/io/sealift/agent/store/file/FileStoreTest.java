@@ -38,11 +38,11 @@ class FileStoreTest extends SegmentStoreContract {
     SegmentStore working = new FileStore(parent.resolve("store"), 0);
     StoreException error =
         StoreException.ofSegment("segment 0", new IOException("Input/output error"));
-    working.requireWorking(error);
+    working.requireAvailable(error);
 
     Files.move(parent.resolve("store"), parent.resolve("away"));
 
-    assertThatThrownBy(() -> working.requireWorking(error))
+    assertThatThrownBy(() -> working.requireAvailable(error))
         .isInstanceOfSatisfying(
             StoreException.class, refused -> assertThat(refused.isDamage()).isFalse());
   }

@@ -139,7 +139,7 @@ class HungReadDetectorTest {
   }
 
   private void watch() {
-    store.watch(
+    store.checkForHangs(
         SystemRuntime.INSTANCE,
         LIMIT,
         (snapshot, segment) -> suspected.add(snapshot + "/" + segment));

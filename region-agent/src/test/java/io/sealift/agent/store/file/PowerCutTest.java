@@ -120,11 +120,11 @@ class PowerCutTest {
 
   @Test
   void aStoreKeepsItsIdFromItsFirstSecond() throws Exception {
-    StoreIdentityFile marker =
+    StoreIdentityFile identityFile =
         StoreIdentityFile.open(
             new DirectoryStoreLocation(disk), new RegionId("north"), new RandomIdSource());
 
     cutPower();
-    assertThat(new DirectoryStoreLocation(afterwards).identity()).contains(marker.identity());
+    assertThat(new DirectoryStoreLocation(afterwards).identity()).contains(identityFile.identity());
   }
 }

@@ -109,22 +109,22 @@ class StoreMarkerTest {
   @Test
   void anAgentLearnsWhetherItsStoreIsTheRegions() throws Exception {
     StoreIdentity mine = new StoreIdentity(new StoreId("st-1"), Optional.of(CLUSTER));
-    StoreAcceptanceTracker admission =
+    StoreAcceptanceTracker acceptance =
         new StoreAcceptanceTracker(SystemRuntime.INSTANCE, NORTH, mine);
-    assertThat(admission.await(Duration.ZERO)).isEqualTo(Verdict.UNKNOWN);
+    assertThat(acceptance.await(Duration.ZERO)).isEqualTo(Verdict.UNKNOWN);
 
-    admission.apply(new StoreAccepted(SOUTH, new StoreId("st-2"), CLUSTER));
-    assertThat(admission.verdict()).isEqualTo(Verdict.UNKNOWN);
+    acceptance.apply(new StoreAccepted(SOUTH, new StoreId("st-2"), CLUSTER));
+    assertThat(acceptance.verdict()).isEqualTo(Verdict.UNKNOWN);
 
-    admission.apply(new StoreAccepted(SOUTH, new StoreId("st-2"), OTHER_CLUSTER));
-    assertThat(admission.verdict()).isEqualTo(Verdict.ANOTHER_CLUSTER);
+    acceptance.apply(new StoreAccepted(SOUTH, new StoreId("st-2"), OTHER_CLUSTER));
+    assertThat(acceptance.verdict()).isEqualTo(Verdict.ANOTHER_CLUSTER);
 
-    admission.apply(new StoreAccepted(NORTH, new StoreId("st-3"), OTHER_CLUSTER));
-    assertThat(admission.verdict()).isEqualTo(Verdict.ANOTHER_STORE);
+    acceptance.apply(new StoreAccepted(NORTH, new StoreId("st-3"), OTHER_CLUSTER));
+    assertThat(acceptance.verdict()).isEqualTo(Verdict.ANOTHER_STORE);
 
-    admission.apply(new StoreAccepted(NORTH, new StoreId("st-1"), OTHER_CLUSTER));
-    assertThat(admission.await(Duration.ofMinutes(1))).isEqualTo(Verdict.ACCEPTED);
-    assertThat(admission.identity().clusterId()).contains(OTHER_CLUSTER);
+    acceptance.apply(new StoreAccepted(NORTH, new StoreId("st-1"), OTHER_CLUSTER));
+    assertThat(acceptance.await(Duration.ofMinutes(1))).isEqualTo(Verdict.ACCEPTED);
+    assertThat(acceptance.identity().clusterId()).contains(OTHER_CLUSTER);
   }
 
   @Test

@@ -8,8 +8,10 @@ import org.junit.jupiter.api.Test;
 class BucketErrorsTest {
   @Test
   void aPortWithoutTlsIsAMistakeButABrokenConnectionIsNot() {
-    assertThat(BucketErrors.mistake(new SSLException("Unsupported or unrecognized SSL message")))
+    assertThat(
+            BucketErrors.permanentProblem(
+                new SSLException("Unsupported or unrecognized SSL message")))
         .isPresent();
-    assertThat(BucketErrors.mistake(new SSLException("Connection reset"))).isEmpty();
+    assertThat(BucketErrors.permanentProblem(new SSLException("Connection reset"))).isEmpty();
   }
 }

@@ -101,22 +101,22 @@ class BucketProxyTest {
   void aBucketThatRefusesWritesIsStillASource() throws StoreException {
     BucketHealth health = new BucketHealth(bucket);
     status = 403;
-    assertThatThrownBy(health::tryAll).isInstanceOf(StoreException.class);
+    assertThatThrownBy(health::probeReadWrite).isInstanceOf(StoreException.class);
 
     health.check(() -> {});
 
-    assertThat(health.refusal()).contains(WriteFailureCause.DENIED);
+    assertThat(health.writeRefusal()).contains(WriteFailureCause.DENIED);
     assertThat(health.problem()).isEmpty();
     health.requireReadable();
     assertThatThrownBy(health::requireWritable).hasMessageContaining("its rights");
 
     status = 507;
     health.check(() -> {});
-    assertThat(health.refusal()).contains(WriteFailureCause.FULL);
+    assertThat(health.writeRefusal()).contains(WriteFailureCause.FULL);
 
     status = 200;
     health.check(() -> {});
-    assertThat(health.refusal()).isEmpty();
+    assertThat(health.writeRefusal()).isEmpty();
   }
 
   @Test

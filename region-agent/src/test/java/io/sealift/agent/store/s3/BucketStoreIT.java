@@ -87,7 +87,7 @@ class BucketStoreIT extends SegmentStoreContract {
   protected SegmentStore open() throws StoreException {
     // Without the test of conditions, which takes seconds.
     StoreLocation location = location(settings());
-    location.replaceMarker(
+    location.replaceIdentityFile(
         "{\"format\":2,\"region\":\"north\",\"storeId\":\"st-1\"}"
             .getBytes(StandardCharsets.UTF_8));
     return new BucketStore(
@@ -151,7 +151,7 @@ class BucketStoreIT extends SegmentStoreContract {
   void anEmptiedBucketReportsNothingAsMissingOrDeleted() throws Exception {
     SegmentStore store = open();
     try (BucketClient bucket = new BucketClient(settings(), meters)) {
-      bucket.delete(StoreLayout.MARKER);
+      bucket.delete(StoreLayout.IDENTITY_FILE);
     }
 
     for (ThrowingCallable call :
@@ -299,10 +299,10 @@ class BucketStoreIT extends SegmentStoreContract {
     buffered.closeIdle();
     assertThat(buffered.open("second", 100, whole)).isEmpty();
 
-    now.set(Instant.EPOCH.plus(DiskBufferedObjectCache.IDLE));
+    now.set(Instant.EPOCH.plus(DiskBufferedObjectCache.IDLE_TIMEOUT));
     buffered.closeIdle();
     buffered.open("second", 100, whole).orElseThrow().close();
-    buffered.forget("");
+    buffered.evict("");
   }
 
   @Test

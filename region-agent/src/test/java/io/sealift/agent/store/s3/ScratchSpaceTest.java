@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ScratchSpaceTest {
-  private record Upload(ScratchSpace space, boolean hangs) implements ScratchSpace.FileOwner {
+  private record Upload(ScratchSpace space, boolean isHung) implements ScratchSpace.FileOwner {
     @Override
     public void close() {
-      space.free(this);
+      space.release(this);
     }
   }
 
@@ -24,11 +24,11 @@ class ScratchSpaceTest {
         () -> {
           throw new StoreException(FailureCode.CANCELLED, "it had to wait");
         };
-    space.take(new Upload(space, true), 10, impatient);
+    space.reserve(new Upload(space, true), 10, impatient);
 
-    space.take(new Upload(space, false), 10, impatient);
+    space.reserve(new Upload(space, false), 10, impatient);
 
-    assertThatThrownBy(() -> space.take(new Upload(space, true), 1, impatient))
+    assertThatThrownBy(() -> space.reserve(new Upload(space, true), 1, impatient))
         .hasMessage("it had to wait");
   }
 }

@@ -11,24 +11,24 @@ class UploadFailureTrackerTest {
 
   private void fail(int times) {
     for (int i = 0; i < times; i++) {
-      uploads.failed(1_000, "reset");
+      uploads.recordFailure(1_000, "reset");
     }
   }
 
   @Test
   void onlyAnUploadOfTheSameSizeEndsTheProblem() {
     fail(3);
-    uploads.succeeded(999);
+    uploads.recordSuccess(999);
     assertThat(uploads.problem()).contains("uploads of 1000 bytes or more fail: reset");
 
-    uploads.succeeded(1_000);
+    uploads.recordSuccess(1_000);
     assertThat(uploads.problem()).isEmpty();
   }
 
   @Test
   void oldFailuresDoNotCount() {
     fail(3);
-    now = now.plus(UploadFailureTracker.KEPT);
+    now = now.plus(UploadFailureTracker.FAILURE_EXPIRY);
     assertThat(uploads.problem()).isEmpty();
 
     fail(2);

@@ -17,46 +17,46 @@ public final class ResultGroupBuilder {
   }
 
   /** Adds the elapsed time of a case, divided by that of another one. */
-  public void toTime(String name, String other, Optional<Double> most) {
-    divide(name, other, SampleSeries::median, "x the time", most);
+  public void toTime(String name, String other, Optional<Double> max) {
+    divide(name, other, SampleSeries::median, "x the time", max);
   }
 
   /** Adds the elapsed time of a case, divided by a calculated time with the name {@code other}. */
-  public void toSeconds(String name, String other, double seconds, double most) {
+  public void toSeconds(String name, String other, double seconds, double max) {
     series(name)
-        .ifPresent(all -> add(name + " / " + other, all.median() / seconds, "x the time", most));
+        .ifPresent(all -> add(name + " / " + other, all.median() / seconds, "x the time", max));
   }
 
   /** Adds the processor time of a case, divided by that of another one. */
-  public void toProcessorTime(String name, String other, double most) {
-    divide(name, other, SampleSeries::cpuSeconds, "x the processor time", Optional.of(most));
+  public void toProcessorTime(String name, String other, double max) {
+    divide(name, other, SampleSeries::cpuSeconds, "x the processor time", Optional.of(max));
   }
 
   /** Adds the traffic of a case, divided by that of another one with the same disk. */
-  public void toTraffic(String name, String other, double most) {
-    divide(name, other, SampleSeries::sentShare, "x the traffic", Optional.of(most));
+  public void toTraffic(String name, String other, double max) {
+    divide(name, other, SampleSeries::sentShare, "x the traffic", Optional.of(max));
   }
 
   /** Adds the processor time of a case, divided by a lower bound in seconds per GiB. */
-  public void toFloor(String name, double floor, double most) {
-    series(name).ifPresent(all -> addToFloor(name, all.cpuSecondsPerGib() / floor, most));
+  public void toFloor(String name, double floor, double max) {
+    series(name).ifPresent(all -> addToFloor(name, all.cpuSecondsPerGib() / floor, max));
   }
 
   /**
    * Adds the CPU time of a case, less that of the case {@code fixed} with only the fixed costs,
    * divided by a lower bound in seconds per GiB.
    */
-  public void toFloor(String name, String fixed, double floor, double most) {
+  public void toFloor(String name, String fixed, double floor, double max) {
     Optional<SampleSeries> all = series(name);
     Optional<SampleSeries> start = series(fixed);
     if (all.isPresent() && start.isPresent()) {
       double share = 1 - start.get().cpuSeconds() / all.get().cpuSeconds();
-      addToFloor(name, share * all.get().cpuSecondsPerGib() / floor, most);
+      addToFloor(name, share * all.get().cpuSecondsPerGib() / floor, max);
     }
   }
 
-  private void addToFloor(String name, double ratio, double most) {
-    add(name + " / floor", ratio, "x the processor time", most);
+  private void addToFloor(String name, double ratio, double max) {
+    add(name + " / floor", ratio, "x the processor time", max);
   }
 
   private void divide(
@@ -64,13 +64,13 @@ public final class ResultGroupBuilder {
       String other,
       ToDoubleFunction<SampleSeries> value,
       String unit,
-      Optional<Double> most) {
+      Optional<Double> max) {
     series(name)
         .flatMap(
             ours ->
                 series(other)
                     .map(theirs -> value.applyAsDouble(ours) / value.applyAsDouble(theirs)))
-        .ifPresent(ratio -> add(name + " / " + other, ratio, unit, most));
+        .ifPresent(ratio -> add(name + " / " + other, ratio, unit, max));
   }
 
   /** Adds a value without a goal. */
@@ -79,13 +79,13 @@ public final class ResultGroupBuilder {
   }
 
   /** Adds a value with an upper limit. */
-  public void add(String name, double value, String unit, double most) {
-    add(name, value, unit, Optional.of(most));
+  public void add(String name, double value, String unit, double max) {
+    add(name, value, unit, Optional.of(max));
   }
 
-  private void add(String name, double value, String unit, Optional<Double> most) {
+  private void add(String name, double value, String unit, Optional<Double> max) {
     add(name, value, unit);
-    most.ifPresent(limit -> require(new Requirement.Limit(name, true, limit)));
+    max.ifPresent(limit -> require(new Requirement.Limit(name, true, limit)));
   }
 
   public void require(Requirement requirement) {

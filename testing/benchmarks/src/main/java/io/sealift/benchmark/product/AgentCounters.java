@@ -10,7 +10,7 @@ record AgentCounters(ScrapedMetrics page) {
 
   static AgentCounters read(TrialCluster cluster, AgentId agent) throws IOException {
     return new AgentCounters(
-        ScrapedMetrics.read(URI.create(cluster.metrics(agent)), cluster.login()));
+        ScrapedMetrics.read(URI.create(cluster.metricsUrl(agent)), cluster.login()));
   }
 
   /** The bytes that the agent has sent to users and servers. */

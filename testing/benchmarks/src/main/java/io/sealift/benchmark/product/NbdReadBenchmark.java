@@ -46,10 +46,9 @@ public record NbdReadBenchmark(SourceImage image, Path work) {
   /**
    * Compares {@code nbdcopy} with an export. Each one writes and syncs a file.
    *
-   * @param least the required share of the export's speed, for a server that already runs
+   * @param min the required share of the export's speed, for a server that already runs
    */
-  public ResultGroup speeds(
-      InterleavedRunner rounds, Optional<MemoryPrefaulter> memory, double least)
+  public ResultGroup speeds(InterleavedRunner rounds, Optional<MemoryPrefaulter> memory, double min)
       throws IOException, InterruptedException {
     try (ImageServer running = serve();
         SourceImage small = SourceImage.forWarmUps(image.cluster(), new ImageMaker(work).small())) {
@@ -68,7 +67,7 @@ public record NbdReadBenchmark(SourceImage image, Path work) {
       return new ResultGroup(
           "image serve: reading " + QuantityFormat.bytes(image.dataBytes()),
           rounds.measure(cases, image.dataBytes(), memory),
-          List.of(new Requirement.Speed(NBDCOPY, UserCommands.EXPORT, least)));
+          List.of(new Requirement.Speed(NBDCOPY, UserCommands.EXPORT, min)));
     }
   }
 

@@ -102,7 +102,7 @@ public record SourceImage(
             .imageId(Optional.of(imageId))
             .targets(List.of(target))
             .maxBytesPerSecond(maxBytesPerSecond)
-            .transfer(transfer.map(TransferMode::word))
+            .transfer(transfer.map(TransferMode::lowerCaseName))
             .build();
     AcceptedJob accepted = cluster.client().call(JobApi.CREATE_JOB, request);
     if (accepted.targets().get(0).present()) {
@@ -116,7 +116,7 @@ public record SourceImage(
     cluster.await(
         "the job",
         dataBytes(),
-        () -> JobWatcher.hasEnded(cluster.client().call(job, JobWatcher.UNTIL_END)));
+        () -> JobWatcher.hasEnded(cluster.client().call(job, JobWatcher.LONG_POLL)));
     JobJson ended = cluster.client().call(job);
     if (!ended.state().is(JobState.SUCCEEDED)) {
       throw new IOException("the job failed: " + JobWatcher.failure(ended).orElse(""));

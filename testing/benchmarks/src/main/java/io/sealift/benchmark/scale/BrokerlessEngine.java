@@ -172,9 +172,9 @@ final class BrokerlessEngine {
                     }));
     TaskTicketIssuer tickets =
         new TaskTicketIssuer(signer::sign, signer.now(), EnginePolicy.TICKET_VALIDITY);
-    TaskMessageFactory writer = new TaskMessageFactory(state, tickets, ENTRIES);
+    TaskMessageFactory factory = new TaskMessageFactory(state, tickets, ENTRIES);
     List<TaskMessage> published = new ArrayList<>();
-    changes.tasks().forEach(task -> writer.of(task).ifPresent(published::add));
+    changes.tasks().forEach(task -> factory.of(task).ifPresent(published::add));
     published.forEach(tasks::encode);
     for (JobEventMessage event : changes.events()) {
       StrictJson.mapper().writeValueAsBytes(event);

@@ -10,8 +10,8 @@ public record ClusterSize(int images) {
   static final int REGIONS = 30;
 
   /** Scales a quantity of the full cluster to this size, with a minimum. */
-  private int share(int full, int least) {
-    return (int) Math.max(least, (long) full * images / FULL.images);
+  private int share(int full, int min) {
+    return (int) Math.max(min, (long) full * images / FULL.images);
   }
 
   /** The agents of all regions. */

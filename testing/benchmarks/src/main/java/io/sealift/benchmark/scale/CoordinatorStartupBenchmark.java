@@ -42,8 +42,8 @@ final class CoordinatorStartupBenchmark {
       throws IOException, InterruptedException, TimeoutException, ConfigException {
     CoordinatorSettings settings = settings(arguments[0], Path.of(arguments[1]));
     long start = System.nanoTime();
-    try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
-        Coordinator coordinator = Coordinator.start(settings, telemetry)) {
+    try (RoleMetricsRegistry metrics = new RoleMetricsRegistry();
+        Coordinator coordinator = Coordinator.start(settings, metrics)) {
       decide(coordinator);
       double seconds = (System.nanoTime() - start) / 1e9;
       System.gc();
@@ -75,8 +75,8 @@ final class CoordinatorStartupBenchmark {
         Files.copy(owner.resolve(file), standby.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
       }
       CoordinatorSettings settings = settings(arguments[0], standby);
-      try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
-          Coordinator coordinator = Coordinator.start(settings, telemetry)) {
+      try (RoleMetricsRegistry metrics = new RoleMetricsRegistry();
+          Coordinator coordinator = Coordinator.start(settings, metrics)) {
         decide(coordinator);
         TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
         ProcessHandle.of(Long.parseLong(arguments[2])).orElseThrow().destroyForcibly();

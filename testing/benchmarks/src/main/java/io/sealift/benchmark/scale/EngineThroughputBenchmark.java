@@ -37,7 +37,7 @@ import java.util.stream.IntStream;
  */
 final class EngineThroughputBenchmark {
   private static final int SLOTS = 16;
-  private static final int FEWEST_SEGMENTS = 16;
+  private static final int MIN_SEGMENTS = 16;
   private static final int MORE_SEGMENTS = 5;
   private static final int TARGETS_PER_JOB = 5;
   private static final int RUNNING_PER_REGION = 5;
@@ -133,7 +133,7 @@ final class EngineThroughputBenchmark {
     List<Image> images = new ArrayList<>();
     for (int i = 0; i < ACCOUNTS; i++) {
       // If all disks had the same size, all copies would end at the same time.
-      int segments = FEWEST_SEGMENTS + i * MORE_SEGMENTS;
+      int segments = MIN_SEGMENTS + i * MORE_SEGMENTS;
       images.add(
           importImage(new AccountId("account-" + i), regions.get(i % regions.size()), segments));
     }

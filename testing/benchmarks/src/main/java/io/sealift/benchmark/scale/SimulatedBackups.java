@@ -74,7 +74,8 @@ final class SimulatedBackups {
 
   void deliver(ClusterState state, Instant now) throws IOException {
     String hash =
-        BackupTriggers.state(BackupTriggers.entities(state), Map.of(), List.of(), key, new byte[0]);
+        BackupTriggers.stateHash(
+            BackupTriggers.triggerEntities(state), Map.of(), List.of(), key, new byte[0]);
     var label = new SealedBackup.Label(Optional.empty(), "begun-1", hash, now);
     List<BackupRotation.Branch> branches =
         sites.stream()

@@ -149,7 +149,7 @@ final class TaskIntakeBenchmark {
   private static void publish(KafkaSettings kafka, int tasks) {
     IdSource ids = new RandomIdSource();
     JsonMessageCodec<TaskMessage> codec = JsonMessageCodec.of(TaskMessage.class);
-    try (KafkaProducer<String, byte[]> producer = new KafkaProducer<>(kafka.spreadingProducer())) {
+    try (KafkaProducer<String, byte[]> producer = new KafkaProducer<>(kafka.roundRobinProducer())) {
       for (int i = 0; i < tasks; i++) {
         TaskHeader head =
             new TaskHeader(

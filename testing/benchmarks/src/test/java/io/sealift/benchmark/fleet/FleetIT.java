@@ -103,7 +103,7 @@ class FleetIT {
     assertLines(result.release().status(), SCREEN_LINES);
   }
 
-  private void assertLines(Output output, int most) {
-    all.assertThat(output.lines()).as("%s", output.text()).isBetween(1, most);
+  private void assertLines(Output output, int max) {
+    all.assertThat(output.lines()).as("%s", output.text()).isBetween(1, max);
   }
 }

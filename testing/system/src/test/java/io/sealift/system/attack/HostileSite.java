@@ -154,7 +154,7 @@ final class HostileSite implements AutoCloseable {
             source,
             task.grantTicket(),
             disk().sealId(),
-            new TraceParentFactory().begin(),
+            new TraceParentFactory().newTrace(),
             StopSignal.NONE)
         .close();
   }

@@ -190,7 +190,7 @@ class JoinAttackIT {
     TlsCertificate foreign =
         new CertificateAuthority(CertificateAuthority.create("other", Instant.now(), LIFETIME))
             .issue("coordinator", List.of("127.0.0.1"), Instant.now(), LIFETIME);
-    Path ofSite = southCertificate().directory().resolve(RoleCertificateFiles.BOTH);
+    Path ofSite = southCertificate().directory().resolve(RoleCertificateFiles.KEY_AND_CERTIFICATE);
 
     assertImpostorFails(
         command, foreign, "another authority, so no secret was sent: a proxy or firewall ends TLS");
@@ -339,7 +339,9 @@ class JoinAttackIT {
       // A user that a restore has made the journal forget.
       kafka.provision(List.of(), Map.of(new RegionId("south"), "agent-south.7"), (short) 1);
       sites.run("region", "remove", "south", "--force");
-      assertThat(kafka.agents()).contains("agent-north").noneMatch(user -> user.contains("south"));
+      assertThat(kafka.agentPrincipals())
+          .contains("agent-north")
+          .noneMatch(user -> user.contains("south"));
       assertLockedOut(thief);
       sites.run(sites.on("new-south", sites.add("south")));
       sites.start(Role.agent("new-south"));

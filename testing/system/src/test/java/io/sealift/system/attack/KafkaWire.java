@@ -36,8 +36,8 @@ record KafkaWire(Socket socket) implements AutoCloseable {
       }
     }
 
-    Dialer through(TunnelClient headOffice) {
-      return new Dialer(tls, port, Optional.of(headOffice.to(TunnelTarget.KAFKA)));
+    Dialer through(TunnelClient tunnels) {
+      return new Dialer(tls, port, Optional.of(tunnels.tunnelTo(TunnelTarget.KAFKA)));
     }
 
     /** Connects without TLS. */

@@ -53,7 +53,7 @@ class CoordinatorIdentityIT {
     kafka.close();
   }
 
-  private Coordinator start(String data, Optional<String> id, RoleMetricsRegistry telemetry)
+  private Coordinator start(String data, Optional<String> id, RoleMetricsRegistry metrics)
       throws Exception {
     return Coordinator.start(
         LoneCoordinator.settings(
@@ -61,7 +61,7 @@ class CoordinatorIdentityIT {
             Set.of(new RegionId("north")),
             KafkaSettings.of(kafka.bootstrapServers()),
             directory.resolve(data)),
-        telemetry);
+        metrics);
   }
 
   private static HttpResponse<String> get(int port, String path)
@@ -82,11 +82,11 @@ class CoordinatorIdentityIT {
 
   @Test
   void aCoordinatorOfAnotherClusterIsRefused() throws Exception {
-    try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
-        Coordinator first = start("one", Optional.empty(), telemetry)) {
+    try (RoleMetricsRegistry metrics = new RoleMetricsRegistry();
+        Coordinator first = start("one", Optional.empty(), metrics)) {
       Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> owns(first));
 
-      assertThatThrownBy(() -> start("other", Optional.empty(), telemetry))
+      assertThatThrownBy(() -> start("other", Optional.empty(), metrics))
           .isInstanceOf(IOException.class)
           .hasMessageStartingWith("coordinator.data-directory: ")
           .hasMessageContaining("secrets.key cannot decrypt the secrets of the cluster");
@@ -97,9 +97,9 @@ class CoordinatorIdentityIT {
 
   @Test
   void oneOfTwoWithTheSameIdStopsDecidingAndSaysSo() throws Exception {
-    try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
+    try (RoleMetricsRegistry metrics = new RoleMetricsRegistry();
         RoleMetricsRegistry another = new RoleMetricsRegistry();
-        Coordinator first = start("data", Optional.of("same"), telemetry)) {
+        Coordinator first = start("data", Optional.of("same"), metrics)) {
       Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> owns(first));
       try (Coordinator second = start("data", Optional.of("same"), another)) {
         Awaitility.await()
@@ -120,9 +120,9 @@ class CoordinatorIdentityIT {
     Map<String, String> look;
     Map<String, String> change;
     byte[] group = "{\"name\":\"web\"}".getBytes(UTF_8);
-    try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
+    try (RoleMetricsRegistry metrics = new RoleMetricsRegistry();
         RoleMetricsRegistry another = new RoleMetricsRegistry();
-        Coordinator first = start("data", Optional.of("first"), telemetry);
+        Coordinator first = start("data", Optional.of("first"), metrics);
         Coordinator second = start("data", Optional.of("second"), another)) {
       Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> owns(first));
       AccessKey key = first.administratorKey();
@@ -146,8 +146,8 @@ class CoordinatorIdentityIT {
       assertThat(status(second, "POST", group, later)).isEqualTo(401);
       assertThat(status(second, "GET", NO_BODY, look)).isEqualTo(401);
     }
-    try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
-        Coordinator again = start("data", Optional.of("first"), telemetry)) {
+    try (RoleMetricsRegistry metrics = new RoleMetricsRegistry();
+        Coordinator again = start("data", Optional.of("first"), metrics)) {
       assertThat(status(again, "POST", group, change)).isEqualTo(401);
       assertThat(status(again, "GET", NO_BODY, look)).isEqualTo(401);
       assertThat(status(again, "GET", NO_BODY, signed(again.administratorKey(), "GET", NO_BODY)))

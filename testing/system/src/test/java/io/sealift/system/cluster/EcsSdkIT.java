@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("gate")
 class EcsSdkIT {
   private static final TestDisk DISK = new TestDisk(11, 2, 4);
-  private static final int MOST_IMAGES = 25;
+  private static final int MAX_IMAGES = 25;
 
   private final Path work;
   private final Path disk;
@@ -59,7 +59,7 @@ class EcsSdkIT {
     this.work = work;
     this.disk = DISK.write(work.resolve("disk.raw"));
     this.cluster =
-        JvmCluster.with().imageLimits(200 << 20, MOST_IMAGES).open(work.resolve("cluster"));
+        JvmCluster.with().imageLimits(200 << 20, MAX_IMAGES).open(work.resolve("cluster"));
     this.rest = cluster.client();
     EcsClients clients = new EcsClients(cluster.client());
     this.ecs = clients.ecs();
@@ -199,14 +199,14 @@ class EcsSdkIT {
     String snapshotId = EcsUser.systemSnapshot(user.find(NORTH, imageId).get(0));
     List<String> made = new ArrayList<>();
     try {
-      while (rest.images(NORTH).size() < MOST_IMAGES) {
+      while (rest.images(NORTH).size() < MAX_IMAGES) {
         CreateImageRequest one = new CreateImageRequest().setRegionId(NORTH);
         made.add(ecs.createImage(one.setSnapshotId(snapshotId)).getBody().getImageId());
       }
       both.assertRefused(
           403,
           "QuotaExceed.Image",
-          "The number of images exceeds the limit (%d).".formatted(MOST_IMAGES),
+          "The number of images exceeds the limit (%d).".formatted(MAX_IMAGES),
           user.copyTo(NORTH, "one_too_many").setEncrypted(true));
     } finally {
       for (String each : made) {

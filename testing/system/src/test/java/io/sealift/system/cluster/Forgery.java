@@ -48,12 +48,12 @@ enum Forgery {
         throws IOException, FailureException {
       byte[] bytes = Files.readAllBytes(file);
       byte[] start = Arrays.copyOf(bytes, SegmentEncryptor.headLength(context.geometry(), segment));
-      try (SegmentDecryptor opener = new SegmentDecryptor(key, context, segment, start)) {
-        SegmentHead head = opener.head();
+      try (SegmentDecryptor decryptor = new SegmentDecryptor(key, context, segment, start)) {
+        SegmentHead head = decryptor.head();
         Map<Integer, byte[]> blocks = new TreeMap<>();
         for (int block : head.hashes().blocks().numbers()) {
           byte[] plain = new byte[head.storedLength(block)];
-          opener.open(
+          decryptor.open(
               block, Arrays.copyOfRange(bytes, (int) head.offset(block), bytes.length), plain);
           blocks.put(block, plain);
         }
@@ -109,21 +109,21 @@ enum Forgery {
     }
     BlockHashes table =
         this == BLOCKS ? hashes : new BlockHashes(hashes.blocks(), forged.toByteArray());
-    try (SegmentEncryptor sealer = new SegmentEncryptor(key, context, table, Salts.generate());
+    try (SegmentEncryptor encryptor = new SegmentEncryptor(key, context, table, Salts.generate());
         OutputStream output = Files.newOutputStream(file)) {
       ByteArrayOutputStream frames = new ByteArrayOutputStream();
       blocks.forEach(
           (block, plain) -> {
             byte[] sealed = new byte[plain.length];
-            sealer.seal(block, plain, plain.length, sealed);
+            encryptor.seal(block, plain, plain.length, sealed);
             frames.writeBytes(sealed);
           });
-      SegmentEncryptor.HeadAndPadding ends = sealer.finish(receipt.attempt());
+      SegmentEncryptor.HeadAndPadding ends = encryptor.finish(receipt.attempt());
       output.write(ends.head());
       frames.writeTo(output);
       output.write(ends.padding());
-      try (SegmentDecryptor opener = new SegmentDecryptor(key, context, segment, ends.head())) {
-        return opener.head();
+      try (SegmentDecryptor decryptor = new SegmentDecryptor(key, context, segment, ends.head())) {
+        return decryptor.head();
       }
     }
   }

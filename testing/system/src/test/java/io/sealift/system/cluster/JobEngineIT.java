@@ -84,21 +84,21 @@ class JobEngineIT {
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
       new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
-      ClusterStateReplica view = new ClusterStateReplica();
+      ClusterStateReplica replica = new ClusterStateReplica();
       try (KafkaCommandSender sender = TestEngine.sender(kafka);
           TopicReader reader =
               TopicReader.fromBeginning(
                   kafka,
                   List.of(Topics.JOURNAL),
                   health,
-                  new JournalFollower(view, sender::seen))) {
+                  new JournalFollower(replica, sender::onEntity))) {
         String first;
         try (TestEngine engine = engine(kafka, "coordinator-1")) {
           CommandOutcome made =
               sender
                   .send(
                       TestEngine.ACCOUNT,
-                      traces.begin(),
+                      traces.newTrace(),
                       new Command.CreateKey(
                           "east", Optional.of("a key"), Optional.empty(), Optional.empty()))
                   .get();
@@ -108,10 +108,10 @@ class JobEngineIT {
         try (TestEngine standby = engine(kafka, "coordinator-2")) {
           Awaitility.await().atMost(Duration.ofSeconds(30)).until(standby::isOwner);
           CommandOutcome refused =
-              sender.send(TestEngine.ACCOUNT, traces.begin(), createKey("west")).get();
+              sender.send(TestEngine.ACCOUNT, traces.newTrace(), createKey("west")).get();
           assertThat(refused.refusal().orElseThrow().message()).startsWith("region: ");
           assertThat(
-                  view.<Optional<Operation>>read(
+                  replica.<Optional<Operation>>read(
                       state -> state.find(Operation.class, Operation.KIND + first)))
               .isPresent();
         }
@@ -207,8 +207,8 @@ class JobEngineIT {
     try (KafkaCommandSender sender = TestEngine.sender(kafka)) {
       List<CompletableFuture<CommandOutcome>> refused =
           List.of(
-              sender.send(TestEngine.ACCOUNT, traces.begin(), command),
-              sender.send(TestEngine.ACCOUNT, traces.begin(), command));
+              sender.send(TestEngine.ACCOUNT, traces.newTrace(), command),
+              sender.send(TestEngine.ACCOUNT, traces.newTrace(), command));
       for (CompletableFuture<CommandOutcome> outcome : refused) {
         assertThat(outcome)
             .failsWithin(Duration.ofSeconds(30))
@@ -217,7 +217,7 @@ class JobEngineIT {
       }
       broker = new EmbeddedKafka(directory, 0);
       CompletableFuture<CommandOutcome> unused =
-          sender.send(TestEngine.ACCOUNT, traces.begin(), command);
+          sender.send(TestEngine.ACCOUNT, traces.newTrace(), command);
 
       Awaitility.await()
           .atMost(Duration.ofSeconds(30))
@@ -317,7 +317,7 @@ class JobEngineIT {
       try (TestEngine engine = engine(kafka, "coordinator-1")) {
         Awaitility.await().atMost(Duration.ofSeconds(30)).until(engine::isOwner);
       }
-      ClusterStateReplica view = new ClusterStateReplica();
+      ClusterStateReplica replica = new ClusterStateReplica();
       try (TestEngine engine = engine(kafka, "coordinator-1", Set.of(REGION, ADDED));
           KafkaCommandSender sender = TestEngine.sender(kafka);
           TopicReader reader =
@@ -325,12 +325,12 @@ class JobEngineIT {
                   kafka,
                   List.of(Topics.JOURNAL),
                   health,
-                  new JournalFollower(view, sender::seen))) {
+                  new JournalFollower(replica, sender::onEntity))) {
         Command.CreateKey command = createKey(ADDED.value());
         CopyJobId operation =
             new CopyJobId(
                 sender
-                    .send(TestEngine.ACCOUNT, traces.begin(), command)
+                    .send(TestEngine.ACCOUNT, traces.newTrace(), command)
                     .get()
                     .subject()
                     .orElseThrow());
@@ -341,7 +341,8 @@ class JobEngineIT {
             .atMost(Duration.ofSeconds(30))
             .until(
                 () ->
-                    view.read(state -> state.find(Operation.class, Operation.KIND + operation))
+                    replica
+                        .read(state -> state.find(Operation.class, Operation.KIND + operation))
                         .filter(found -> found.state() == OperationState.SUCCEEDED)
                         .isPresent());
         assertThat(engine.isOwner()).isTrue();
@@ -375,15 +376,18 @@ class JobEngineIT {
 
   /** Starts another engine, which decides the command. */
   private void decide(KafkaSettings kafka, Command command) throws Exception {
-    ClusterStateReplica view = new ClusterStateReplica();
+    ClusterStateReplica replica = new ClusterStateReplica();
     try (KafkaCommandSender sender = TestEngine.sender(kafka);
         TopicReader reader =
             TopicReader.fromBeginning(
-                kafka, List.of(Topics.JOURNAL), health, new JournalFollower(view, sender::seen));
+                kafka,
+                List.of(Topics.JOURNAL),
+                health,
+                new JournalFollower(replica, sender::onEntity));
         TestEngine engine = engine(kafka, "coordinator-1")) {
       Awaitility.await().atMost(Duration.ofSeconds(30)).until(engine::isOwner);
       CommandOutcome made =
-          sender.send(TestEngine.ACCOUNT, traces.begin(), command).get(30, TimeUnit.SECONDS);
+          sender.send(TestEngine.ACCOUNT, traces.newTrace(), command).get(30, TimeUnit.SECONDS);
       assertThat(made.subject()).isPresent();
       assertThat(reader.failure()).isEmpty();
     }

@@ -64,10 +64,10 @@ class JournalBackupIT {
 
   /** Does the work of a coordinator, because none would start in this state. */
   private static void assertNoBackup(
-      CoordinatorDataDirectory files, KafkaSettings kafka, String reason) {
+      CoordinatorDataDirectory dataDirectory, KafkaSettings kafka, String reason) {
     var source =
         new HeadOfficeBackupSource(
-            files,
+            dataDirectory,
             new JournalTopicClient(new BrokerClients(kafka), SystemRuntime.INSTANCE),
             Map::of);
     assertThatThrownBy(
@@ -103,7 +103,7 @@ class JournalBackupIT {
   @Test
   void aLostJournalComesBackForEveryCoordinatorAndOnlyWithANewAccessKey() throws Exception {
     Path disk = DISK.write(work.resolve("disk.raw"));
-    CoordinatorDataDirectory files =
+    CoordinatorDataDirectory dataDirectory =
         new CoordinatorDataDirectory(work.resolve("cluster").resolve("coordinator"));
     try (JvmCluster cluster = JvmCluster.open(work.resolve("cluster"))) {
       Files.write(
@@ -112,7 +112,7 @@ class JournalBackupIT {
               "regions = north,south,west",
               "kafka.replication-factor = 1",
               "kafka.bootstrap-servers = " + cluster.kafkaServers(),
-              "coordinator.data-directory = " + files.directory()));
+              "coordinator.data-directory = " + dataDirectory.directory()));
       KafkaSettings kafka = KafkaSettings.of(cluster.kafkaServers());
       String image = cluster.client().importImage(NORTH, "web", disk);
       interrupt(kafka, "somebody", true);
@@ -120,26 +120,26 @@ class JournalBackupIT {
       SavedBackup backup = SavedBackup.withNewKey(administrator(cluster), work);
       String series = SealedBackup.read(backup.file()).label().series();
       assertThat(restore(backup).out()).contains("is intact and was kept");
-      aKeptJournalGetsANewerRecoveryKeyButNoOlderOne(cluster, files, backup);
+      aKeptJournalGetsANewerRecoveryKeyButNoOlderOne(cluster, dataDirectory, backup);
       assertThat(restore(backup, "--replace-journal").err()).contains("stop all coordinators");
 
       cluster.stop(Role.COORDINATOR);
-      secretsOfAFailedStartAreNotSavedButReplaced(files, kafka, backup);
+      secretsOfAFailedStartAreNotSavedButReplaced(dataDirectory, kafka, backup);
       new TopicChanges(kafka, JvmCluster.REGIONS).makeAnew(Topics.JOURNAL);
-      assertNoBackup(files, kafka, "the journal is empty or has lost records");
+      assertNoBackup(dataDirectory, kafka, "the journal is empty or has lost records");
       interrupt(kafka, Topics.JOURNAL_TRANSACTIONAL_ID, false);
-      String oldKey = Files.readString(files.administrator());
+      String oldKey = Files.readString(dataDirectory.administratorFile());
       Terminal.Ended restored = restore(backup);
       assertThat(restored.out())
           .as(restored.err())
           .contains("journal: restored", "confirm-restore");
-      String newKey = Files.readString(files.administrator());
+      String newKey = Files.readString(dataDirectory.administratorFile());
       assertThat(cluster.records(Topics.JOURNAL).records())
           .noneMatch(record -> NEVER_DECIDED.equals(record.key()));
 
       // As on another machine, which has seen many owners since the backup.
-      Files.writeString(files.journalMark(), DataFormat.CURRENT + ":1000");
-      Files.writeString(files.administrator(), oldKey);
+      Files.writeString(dataDirectory.journalMark(), DataFormat.CURRENT + ":1000");
+      Files.writeString(dataDirectory.administratorFile(), oldKey);
       cluster.start(Role.COORDINATOR);
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
@@ -148,7 +148,7 @@ class JournalBackupIT {
           .isEqualTo(401);
       cluster.stop(Role.COORDINATOR);
 
-      Files.writeString(files.administrator(), newKey);
+      Files.writeString(dataDirectory.administratorFile(), newKey);
       cluster.start(Role.COORDINATOR);
       ClusterClient client = cluster.client();
       String job = client.submit(ClusterClient.copy(image, NORTH, SOUTH));
@@ -160,7 +160,7 @@ class JournalBackupIT {
 
       cluster.stop(Role.COORDINATOR);
       new TopicChanges(kafka, JvmCluster.REGIONS).makeAnew(Topics.JOURNAL);
-      Files.delete(files.journalMark());
+      Files.delete(dataDirectory.journalMark());
       cluster.start(Role.COORDINATOR);
       assertThat(seriesOfANewBackup(cluster))
           .as("of a cluster that started empty")
@@ -169,8 +169,9 @@ class JournalBackupIT {
   }
 
   private void aKeptJournalGetsANewerRecoveryKeyButNoOlderOne(
-      JvmCluster cluster, CoordinatorDataDirectory files, SavedBackup older) throws IOException {
-    PublicRecoveryKeyFile before = PublicRecoveryKeyFile.read(files).orElseThrow();
+      JvmCluster cluster, CoordinatorDataDirectory dataDirectory, SavedBackup older)
+      throws IOException {
+    PublicRecoveryKeyFile before = PublicRecoveryKeyFile.read(dataDirectory).orElseThrow();
     JsonNode printed =
         administrator(cluster).here("backup", "new-key", "--recovery-key", older.key().toString());
     SavedBackup newer =
@@ -178,28 +179,34 @@ class JournalBackupIT {
             administrator(cluster),
             printed.toString(),
             Files.createDirectory(work.resolve("newer")));
-    before.write(files);
+    before.write(dataDirectory);
 
     for (SavedBackup backup : List.of(newer, older)) {
       assertThat(restore(backup).exitCode()).isZero();
-      assertThat(PublicRecoveryKeyFile.read(files).orElseThrow().keys().current().fingerprint())
+      assertThat(
+              PublicRecoveryKeyFile.read(dataDirectory)
+                  .orElseThrow()
+                  .keys()
+                  .current()
+                  .fingerprint())
           .isEqualTo(printed.path("fingerprint").asText());
     }
   }
 
   private void secretsOfAFailedStartAreNotSavedButReplaced(
-      CoordinatorDataDirectory files, KafkaSettings kafka, SavedBackup backup) throws IOException {
-    String secrets = Files.readString(files.secrets());
-    String administrator = Files.readString(files.administrator());
-    Files.delete(files.secrets());
-    SecretSealer.open(files.secrets());
-    Files.writeString(files.administrator(), "another key");
+      CoordinatorDataDirectory dataDirectory, KafkaSettings kafka, SavedBackup backup)
+      throws IOException {
+    String secrets = Files.readString(dataDirectory.secretsFile());
+    String administrator = Files.readString(dataDirectory.administratorFile());
+    Files.delete(dataDirectory.secretsFile());
+    SecretSealer.open(dataDirectory.secretsFile());
+    Files.writeString(dataDirectory.administratorFile(), "another key");
 
-    assertNoBackup(files, kafka, "secrets.key cannot decrypt");
+    assertNoBackup(dataDirectory, kafka, "secrets.key cannot decrypt");
     assertThat(restore(backup).exitCode()).isZero();
 
-    assertThat(files.secrets()).content().startsWith(secrets);
-    assertThat(files.administrator()).hasContent(administrator);
+    assertThat(dataDirectory.secretsFile()).content().startsWith(secrets);
+    assertThat(dataDirectory.administratorFile()).hasContent(administrator);
   }
 
   private static String lastClaim(JvmCluster cluster) {

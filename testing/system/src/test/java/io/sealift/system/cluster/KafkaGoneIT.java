@@ -40,14 +40,14 @@ class KafkaGoneIT {
     this.kafka = new EmbeddedKafka(kafkaDirectory, 0);
   }
 
-  private Coordinator start(RoleMetricsRegistry telemetry) throws Exception {
+  private Coordinator start(RoleMetricsRegistry metrics) throws Exception {
     return Coordinator.start(
         LoneCoordinator.settings(
             Optional.empty(),
             Set.of(new RegionId(REGION)),
             KafkaSettings.of(kafka.bootstrapServers()),
             data),
-        telemetry);
+        metrics);
   }
 
   private static JsonNode group(String name) {
@@ -63,8 +63,8 @@ class KafkaGoneIT {
 
   @Test
   void changesAreToldToComeLaterAndLooksAreAnswered() throws Exception {
-    try (RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
-        Coordinator coordinator = start(telemetry)) {
+    try (RoleMetricsRegistry metrics = new RoleMetricsRegistry();
+        Coordinator coordinator = start(metrics)) {
       AccessKey key = coordinator.administratorKey();
       URI address = URI.create("http://127.0.0.1:%d/".formatted(coordinator.port()));
       ClusterClient client = new ClusterClient(new ClientSettings(address, key, Optional.empty()));

@@ -139,10 +139,10 @@ class KafkaJobJournalIT extends JobJournalContract {
   @Test
   void aViewGetsATransactionInOneStepEvenIfItNeedsSeveralPolls() throws Exception {
     Map<String, Optional<Entity>> many = garbage(12_000);
-    ClusterStateReplica view = new ClusterStateReplica();
+    ClusterStateReplica replica = new ClusterStateReplica();
     Set<Integer> sizes = ConcurrentHashMap.newKeySet();
     JournalFollower follower =
-        new JournalFollower(view, entity -> sizes.add(view.read(ClusterState::size)));
+        new JournalFollower(replica, entity -> sizes.add(replica.read(ClusterState::size)));
     KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE);
     try (Journal owner = open();
         TopicReader reader =
@@ -162,9 +162,9 @@ class KafkaJobJournalIT extends JobJournalContract {
   private static Map<String, Optional<Entity>> garbage(int count) {
     Map<String, Optional<Entity>> many = new HashMap<>();
     for (int i = 0; i < count; i++) {
-      PendingSnapshotDeletion garbage =
+      PendingSnapshotDeletion deletion =
           new PendingSnapshotDeletion(REGIONS.get(0), new SnapshotId("s-many" + i), false);
-      many.put(garbage.key(), Optional.of(garbage));
+      many.put(deletion.key(), Optional.of(deletion));
     }
     return many;
   }

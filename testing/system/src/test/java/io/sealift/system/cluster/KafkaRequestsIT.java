@@ -149,7 +149,7 @@ class KafkaRequestsIT {
     awaitEvent("io.sealift.job.succeeded", "signed-1");
     assertThat(events().stream().filter(e -> e.path("subject").asText().equals(jobId)))
         .extracting(e -> e.path("type").asText())
-        .filteredOn(type -> !type.equals(JobEventMessage.PROGRESS))
+        .filteredOn(type -> !type.equals(JobEventMessage.PROGRESS_TYPE))
         .containsExactly(
             "io.sealift.job.accepted",
             "io.sealift.target.preflight",

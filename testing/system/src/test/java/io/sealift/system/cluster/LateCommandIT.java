@@ -68,7 +68,7 @@ class LateCommandIT {
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
       new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
-      ClusterStateReplica view = new ClusterStateReplica();
+      ClusterStateReplica replica = new ClusterStateReplica();
       try (TestEngine engine =
               TestEngine.start(directory, kafka, "coordinator-1", deciders, health, authenticator);
           KafkaCommandSender sender = TestEngine.sender(kafka);
@@ -77,20 +77,24 @@ class LateCommandIT {
                   kafka,
                   List.of(Topics.JOURNAL),
                   health,
-                  new JournalFollower(view, sender::seen))) {
+                  new JournalFollower(replica, sender::onEntity))) {
         try {
           Awaitility.await().atMost(Duration.ofSeconds(30)).until(engine::isOwner);
-          assertThat(sender.send(TestEngine.ACCOUNT, traces.begin(), COMMAND))
+          assertThat(sender.send(TestEngine.ACCOUNT, traces.newTrace(), COMMAND))
               .failsWithin(Duration.ofSeconds(30));
         } finally {
           refused.complete(true);
         }
 
         String next =
-            sender.send(TestEngine.ACCOUNT, traces.begin(), COMMAND).get().subject().orElseThrow();
+            sender
+                .send(TestEngine.ACCOUNT, traces.newTrace(), COMMAND)
+                .get()
+                .subject()
+                .orElseThrow();
 
         assertThat(
-                view.<List<String>>read(
+                replica.<List<String>>read(
                     state ->
                         state.all(Operation.class, Operation.KIND).stream()
                             .map(Operation::key)

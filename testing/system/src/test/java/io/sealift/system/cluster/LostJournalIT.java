@@ -32,10 +32,10 @@ class LostJournalIT {
 
   @TempDir private Path directory;
 
-  private Coordinator start(KafkaSettings kafka, RoleMetricsRegistry telemetry) throws Exception {
+  private Coordinator start(KafkaSettings kafka, RoleMetricsRegistry metrics) throws Exception {
     return Coordinator.start(
         LoneCoordinator.settings(Optional.empty(), REGIONS, kafka, directory.resolve("data")),
-        telemetry);
+        metrics);
   }
 
   private static String readiness(Coordinator coordinator)
@@ -60,22 +60,22 @@ class LostJournalIT {
     Path mark = directory.resolve("data").resolve("journal.generation");
     try (EmbeddedKafka broker =
             new EmbeddedKafka(Files.createDirectories(directory.resolve("kafka")), 0);
-        RoleMetricsRegistry telemetry = new RoleMetricsRegistry()) {
+        RoleMetricsRegistry metrics = new RoleMetricsRegistry()) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
-      try (Coordinator coordinator = start(kafka, telemetry)) {
+      try (Coordinator coordinator = start(kafka, metrics)) {
         Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(mark));
         new TopicChanges(kafka, REGIONS).makeAnew(Topics.JOURNAL);
 
         awaitReadiness(coordinator, "Stop all coordinators, and run sealift restore");
       }
 
-      assertThatThrownBy(() -> start(kafka, telemetry))
+      assertThatThrownBy(() -> start(kafka, metrics))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("the journal has lost records")
           .hasMessageContaining(mark.toString());
 
       Files.delete(mark);
-      try (Coordinator anew = start(kafka, telemetry)) {
+      try (Coordinator anew = start(kafka, metrics)) {
         awaitReadiness(anew, "\"ready\"");
       }
     }

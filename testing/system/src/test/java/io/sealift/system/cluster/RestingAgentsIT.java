@@ -67,7 +67,7 @@ class RestingAgentsIT {
       awaitSouth(cluster, true);
       awaitTakers(before + TAKERS - 1);
 
-      RecentLogBuffer.OF_PROCESS.add("at rest with token=PLANTED");
+      RecentLogBuffer.INSTANCE.add("at rest with token=PLANTED");
       String logs = "/v1/regions/" + JvmCluster.SOUTH + "/logs";
       client.post(logs);
       assertThat(

@@ -133,7 +133,7 @@ class TraceIT {
 
   @Test
   void aCopyThatIsAskedForOverHttpHasItsTraceEverywhere() throws Exception {
-    TraceParent given = traces.begin();
+    TraceParent given = traces.newTrace();
     ObjectNode request = request();
 
     Answer accepted = submit(request, given.header());
@@ -153,7 +153,7 @@ class TraceIT {
 
   @Test
   void aCopyThatIsAskedForOverKafkaHasItsTraceEverywhere() throws Exception {
-    TraceParent given = traces.begin();
+    TraceParent given = traces.newTrace();
     ObjectNode request = request();
 
     produce(request, given.header());
@@ -221,7 +221,7 @@ class TraceIT {
 
   @Test
   void aCoordinatorThatIsReplacedGoesOnWithTheTrace() throws Exception {
-    TraceParent given = traces.begin();
+    TraceParent given = traces.newTrace();
     Answer accepted = submit(request().put("maxBytesPerSecond", SLOW), given.header());
     String jobId = accepted.json().path("jobId").asText();
     Awaitility.await().atMost(ClusterClient.TIMEOUT).until(() -> tasks(jobId).size() > 1);

@@ -43,7 +43,7 @@ enum JsonShapes {
       return describe(surface, part, bean.findJsonValueAccessor().getType());
     }
     if (raw.isSealed()) {
-      StrictJson.typesOf(raw)
+      StrictJson.subtypesOf(raw)
           .forEach(each -> describe(surface, part + "/" + StrictJson.nameOf(each), each));
     }
     surface.add(part);

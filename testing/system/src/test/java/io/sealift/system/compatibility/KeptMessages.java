@@ -64,7 +64,7 @@ final class KeptMessages {
       return FileTree.files(JOURNAL).toList();
     }
     Stream<String> types =
-        family.isSealed() ? StrictJson.typesOf(family).map(StrictJson::nameOf) : Stream.of(name);
+        family.isSealed() ? StrictJson.subtypesOf(family).map(StrictJson::nameOf) : Stream.of(name);
     return types.map(type -> KAFKA.resolve(type + ".v1.json")).toList();
   }
 

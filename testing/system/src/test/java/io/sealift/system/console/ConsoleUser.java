@@ -27,7 +27,7 @@ final class ConsoleUser {
 
   private static final Path PICTURES = Path.of("target", "console");
   private static final double A_COPY_MILLIS = 120_000;
-  private static final int MOST_STOPS = 100;
+  private static final int MAX_STOPS = 100;
   private static final int TABLET = 768;
   private static final String VIOLATIONS =
       """
@@ -156,7 +156,7 @@ final class ConsoleUser {
 
   /** Presses Tab until the element has the focus. The focus must be visible. */
   void tabTo(String selector) {
-    for (int pressed = 0; pressed < MOST_STOPS; pressed++) {
+    for (int pressed = 0; pressed < MAX_STOPS; pressed++) {
       page.keyboard().press("Tab");
       if (page.locator(":focus").and(page.locator(selector)).count() == 1) {
         assertThat(page.evaluate("getComputedStyle(document.activeElement).outlineStyle"))

@@ -44,11 +44,11 @@ public final class ConfigReference {
           "| `%s` | %s | %s | %s |\n"
               .formatted(
                   key.name(),
-                  cell(key.type().form()),
+                  cell(key.type().syntax()),
                   key.defaultText()
                       .map(text -> "`" + cell(text) + "`")
                       .orElse(key.isRequired() ? "required" : "none"),
-                  cell(key.meaning())));
+                  cell(key.description())));
     }
     return page.toString();
   }

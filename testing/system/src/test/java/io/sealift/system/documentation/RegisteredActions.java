@@ -18,17 +18,17 @@ public final class RegisteredActions {
   private RegisteredActions() {}
 
   public static RpcActionRegistry all() {
-    ClusterStateReplica view = new ClusterStateReplica();
+    ClusterStateReplica replica = new ClusterStateReplica();
     EcsActionContext ecs =
         new EcsActionContext(
-            view,
+            replica,
             new ProgressAggregator(),
             new LiveAgents(),
             CatalogPolicy.DEFAULTS,
             new RandomIdSource());
     KmsActionContext kms =
         new KmsActionContext(
-            view, new CompletionWaiter(view, SystemRuntime.INSTANCE), Optional.empty());
+            replica, new CompletionWaiter(replica, SystemRuntime.INSTANCE), Optional.empty());
 
     return RpcActionRegistryFactory.of(ecs, kms);
   }

@@ -143,7 +143,7 @@ final class ChannelTargets {
               ChannelTargets::requireGenuine,
               buffer,
               StopSignal.NONE);
-      source.patch(
+      source.receivePatch(
           receiver,
           DeltaBase.of(DISK),
           PageHasher.of(KEY),
@@ -184,7 +184,7 @@ final class ChannelTargets {
     Optional<BlockReadRequest> request = BlockReadRequest.parse(words[0], words[1]);
     if (request.isPresent()) {
       try (SealedChannel channel = channel(new byte[0])) {
-        request.get().answer(DISK, channel, TransferMode.AUTO, bytes -> {});
+        request.get().respond(DISK, channel, TransferMode.AUTO, bytes -> {});
       }
     }
     return request;
@@ -223,7 +223,7 @@ final class ChannelTargets {
     public void write(ByteBuffer frame) {}
 
     @Override
-    public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
+    public void read(byte[] into, int length, StopSignal stop) throws FailureException {
       if (frames.remaining() < length) {
         throw new FailureException(FailureCode.SOURCE_UNREACHABLE, "the connection was closed");
       }

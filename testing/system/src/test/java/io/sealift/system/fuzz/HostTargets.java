@@ -141,7 +141,8 @@ final class HostTargets {
     Optional<HostApi.Greeting> signed =
         Optional.of(ApiJson.decode(input, HostApi.Greeting.class))
             .filter(
-                greeting -> greeting.isOf(NORTH, TestSigner.SIGNER.verifier().encoded().get(0)));
+                greeting ->
+                    greeting.isSignedBy(NORTH, TestSigner.SIGNER.verifier().encoded().get(0)));
     signed.ifPresent(greeting -> assertThat(greeting.certificateSha256()).isEqualTo("ab"));
     return signed;
   }

@@ -154,11 +154,11 @@ final class MessageTargets {
   }
 
   private static CatalogEntry catalogEntry(byte[] input) throws MessageFormatException {
-    SerializedCatalogEntry text = new SerializedCatalogEntry(Seeds.text(input));
-    assertThat(CatalogEntry.isSigned(text, TestSigner.SIGNER.verifier(), SOUTH))
+    SerializedCatalogEntry entry = new SerializedCatalogEntry(Seeds.text(input));
+    assertThat(CatalogEntry.isSigned(entry, TestSigner.SIGNER.verifier(), SOUTH))
         .as("the seed is signed for another region")
         .isFalse();
-    return CatalogEntry.parse(text);
+    return CatalogEntry.parse(entry);
   }
 
   private static Optional<TraceParent> trace(byte[] input) {

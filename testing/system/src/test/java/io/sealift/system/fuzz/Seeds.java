@@ -20,7 +20,7 @@ final class Seeds {
   /** Returns the golden file of each type of the family, for a region that the engine knows. */
   static List<byte[]> golden(Class<?> family) throws IOException {
     List<byte[]> seeds = new ArrayList<>();
-    for (String type : StrictJson.typesOf(family).map(StrictJson::nameOf).distinct().toList()) {
+    for (String type : StrictJson.subtypesOf(family).map(StrictJson::nameOf).distinct().toList()) {
       String json = Files.readString(MESSAGES.resolve(type + ".v1.json"));
       seeds.add(
           bytes(StrictJson.mapper().readTree(json).toString().replace("\"south\"", "\"south-1\"")));

@@ -105,6 +105,6 @@ public final class JoinedSites extends ProcessCluster {
         URI.create("https://%s:%d".formatted(host, apiPort)),
         new RoleCertificateFiles(certificates)::authorities,
         ProxySettings.NONE,
-        TunnelCredentials.ofSite(certificates.resolve(RoleCertificateFiles.BOTH)));
+        TunnelCredentials.ofSite(certificates.resolve(RoleCertificateFiles.KEY_AND_CERTIFICATE)));
   }
 }

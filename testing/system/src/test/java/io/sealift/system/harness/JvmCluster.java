@@ -74,14 +74,14 @@ public final class JvmCluster implements Cluster {
   private int coordinatorPort;
 
   /** A part that runs, with its metrics. */
-  private record RunningAgent(RegionAgent agent, RoleMetricsRegistry telemetry) {
+  private record RunningAgent(RegionAgent agent, RoleMetricsRegistry metrics) {
     void close() {
       agent.close();
-      telemetry.close();
+      metrics.close();
     }
   }
 
-  private record RunningCoordinator(Coordinator coordinator, RoleMetricsRegistry telemetry) {}
+  private record RunningCoordinator(Coordinator coordinator, RoleMetricsRegistry metrics) {}
 
   private Duration archiveAfter = Duration.ofDays(30);
 
@@ -250,7 +250,7 @@ public final class JvmCluster implements Cluster {
 
   /** Starts the coordinator, on the same port and data as the one before it. */
   private void startCoordinator() throws IOException, InterruptedException, TimeoutException {
-    RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
+    RoleMetricsRegistry metrics = new RoleMetricsRegistry();
     Coordinator started =
         Coordinator.start(
             new CoordinatorSettings(
@@ -276,9 +276,9 @@ public final class JvmCluster implements Cluster {
                 auditSettings("coordinator"),
                 LocalTargets.NONE,
                 false),
-            telemetry);
+            metrics);
     coordinatorPort = started.port();
-    coordinator = Optional.of(new RunningCoordinator(started, telemetry));
+    coordinator = Optional.of(new RunningCoordinator(started, metrics));
   }
 
   /** From the next start of the coordinator on, ended jobs move to the archive after this time. */
@@ -290,7 +290,7 @@ public final class JvmCluster implements Cluster {
     coordinator.ifPresent(
         running -> {
           running.coordinator().close();
-          running.telemetry().close();
+          running.metrics().close();
         });
     coordinator = Optional.empty();
   }
@@ -316,7 +316,7 @@ public final class JvmCluster implements Cluster {
       Role role, Duration stopGrace, String advertisedHost, RegionAgentSettings.Ports ports)
       throws IOException {
     String region = role.site();
-    RoleMetricsRegistry telemetry = new RoleMetricsRegistry();
+    RoleMetricsRegistry metrics = new RoleMetricsRegistry();
     RegionAgentSettings settings =
         new RegionAgentSettings(
             new AgentId(agentName(role)),
@@ -344,9 +344,9 @@ public final class JvmCluster implements Cluster {
     try {
       RegionAgent agent =
           startsAlone
-              ? RegionAgent.startAllowingOffline(settings, telemetry, line -> {}, line -> {})
-              : RegionAgent.start(settings, telemetry, reports.getOrDefault(region, real -> real));
-      agents.put(agentName(role), new RunningAgent(agent, telemetry));
+              ? RegionAgent.startAllowingOffline(settings, metrics, line -> {}, line -> {})
+              : RegionAgent.start(settings, metrics, reports.getOrDefault(region, real -> real));
+      agents.put(agentName(role), new RunningAgent(agent, metrics));
     } catch (StoreException | KmsException e) {
       throw new IOException("cannot start the agent of " + region, e);
     }
@@ -390,7 +390,9 @@ public final class JvmCluster implements Cluster {
 
   private AuditSettings auditSettings(String role) {
     return new AuditSettings(
-        Optional.of(audit(role)), AuditSettings.IN_LOG.size(), AuditSettings.IN_LOG.kept());
+        Optional.of(audit(role)),
+        AuditSettings.IN_LOG.size(),
+        AuditSettings.IN_LOG.maxRotatedFiles());
   }
 
   private String scheme() {
@@ -405,12 +407,12 @@ public final class JvmCluster implements Cluster {
 
   /** What the coordinator counts now. */
   public Scrape coordinatorMetrics() {
-    return Scrape.of(running().telemetry().scrape());
+    return Scrape.of(running().metrics().scrape());
   }
 
   /** What an agent counts now. */
   public Scrape metrics(String region, int number) {
-    return Scrape.of(running(region, number).telemetry().scrape());
+    return Scrape.of(running(region, number).metrics().scrape());
   }
 
   public Path directory() {

@@ -177,7 +177,7 @@ class TopicReaderIT {
           }
 
           @Override
-          public void failed(RuntimeException failure) {
+          public void onFailure(RuntimeException failure) {
             told.complete(failure);
           }
         };
@@ -205,7 +205,7 @@ class TopicReaderIT {
           }
 
           @Override
-          public void recordsLost(String topic) {
+          public void onRecordsLost(String topic) {
             lost.add(topic);
           }
         };
@@ -222,7 +222,7 @@ class TopicReaderIT {
       assertThat(lost).containsExactly(Topics.DIRECTIVES);
 
       // Somebody noticed that the reader, at the same position in another topic, could not notice.
-      reader.recreated(Topics.DIRECTIVES);
+      reader.onTopicRecreated(Topics.DIRECTIVES);
       Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(read).hasSize(4));
       assertThat(read).endsWith("sealift.directives k=3", "sealift.directives k=3");
     }
@@ -244,7 +244,7 @@ class TopicReaderIT {
         TopicReader.fromBeginning(settings, List.of(Topics.DIRECTIVES), health, this::note)) {
       // Jitter can make a pause shorter than the one before. Only the third or a later one can
       // exceed this limit.
-      long limit = Backoff.CONNECTION.after(3).toMillis();
+      long limit = Backoff.CONNECTION.delayAfter(3).toMillis();
       Awaitility.await()
           .atMost(TIMEOUT)
           .until(() -> pauses(log).stream().anyMatch(pause -> pause > limit));
@@ -311,12 +311,12 @@ class TopicReaderIT {
           }
 
           @Override
-          public void readingAgain() {
+          public void onReadRestarted() {
             read.add("again");
           }
 
           @Override
-          public void reachedEnd() {
+          public void onEndReached() {
             read.add("end");
           }
         };

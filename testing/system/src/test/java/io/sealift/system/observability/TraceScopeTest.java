@@ -55,7 +55,7 @@ class TraceScopeTest {
   @Test
   void anExecutorsThreadsAreInScopeWhileTheyWork() {
     List<@Nullable String> seen = new ArrayList<>();
-    TraceScope.over(Runnable::run, OUTER).execute(() -> seen.add(current()));
+    TraceScope.wrap(Runnable::run, OUTER).execute(() -> seen.add(current()));
     seen.add(current());
 
     assertThat(seen).containsExactly(OUTER.traceId(), null);

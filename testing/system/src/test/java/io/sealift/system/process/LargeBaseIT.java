@@ -196,7 +196,7 @@ class LargeBaseIT {
     Path path = directory.resolve("%08d-a-large.seg".formatted(segment));
     try (SegmentEncryptor stream =
             new SegmentEncryptor(key, context, anyHashes(context, segment), salt);
-        SegmentEncryptor sealer =
+        SegmentEncryptor encryptor =
             new SegmentEncryptor(key, context, anyHashes(context, segment), salt);
         RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
       for (int block = 0; block < context.geometry().blocksIn(segment); block++) {
@@ -204,7 +204,7 @@ class LargeBaseIT {
         if (block == 0) {
           common.exchange(plain);
         }
-        sealer.seal(block, plain, plain.length, sealed);
+        encryptor.seal(block, plain, plain.length, sealed);
         if (!Arrays.equals(sealed, zeros)) {
           file.seek(
               SegmentEncryptor.headLength(context.geometry(), segment)
@@ -212,7 +212,7 @@ class LargeBaseIT {
           file.write(sealed);
         }
       }
-      SegmentEncryptor.HeadAndPadding ends = sealer.finish(new AttemptId("a-large"));
+      SegmentEncryptor.HeadAndPadding ends = encryptor.finish(new AttemptId("a-large"));
       file.seek(0);
       file.write(ends.head());
       file.setLength(ends.receipt().storedBytes());

@@ -38,7 +38,7 @@ class LongLinkIT {
   private static final String CONGESTION = System.getProperty("sealift.congestion", "reno");
 
   /** Replaces the comparison with one connection, which is fast if few packets are lost. */
-  private static final long LEAST_BYTES_PER_SECOND = Long.getLong("sealift.least", 0);
+  private static final long MIN_BYTES_PER_SECOND = Long.getLong("sealift.least", 0);
 
   private static final List<Role> AGENTS = List.of(Role.agent("a"), Role.agent("b"));
 
@@ -64,8 +64,7 @@ class LongLinkIT {
 
       System.out.printf(
           "copy: %.1f MB/s, one connection: %.1f MB/s%n", copied / 1_000_000, one / 1_000_000);
-      assertThat(copied)
-          .isGreaterThan(LEAST_BYTES_PER_SECOND > 0 ? LEAST_BYTES_PER_SECOND : 5 * one);
+      assertThat(copied).isGreaterThan(MIN_BYTES_PER_SECOND > 0 ? MIN_BYTES_PER_SECOND : 5 * one);
     }
   }
 

@@ -238,7 +238,8 @@ class PortAttackIT {
     TunnelClient site = sites.tunnelsOf(NORTH);
     for (PortKind port : List.of(PortKind.KAFKA, PortKind.CONTROL)) {
       Dialer dialer =
-          Dialer.through(new Endpoint("localhost", api), site.to(TunnelTarget.ofHeadOffice(port)));
+          Dialer.through(
+              new Endpoint("localhost", api), site.tunnelTo(TunnelTarget.ofHeadOffice(port)));
       Unchecked.run(() -> dialer.openTls(tls, PATIENCE, PATIENCE).close());
     }
   }

@@ -135,7 +135,7 @@ class ProducersIT {
         .contains("job.succeeded");
     assertThat(place.run(PageCommands.of(GUIDE, "Java").get(0))).contains("job.succeeded");
     assertThat(place.run(String.join("\n", PageCommands.of(GUIDE, "kcat"))))
-        .contains(JobEventMessage.PROGRESS);
+        .contains(JobEventMessage.PROGRESS_TYPE);
 
     user.assertExportIsSame("web", "south", disk);
     user.assertExportIsSame("web", "west", disk);

@@ -44,7 +44,10 @@ record RawTunnel(Socket socket, String challenge) {
 
   /** Sends the longest request but for its last byte. */
   void beginRequest() throws IOException {
-    write(TEXT, ClientWebSocket.MESSAGE_BYTES - 1, new byte[ClientWebSocket.MESSAGE_BYTES - 2]);
+    write(
+        TEXT,
+        ClientWebSocket.MAX_MESSAGE_BYTES - 1,
+        new byte[ClientWebSocket.MAX_MESSAGE_BYTES - 2]);
   }
 
   void send(byte[] bytes) throws IOException {

@@ -37,7 +37,7 @@ public record SavedBackup(Path file, Path key) {
             Path.of(made.requiredAt("/machines/0/file").asText()),
             directory.resolve("head-office.backup")),
         Files.writeString(
-            directory.resolve("recovery.key"), RecoveryKey.in(output).orElseThrow().text()));
+            directory.resolve("recovery.key"), RecoveryKey.findIn(output).orElseThrow().text()));
   }
 
   /** Returns the words of the command that restores it. */

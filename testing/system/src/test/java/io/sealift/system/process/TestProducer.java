@@ -36,7 +36,7 @@ final class TestProducer implements AutoCloseable {
 
   TestProducer(Path directory) throws IOException {
     kafka = settings(directory.resolve("java.properties"));
-    key = ClusterFinder.read(Files.readString(directory.resolve("client.env")));
+    key = ClusterFinder.parseVariables(Files.readString(directory.resolve("client.env")));
     keyId = key.getOrDefault("SEALIFT_ACCESS_KEY_ID", "");
     producer = new KafkaProducer<>(kafka.producer());
   }

@@ -109,7 +109,7 @@ public final class PatchInvariant {
                 Files.exists(
                     new SimulatedImages(cluster)
                         .directory(snapshot.region(), id)
-                        .resolve(StoreLayout.MANIFEST)))
+                        .resolve(StoreLayout.MANIFEST_FILE)))
         .isPresent();
   }
 }

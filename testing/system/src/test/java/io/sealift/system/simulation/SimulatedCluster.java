@@ -152,7 +152,7 @@ public final class SimulatedCluster implements AutoCloseable {
    */
   public void skipIdle(Duration time) {
     office.skipIdle(time);
-    run(AgentMessage.REST.plusSeconds(5));
+    run(AgentMessage.RESTING_HEARTBEAT_INTERVAL.plusSeconds(5));
   }
 
   /** Allows log lines of level ERROR that contain {@code part}. Any other one fails the run. */

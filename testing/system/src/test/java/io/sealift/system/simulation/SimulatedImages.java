@@ -160,7 +160,7 @@ public record SimulatedImages(SimulatedCluster cluster) {
     return cluster
         .site(region)
         .storeDirectory()
-        .resolve(StoreLayout.SNAPSHOTS)
+        .resolve(StoreLayout.SNAPSHOTS_DIRECTORY)
         .resolve(snapshot.value());
   }
 }

@@ -95,13 +95,13 @@ final class HostConnection implements ImageFollowUpdater.Cluster {
 
   @Override
   public List<Path> export(ImageJson image) throws IOException, InterruptedException {
-    SiteImage entry = catalog().find(image.imageId().value());
-    if (entry.refusal().isPresent()) {
-      throw RestFailure.of(entry.refusal().get());
+    SiteImage siteImage = catalog().find(image.imageId().value());
+    if (siteImage.refusal().isPresent()) {
+      throw RestFailure.of(siteImage.refusal().get());
     }
     byte[] disk =
         site.readDisk(
-            login, host.region(), image.disks().get(0).snapshotId(), entry.geometries().get(0));
+            login, host.region(), image.disks().get(0).snapshotId(), siteImage.geometries().get(0));
     return List.of(Files.write(cache.disk(0), disk));
   }
 

@@ -85,7 +85,7 @@ public final class MemoryPlatform implements VmTemplatePlatform {
   }
 
   @Override
-  public boolean takesAnyFile() {
+  public boolean acceptsNonDiskImages() {
     return true;
   }
 
@@ -97,19 +97,19 @@ public final class MemoryPlatform implements VmTemplatePlatform {
   @Override
   public void add(TemplateSpec template, DiskFiles files)
       throws IOException, InterruptedException, CommandFailure {
-    TemplateOwnershipTag mark = template.mark();
+    TemplateOwnershipTag tag = template.tag();
     assertThat(templates.values())
-        .as("a host recognises its template of version %d, and makes no second one", mark.version())
+        .as("a host recognises its template of version %d, and makes no second one", tag.version())
         .noneMatch(
             old ->
-                old.mark().version() == mark.version()
-                    && old.mark().content().equals(mark.content()));
+                old.tag().version() == tag.version()
+                    && old.tag().contentHash().equals(tag.contentHash()));
     String id = "vm-" + ++created;
-    templates.put(id, new Template(id, mark, false, false));
+    templates.put(id, new Template(id, tag, false, false));
     step();
     disks.put(id, Files.readAllBytes(files.write().get(0)));
     step();
-    templates.put(id, new Template(id, mark, true, false));
+    templates.put(id, new Template(id, tag, true, false));
     step();
   }
 
@@ -118,11 +118,11 @@ public final class MemoryPlatform implements VmTemplatePlatform {
       throws IOException, InterruptedException {
     assertThat(wanted.isComplete()).as("%s is complete before it gets the name", wanted).isTrue();
     for (Template old : others) {
-      templates.put(old.id(), new Template(old.id(), old.mark(), true, false));
+      templates.put(old.id(), new Template(old.id(), old.tag(), true, false));
       step();
     }
-    templates.put(wanted.id(), new Template(wanted.id(), wanted.mark(), true, true));
-    observer.accept(wanted.mark().version(), Objects.requireNonNull(disks.get(wanted.id())));
+    templates.put(wanted.id(), new Template(wanted.id(), wanted.tag(), true, true));
+    observer.accept(wanted.tag().version(), Objects.requireNonNull(disks.get(wanted.id())));
     step();
   }
 

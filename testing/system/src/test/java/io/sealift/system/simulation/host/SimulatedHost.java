@@ -41,7 +41,7 @@ public final class SimulatedHost {
   private final Simulation simulation;
   private final String name;
   private final Path directory;
-  private final ImageFollowConfig entry;
+  private final ImageFollowConfig config;
   private final Supplier<Optional<AccessKey>> login;
   private final MemoryPlatform platform;
   private Optional<SimulatedProcess> timer = Optional.empty();
@@ -61,7 +61,7 @@ public final class SimulatedHost {
     this.login = login;
     this.directory = cluster.directory().resolve("hosts").resolve(name);
     // The reserve is zero, because the free space of the real disk must not change a run.
-    this.entry =
+    this.config =
         new ImageFollowConfig(
             image,
             region,
@@ -83,11 +83,11 @@ public final class SimulatedHost {
   }
 
   public RegionId region() {
-    return entry.region();
+    return config.region();
   }
 
   public String image() {
-    return entry.image();
+    return config.image();
   }
 
   public MemoryPlatform platform() {
@@ -96,7 +96,7 @@ public final class SimulatedHost {
 
   /** Returns the version of the current template. */
   public Optional<Integer> version() {
-    return platform.current().map(template -> template.mark().version());
+    return platform.current().map(template -> template.tag().version());
   }
 
   /** Returns the reason why the last pass has failed. */
@@ -175,8 +175,8 @@ public final class SimulatedHost {
     return simulation.start(cluster.site(region()).machine(), name);
   }
 
-  private void scheduleAfter(Duration least) {
-    dueAt = simulation.now().plus(simulation.between(least, least.plusSeconds(30)));
+  private void scheduleAfter(Duration min) {
+    dueAt = simulation.now().plus(simulation.between(min, min.plusSeconds(30)));
   }
 
   private void startPass(boolean byTimer, boolean acceptsOlder) {
@@ -185,7 +185,7 @@ public final class SimulatedHost {
     scheduleAfter(Duration.ofSeconds(270));
     process
         .worker("follow")
-        .once(
+        .execute(
             () -> {
               follow(process, byTimer, acceptsOlder);
               process.kill();
@@ -194,19 +194,20 @@ public final class SimulatedHost {
 
   private void follow(SimulatedProcess process, boolean byTimer, boolean acceptsOlder)
       throws InterruptedException {
-    UserMessages notes = UserMessages.to(line -> {});
+    UserMessages messages = UserMessages.to(line -> {});
     try {
       AccessKey key = login.get().orElseThrow(() -> new IOException("the host has no login"));
-      var cache = new TemplateDiskCache(Files.createDirectories(directory.resolve("cache")), entry);
+      var cache =
+          new TemplateDiskCache(Files.createDirectories(directory.resolve("cache")), config);
       var unused =
           new ImageFollowUpdater(
                   cache,
                   platform,
                   new HostConnection(cluster, this, process, cache, key),
                   new RollbackGuard(
-                      directory.resolve("decisions.json"), entry, acceptsOlder, notes),
+                      directory.resolve("decisions.json"), config, acceptsOlder, messages),
                   new ImageFollowUpdater.Host(name, process, true, true, byTimer),
-                  notes)
+                  messages)
               .run();
       failure = Optional.empty();
     } catch (IOException | CommandFailure e) {

@@ -114,9 +114,9 @@ final class BitRot {
       } else if (record.orElse(null) instanceof Image image && image.isFinished()) {
         Optional.ofNullable(finished.put(image.imageId(), image))
             .ifPresent(before -> checkSwaps(before, image));
-      } else if (record.orElse(null) instanceof PendingSnapshotDeletion garbage) {
+      } else if (record.orElse(null) instanceof PendingSnapshotDeletion deletion) {
         assertThat(
-                view.images().usingSnapshot(garbage.snapshotId()).stream()
+                view.images().usingSnapshot(deletion.snapshotId()).stream()
                     .flatMap(id -> view.image(id).stream()))
             .as("images that lose a disk")
             .noneMatch(Image::isFinished);
@@ -141,13 +141,14 @@ final class BitRot {
   private List<String> unfinished() {
     return Stream.concat(
             cluster.model.unfinished().stream()
-                .filter(work -> !work.contains(SnapshotVerificationRange.SCRUB.value())),
+                .filter(work -> !work.contains(SnapshotVerificationRange.SCRUB_JOB_ID.value())),
             snapshots().filter(this::needsWork).map(Snapshot::toString))
         .toList();
   }
 
   private boolean needsWork(Snapshot snapshot) {
-    if (!isRotten(snapshot.snapshotId()) || view.unusable(snapshot.keyReference()).isPresent()) {
+    if (!isRotten(snapshot.snapshotId())
+        || view.unusableKeyState(snapshot.keyReference()).isPresent()) {
       return false;
     }
     // A cancel that arrives after the clocks were set pauses the repair for a day.
@@ -171,6 +172,6 @@ final class BitRot {
                     && other.digest().equals(snapshot.digest())
                     && other.account().equals(snapshot.account())
                     && !isRotten(other.snapshotId())
-                    && view.unusable(other.keyReference()).isEmpty());
+                    && view.unusableKeyState(other.keyReference()).isEmpty());
   }
 }

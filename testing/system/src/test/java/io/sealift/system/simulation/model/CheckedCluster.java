@@ -202,8 +202,8 @@ final class CheckedCluster {
     return TimeUnit.NANOSECONDS.toMillis(simulation.elapsedNanos() - beganAtNanos);
   }
 
-  int between(int least, int most) {
-    return simulation.random().nextInt(least, most + 1);
+  int between(int min, int max) {
+    return simulation.random().nextInt(min, max + 1);
   }
 
   void after(long millis, Runnable action) {

@@ -148,7 +148,7 @@ final class Disaster {
 
   private SecretSealer secrets() throws IOException {
     return SecretSealer.open(
-        new CoordinatorDataDirectory(cluster.office.dataDirectory()).secrets());
+        new CoordinatorDataDirectory(cluster.office.dataDirectory()).secretsFile());
   }
 
   private void backUp() {
@@ -167,7 +167,7 @@ final class Disaster {
     withdrawn.removeAll(accessRights(view.entities().values()));
     for (Entity entity : backup.values()) {
       if (entity instanceof TargetCopy target
-          && !target.state().isEnd()
+          && !target.state().isTerminal()
           && view.target(target.id()).orElseThrow().state() instanceof TargetState.Available) {
         openTargetsThatSucceeded++;
       }
@@ -260,7 +260,7 @@ final class Disaster {
     return Stream.of(
             Restore.of(view).stream(),
             view.byPrefix(UnconfirmedImageName.KIND).values().stream(),
-            view.work().openTargets().stream(),
+            view.openWork().openTargets().stream(),
             view.byPrefix(AgentTask.KIND).values().stream(),
             view.byPrefix(PendingSnapshotDeletion.KIND).values().stream(),
             view.byPrefix(UnreadableSnapshotsMarker.KIND).values().stream(),

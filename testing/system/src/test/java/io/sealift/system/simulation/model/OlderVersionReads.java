@@ -51,7 +51,7 @@ final class OlderVersionReads {
     assertThat(List.of(base.account(), base.region()))
         .as("the base of %s", copy)
         .isEqualTo(List.of(copy.account(), copy.region()));
-    if (cluster.model.view.unusable(base.keyReference()).isPresent()) {
+    if (cluster.model.view.unusableKeyState(base.keyReference()).isPresent()) {
       return Result.UNUSABLE_KEY;
     }
     return Objects.equals(

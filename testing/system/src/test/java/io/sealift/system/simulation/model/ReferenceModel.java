@@ -74,7 +74,7 @@ final class ReferenceModel {
 
   /** Notes an event that travels with the next batch. */
   void expect(JobEventMessage event) {
-    if (!event.type().equals(JobEventMessage.PROGRESS)) {
+    if (!event.type().equals(JobEventMessage.PROGRESS_TYPE)) {
       expected.add(event);
     }
   }
@@ -232,13 +232,15 @@ final class ReferenceModel {
         .map(source -> plain.get(source.snapshotId()))
         .or(() -> Optional.ofNullable(disks.get(snapshot.digest())))
         .ifPresent(disk -> plain.putIfAbsent(snapshot.snapshotId(), disk));
-    snapshot.prepared().ifPresent(settled -> prepared.put(snapshot.snapshotId(), settled));
+    snapshot
+        .prepared()
+        .ifPresent(preparedSnapshot -> prepared.put(snapshot.snapshotId(), preparedSnapshot));
   }
 
   private void checkSnapshot(Optional<Snapshot> before, Snapshot after) {
     PreparedSnapshot known = prepared.get(after.snapshotId());
     require(
-        known == null || after.prepared().filter(settled -> !settled.equals(known)).isEmpty(),
+        known == null || after.prepared().filter(prepared -> !prepared.equals(known)).isEmpty(),
         "R22: data key changed",
         after);
     remember(after);
@@ -302,10 +304,10 @@ final class ReferenceModel {
   /** Returns the work that is not done yet. */
   List<String> unfinished() {
     List<String> problems = new ArrayList<>();
-    view.work().openTargets().forEach(target -> problems.add("R2: " + target));
+    view.openWork().openTargets().forEach(target -> problems.add("R2: " + target));
     view.all(AgentTask.class, AgentTask.KIND).forEach(task -> problems.add(task.toString()));
     view.all(PendingSnapshotDeletion.class, PendingSnapshotDeletion.KIND)
-        .forEach(garbage -> problems.add(garbage.toString()));
+        .forEach(deletion -> problems.add(deletion.toString()));
     all(Operation.class, Operation.KIND)
         .filter(operation -> operation.state() == OperationState.RUNNING)
         .forEach(operation -> problems.add(operation.toString()));
@@ -340,7 +342,7 @@ final class ReferenceModel {
   }
 
   Collection<TargetCopy> openTargets() {
-    return view.work().openTargets();
+    return view.openWork().openTargets();
   }
 
   List<TargetCopy> openImports() {

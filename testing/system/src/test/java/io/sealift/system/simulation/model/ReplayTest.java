@@ -155,28 +155,32 @@ class ReplayTest {
 
   private static void assertSame(ClusterState live, ClusterState replayed, String where) {
     assertThat(entities(replayed)).as(where).isEqualTo(entities(live));
-    assertThat(replayed.work().openTargets()).as(where).isEqualTo(live.work().openTargets());
+    assertThat(replayed.openWork().openTargets())
+        .as(where)
+        .isEqualTo(live.openWork().openTargets());
     for (TargetCopy target : live.all(TargetCopy.class, TargetCopy.KIND)) {
-      assertThat(replayed.work().pending(target.id()))
+      assertThat(replayed.openWork().pending(target.id()))
           .as(where)
-          .isEqualTo(live.work().pending(target.id()));
+          .isEqualTo(live.openWork().pending(target.id()));
     }
     for (AgentTask task : live.all(AgentTask.class, AgentTask.KIND)) {
-      assertThat(replayed.work().tasksOf(task.targetId()))
+      assertThat(replayed.openWork().tasksOf(task.targetId()))
           .as(where)
-          .containsExactlyElementsOf(live.work().tasksOf(task.targetId()));
+          .containsExactlyElementsOf(live.openWork().tasksOf(task.targetId()));
       if (task.work() instanceof AgentTask.Segment work) {
         Segment ref = new Segment(work.snapshotId(), work.segment());
-        assertThat(replayed.work().taskFor(ref)).as(where).isEqualTo(live.work().taskFor(ref));
+        assertThat(replayed.openWork().taskFor(ref))
+            .as(where)
+            .isEqualTo(live.openWork().taskFor(ref));
       }
     }
     assertThat(replayed.queue().next(Integer.MAX_VALUE))
         .as(where)
         .isEqualTo(live.queue().next(Integer.MAX_VALUE));
     for (var region : CheckedCluster.Size.USUAL.regions()) {
-      assertThat(replayed.work().dispatchedSegments(region))
+      assertThat(replayed.openWork().dispatchedSegments(region))
           .as(where)
-          .isEqualTo(live.work().dispatchedSegments(region));
+          .isEqualTo(live.openWork().dispatchedSegments(region));
     }
     for (Snapshot snapshot : live.all(Snapshot.class, Snapshot.KIND)) {
       var id = snapshot.snapshotId();
@@ -187,16 +191,16 @@ class ReplayTest {
       assertThat(replayed.segments().storedBytes(id))
           .as(where)
           .isEqualTo(live.segments().storedBytes(id));
-      assertThat(replayed.work().openTargetOf(id))
+      assertThat(replayed.openWork().openTargetOf(id))
           .as(where)
-          .isEqualTo(live.work().openTargetOf(id));
+          .isEqualTo(live.openWork().openTargetOf(id));
     }
     assertSameQueues(live, replayed, where);
   }
 
   private static void assertSameQueues(ClusterState live, ClusterState replayed, String where) {
     assertThat(queues(replayed)).as(where).isEqualTo(queues(live));
-    assertThat(replayed.work().uploading()).as(where).isEqualTo(live.work().uploading());
+    assertThat(replayed.openWork().uploading()).as(where).isEqualTo(live.openWork().uploading());
     for (var region : CheckedCluster.Size.USUAL.regions()) {
       assertThat(queues(replayed, region)).as(where).isEqualTo(queues(live, region));
     }
@@ -206,7 +210,7 @@ class ReplayTest {
           .as(where)
           .containsExactlyElementsOf(live.references().copiesOf(id).toList());
       var needing =
-          live.work().openTargets().stream()
+          live.openWork().openTargets().stream()
               .filter(target -> needs(live, target, snapshot.keyReference()))
               .toList();
       for (ClusterState state : List.of(live, replayed)) {
@@ -250,9 +254,9 @@ class ReplayTest {
         state.segmentQueue().next(region, Integer.MAX_VALUE, 0),
         state.segmentQueue().limitedJobs(region),
         state.verifications().next(region),
-        state.verifications().working(region),
-        state.garbage().waiting(region),
-        state.garbage().count(region),
+        state.verifications().dispatched(region),
+        state.pendingDeletions().waiting(region),
+        state.pendingDeletions().count(region),
         state.snapshots().isEmpty(region));
   }
 

@@ -11,7 +11,7 @@ import java.util.function.LongConsumer;
  * -Dsealift.simulation.seeds=N} runs more.
  */
 public final class Seeds {
-  private static final int MOST_EXTRA_SEEDS = 100;
+  private static final int MAX_EXTRA_SEEDS = 100;
 
   private Seeds() {}
 
@@ -21,12 +21,12 @@ public final class Seeds {
   }
 
   /** Runs a scenario on a new cluster for each seed. */
-  static void run(long least, CheckedCluster.Size size, Set<?> wanted, Scenario scenario) {
+  static void run(long min, CheckedCluster.Size size, Set<?> wanted, Scenario scenario) {
     Set<Object> missing = new HashSet<>(wanted);
     run(
         0,
-        least,
-        MOST_EXTRA_SEEDS,
+        min,
+        MAX_EXTRA_SEEDS,
         seed ->
             CheckedCluster.simulate(
                 seed, size, cluster -> missing.removeAll(scenario.run(cluster, seed))),
@@ -40,13 +40,13 @@ public final class Seeds {
    * @param missing the situations that have not occurred yet; {@code simulate} updates this set
    */
   public static void run(
-      long first, long least, int mostExtra, LongConsumer simulate, Set<?> missing) {
+      long first, long min, int mostExtra, LongConsumer simulate, Set<?> missing) {
     Long one = Long.getLong("sealift.simulation.seed");
     if (one != null) {
       simulate.accept(one);
       return;
     }
-    long count = Long.getLong("sealift.simulation.seeds", least);
+    long count = Long.getLong("sealift.simulation.seeds", min);
     for (long done = 0; done < count + (missing.isEmpty() ? 0 : mostExtra); done++) {
       simulate.accept(first + done);
     }

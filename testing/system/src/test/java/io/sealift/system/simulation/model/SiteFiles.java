@@ -61,7 +61,7 @@ final class SiteFiles {
   }
 
   private Path directory(SnapshotId snapshot) {
-    return site.storeDirectory().resolve(StoreLayout.SNAPSHOTS).resolve(snapshot.value());
+    return site.storeDirectory().resolve(StoreLayout.SNAPSHOTS_DIRECTORY).resolve(snapshot.value());
   }
 
   Path file(SnapshotId snapshot, SegmentReceipt receipt) {
@@ -69,14 +69,14 @@ final class SiteFiles {
   }
 
   List<SnapshotId> snapshots() {
-    return names(site.storeDirectory().resolve(StoreLayout.SNAPSHOTS))
-        .flatMap(name -> StoreLayout.snapshot(name).stream())
+    return names(site.storeDirectory().resolve(StoreLayout.SNAPSHOTS_DIRECTORY))
+        .flatMap(name -> StoreLayout.parseSnapshotId(name).stream())
         .toList();
   }
 
   List<Path> segmentFiles(SnapshotId snapshot) {
     return names(directory(snapshot))
-        .filter(StoreLayout::isOfAttempt)
+        .filter(StoreLayout::isSegmentFile)
         .map(directory(snapshot)::resolve)
         .toList();
   }
@@ -86,11 +86,11 @@ final class SiteFiles {
   }
 
   boolean isCommitted(SnapshotId snapshot) {
-    return Files.exists(directory(snapshot).resolve(StoreLayout.MANIFEST));
+    return Files.exists(directory(snapshot).resolve(StoreLayout.MANIFEST_FILE));
   }
 
   byte[] manifestFile(SnapshotId snapshot) {
-    return read(directory(snapshot).resolve(StoreLayout.MANIFEST));
+    return read(directory(snapshot).resolve(StoreLayout.MANIFEST_FILE));
   }
 
   private static byte[] read(Path file) {

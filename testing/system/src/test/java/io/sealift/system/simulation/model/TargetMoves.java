@@ -48,7 +48,7 @@ final class TargetMoves {
   /** Returns the state that a job with these targets must have. */
   static JobState outcome(List<TargetState> targets) {
     long available = targets.stream().filter(TargetState.Available.class::isInstance).count();
-    if (!targets.stream().allMatch(TargetState::isEnd)) {
+    if (!targets.stream().allMatch(TargetState::isTerminal)) {
       return JobState.RUNNING;
     }
     if (available > 0) {

@@ -27,7 +27,7 @@ final class Uploads {
   void startDue() {
     for (TargetCopy target : cluster.model.openImports()) {
       if (target.state() instanceof TargetState.Creating && running.add(target.jobId())) {
-        cluster.user.worker("upload").once(() -> upload(target));
+        cluster.user.worker("upload").execute(() -> upload(target));
       }
     }
   }

@@ -173,11 +173,11 @@ final class UserRequests {
             StrictJson.mapper().readValue(record.value(), JobEventMessage.class);
         cluster.model.expect(event);
         if (event.type().equals("io.sealift.job.accepted")
-            || event.type().equals(JobEventMessage.REFUSAL)) {
+            || event.type().equals(JobEventMessage.REFUSAL_TYPE)) {
           Input answered =
               open.remove(event.data().get("account") + "/" + event.data().get("requestToken"));
           isKafkaRequestAccepted |=
-              answered != null && !event.type().equals(JobEventMessage.REFUSAL);
+              answered != null && !event.type().equals(JobEventMessage.REFUSAL_TYPE);
         }
       }
     } catch (IOException | MessageFormatException e) {

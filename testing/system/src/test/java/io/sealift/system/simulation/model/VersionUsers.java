@@ -267,7 +267,7 @@ final class VersionUsers {
     for (ImageNameId id : NAMES) {
       NameFacts named = NameFacts.of(view, id);
       named.images().stream()
-          .filter(image -> !view.shares().naming(Share.Subject.of(image.imageId())).isEmpty())
+          .filter(image -> !view.shares().withSubject(Share.Subject.of(image.imageId())).isEmpty())
           .forEach(
               image ->
                   cluster.command(

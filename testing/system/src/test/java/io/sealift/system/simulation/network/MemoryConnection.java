@@ -93,7 +93,7 @@ final class MemoryConnection implements PullConnection, SealedChannel.ByteTransp
         () -> {
           unanswered.add(exchange);
           if (unanswered.size() == 1) {
-            server.loop.once(this::serveNext);
+            server.loop.execute(this::serveNext);
           }
         });
   }
@@ -126,7 +126,7 @@ final class MemoryConnection implements PullConnection, SealedChannel.ByteTransp
   void responseEnded() {
     unanswered.remove();
     if (!unanswered.isEmpty()) {
-      server.loop.once(this::serveNext);
+      server.loop.execute(this::serveNext);
     }
   }
 
@@ -210,15 +210,15 @@ final class MemoryConnection implements PullConnection, SealedChannel.ByteTransp
   public void write(ByteBuffer frame) {
     byte[] bytes = new byte[frame.position()];
     frame.get(0, bytes);
-    up.send(bytes, part -> server.loop.once(() -> serverEnd.receive(part)));
+    up.send(bytes, part -> server.loop.execute(() -> serverEnd.receive(part)));
   }
 
   @Override
-  public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
-    if (!isAnswered && readHead(waiting).status() != 200) {
+  public void read(byte[] into, int length, StopSignal stop) throws FailureException {
+    if (!isAnswered && readHead(stop).status() != 200) {
       throw failure("it did not start the transfer");
     }
-    readFully(ByteBuffer.wrap(into, 0, length), waiting);
+    readFully(ByteBuffer.wrap(into, 0, length), stop);
   }
 
   @Override
@@ -254,7 +254,7 @@ final class MemoryConnection implements PullConnection, SealedChannel.ByteTransp
   @Override
   public void close() {
     if (!isClosed && isLinkUp()) {
-      server.loop.once(
+      server.loop.execute(
           () -> {
             isClosedAtServer = true;
             serverEnd.closedByClient();

@@ -40,7 +40,7 @@ final class MemoryVertx {
             .on("promise", call -> Promise.promise())
             .on("owner", call -> null)
             .fluent(
-                "runOnContext", call -> loop.once(() -> call.<Handler<Void>>get(0).handle(null)))
+                "runOnContext", call -> loop.execute(() -> call.<Handler<Void>>get(0).handle(null)))
             .build();
   }
 
@@ -103,9 +103,9 @@ final class MemoryVertx {
         () -> {
           try {
             Object result = work.call();
-            loop.once(() -> promise.complete(result));
+            loop.execute(() -> promise.complete(result));
           } catch (Exception e) {
-            loop.once(() -> promise.fail(e));
+            loop.execute(() -> promise.fail(e));
           }
         });
     return promise.future();
@@ -120,7 +120,7 @@ final class MemoryVertx {
             action.handle(id);
           }
         };
-    process.simulation().after(Duration.ofMillis(millis), () -> loop.once(fire));
+    process.simulation().after(Duration.ofMillis(millis), () -> loop.execute(fire));
     return id;
   }
 }

@@ -40,7 +40,7 @@ final class MountProvider extends FileSystemProvider {
 
   private void created(Path path) {
     mount.touch(path);
-    mount.touch(Directories.of(path));
+    mount.touch(Directories.parentOf(path));
   }
 
   @Override
@@ -94,13 +94,13 @@ final class MountProvider extends FileSystemProvider {
   @Override
   public void createLink(Path link, Path existing) throws IOException {
     Files.createLink(mount.use(Access.CHANGE, link), MountedPath.realOf(existing));
-    mount.touch(Directories.of(link));
+    mount.touch(Directories.parentOf(link));
   }
 
   @Override
   public void delete(Path path) throws IOException {
     Files.delete(mount.use(Files.exists(lookUp(path)) ? Access.CHANGE : Access.LOOK_UP, path));
-    mount.touch(Directories.of(path));
+    mount.touch(Directories.parentOf(path));
   }
 
   @Override
@@ -111,8 +111,8 @@ final class MountProvider extends FileSystemProvider {
   @Override
   public void move(Path source, Path target, CopyOption... options) throws IOException {
     Files.move(mount.use(Access.CHANGE, source), MountedPath.realOf(target), options);
-    mount.touch(Directories.of(source));
-    mount.touch(Directories.of(target));
+    mount.touch(Directories.parentOf(source));
+    mount.touch(Directories.parentOf(target));
   }
 
   @Override

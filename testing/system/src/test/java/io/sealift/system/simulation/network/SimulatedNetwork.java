@@ -95,8 +95,8 @@ public final class SimulatedNetwork {
     ofMachine.add(own);
     return new AgentNetwork(
         own::vertx,
-        (port, timeouts, stop) ->
-            connect(process, port.endpoint(), timeouts.progress(), Optional.empty(), stop),
+        (dialer, timeouts, stop) ->
+            connect(process, dialer.endpoint(), timeouts.progress(), Optional.empty(), stop),
         certificate -> {
           own.show(certificate);
           return (request, body, maxBytes) -> fetch(process, certificate, request, body);
@@ -279,7 +279,11 @@ public final class SimulatedNetwork {
             connection.requireCertificate(request.agent().certificateSha256());
             answer.complete(
                 connection.call(
-                    request.call().method(), request.call().path(), request.headers(), body, stop));
+                    request.fields().method(),
+                    request.fields().path(),
+                    request.headers(),
+                    body,
+                    stop));
           } catch (FailureException e) {
             answer.completeExceptionally(Objects.requireNonNullElse(e.getCause(), e));
           }
@@ -308,7 +312,7 @@ public final class SimulatedNetwork {
                 .filter(any -> isTunneled(client.machine(), server.process.machine())));
       }
     } catch (IOException e) {
-      problem = NetworkPathProbe.unconnected(e).finding();
+      problem = NetworkPathProbe.connectFault(e).finding();
     } catch (FailureException e) {
       problem = String.valueOf(e.getMessage());
     }

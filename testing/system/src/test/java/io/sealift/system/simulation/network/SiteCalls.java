@@ -64,7 +64,11 @@ public record SiteCalls(SimulatedNetwork network, SimulatedProcess process, Endp
   public <Q, A> A call(AccessKey key, RegionId region, ApiRoute<Q, A> route, Q request)
       throws IOException, InterruptedException {
     return send(
-        route.method(), route.path(), proof(key, region), ApiJson.encode(request), route.answer());
+        route.method(),
+        route.path(),
+        proof(key, region),
+        ApiJson.encode(request),
+        route.responseType());
   }
 
   public HostApi.SiteImages findImages(
@@ -121,7 +125,7 @@ public record SiteCalls(SimulatedNetwork network, SimulatedProcess process, Endp
               hashes.require(source.hashes());
               new SegmentReceiver(process, source.hashes(), writer, buffer, StopSignal.NONE)
                   .fetch(blocks, source);
-              source.done(new byte[0]);
+              source.sendDone(new byte[0]);
             });
       }
       return plain;
@@ -184,9 +188,9 @@ public record SiteCalls(SimulatedNetwork network, SimulatedProcess process, Endp
 
   private <A> A send(String method, String path, String ticket, byte[] body, Class<A> type)
       throws IOException, InterruptedException {
-    BufferedResponse answer;
+    BufferedResponse response;
     try (MemoryConnection connection = connect(control, CALL_TIMEOUT)) {
-      answer =
+      response =
           connection.call(
               method,
               path,
@@ -196,17 +200,17 @@ public record SiteCalls(SimulatedNetwork network, SimulatedProcess process, Endp
     } catch (FailureException e) {
       throw failure(e);
     }
-    if (answer.status() == 200) {
-      return ApiJson.decode(answer, type);
+    if (response.status() == 200) {
+      return ApiJson.decode(response, type);
     }
     ErrorJson error;
     try {
-      error = ApiJson.decode(answer.body(), ErrorJson.class);
+      error = ApiJson.decode(response.body(), ErrorJson.class);
     } catch (IOException e) {
       throw new IOException(
-          "the agent answered %d: %s".formatted(answer.status(), answer.text().strip()), e);
+          "the agent answered %d: %s".formatted(response.status(), response.text().strip()), e);
     }
-    throw RestFailure.ofAgent(answer.status(), error);
+    throw RestFailure.ofAgent(response.status(), error);
   }
 
   private MemoryConnection connect(Endpoint port, Duration timeout) throws FailureException {

@@ -33,7 +33,7 @@ public record MemoryAcls(MemoryBroker broker, SimulatedProcess process)
   }
 
   @Override
-  public List<String> agents() throws IOException {
+  public List<String> agentPrincipals() throws IOException {
     requireReachable();
     return admitted(broker);
   }
@@ -42,7 +42,7 @@ public record MemoryAcls(MemoryBroker broker, SimulatedProcess process)
   public ClusterProvisioner.Outcome provision(
       Collection<RegionId> regions, Map<RegionId, String> agents, short replicationFactor)
       throws IOException {
-    List<String> present = agents();
+    List<String> present = agentPrincipals();
     List<String> added =
         agents.values().stream().filter(user -> !present.contains(user)).sorted().toList();
     added.forEach(user -> broker.append(new ProducerRecord<>(TOPIC, user, new byte[0])));
@@ -50,11 +50,11 @@ public record MemoryAcls(MemoryBroker broker, SimulatedProcess process)
   }
 
   @Override
-  public void provision(AccountKafkaAccess producers, short replicationFactor) {}
+  public void provision(AccountKafkaAccess access, short replicationFactor) {}
 
   @Override
   public List<String> revoke(Predicate<String> isRevoked) throws IOException {
-    List<String> revoked = agents().stream().filter(isRevoked).toList();
+    List<String> revoked = agentPrincipals().stream().filter(isRevoked).toList();
     revoked.forEach(user -> broker.append(new ProducerRecord<>(TOPIC, user, null)));
     return revoked;
   }

@@ -49,7 +49,7 @@ public final class SimulatedCoordinator {
     failure = Optional.empty();
     process
         .worker("main")
-        .once(
+        .execute(
             () -> {
               try {
                 started = Coordinator.start(office.settings(name), own, Map::of);
@@ -96,7 +96,7 @@ public final class SimulatedCoordinator {
       process.pause(false);
       process
           .worker("shutdown")
-          .once(
+          .execute(
               () -> {
                 running.close();
                 process.kill();

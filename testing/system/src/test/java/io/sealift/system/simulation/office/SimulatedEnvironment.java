@@ -111,7 +111,7 @@ final class SimulatedEnvironment implements CoordinatorEnvironment {
   private void checkTopics(KafkaHealth health, Consumer<String> recreated) {
     if (broker.isReachableFrom(process)) {
       failedChecks = 0;
-      health.reachable();
+      health.markReachable();
       for (String topic : broker.topics()) {
         Integer before = epochs.put(topic, broker.epoch(topic));
         if (before != null && before != broker.epoch(topic)) {
@@ -119,7 +119,7 @@ final class SimulatedEnvironment implements CoordinatorEnvironment {
         }
       }
     } else if (++failedChecks >= CHECKS_UNTIL_UNREACHABLE) {
-      health.unreachable();
+      health.markUnreachable();
     }
   }
 

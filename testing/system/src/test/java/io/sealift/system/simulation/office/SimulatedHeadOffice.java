@@ -96,7 +96,7 @@ public final class SimulatedHeadOffice {
     operator.random().nextBytes(key);
     Directories.create(dataDirectory());
     AtomicFile.createPrivate(
-        new CoordinatorDataDirectory(dataDirectory()).secrets(),
+        new CoordinatorDataDirectory(dataDirectory()).secretsFile(),
         Base64.getEncoder().encodeToString(key) + "\n");
   }
 
@@ -270,7 +270,7 @@ public final class SimulatedHeadOffice {
 
   /** Reads the key from the data directory, because a restore replaces it. */
   public AccessKey administratorKey() {
-    Path file = new CoordinatorDataDirectory(dataDirectory()).administrator();
+    Path file = new CoordinatorDataDirectory(dataDirectory()).administratorFile();
     try {
       return AccessKeyFile.openOrCreate(file.toRealPath(), operator.ids());
     } catch (IOException e) {
@@ -288,7 +288,7 @@ public final class SimulatedHeadOffice {
                         .api()
                         .services()
                         .commands()
-                        .send(account, new TraceParentFactory().begin(), command)
+                        .send(account, new TraceParentFactory().newTrace(), command)
                         .toCompletableFuture(),
                     ANSWER_TIMEOUT))
         .orElseGet(() -> CompletableFuture.failedFuture(noCoordinator()));
@@ -331,10 +331,10 @@ public final class SimulatedHeadOffice {
             .call(
                 key.get(),
                 route,
-                hasBody ? Map.of() : ApiJson.texts(fields),
+                hasBody ? Map.of() : ApiJson.toStringMap(fields),
                 hasBody ? ApiJson.encode(fields) : new byte[0]);
     try {
-      return ApiJson.decode(caller.get(answer, ANSWER_TIMEOUT), route.answer());
+      return ApiJson.decode(caller.get(answer, ANSWER_TIMEOUT), route.responseType());
     } catch (TimeoutException e) {
       throw new IOException("no answer to " + route, e);
     } catch (ExecutionException e) {

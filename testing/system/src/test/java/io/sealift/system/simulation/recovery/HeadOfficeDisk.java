@@ -34,7 +34,7 @@ final class HeadOfficeDisk {
 
   @CommandLine.Command
   private static final class Output {
-    @CommandLine.Mixin CommandOutput printout = new CommandOutput();
+    @CommandLine.Mixin CommandOutput commandOutput = new CommandOutput();
   }
 
   HeadOfficeDisk(SimulatedCluster cluster) {
@@ -88,20 +88,20 @@ final class HeadOfficeDisk {
     var printed = new StringWriter();
     var output = new Output();
     var command = new CommandLine(output).setOut(new PrintWriter(printed));
-    var run =
+    var context =
         new RestoreContext(
             backup,
             false,
             cluster.broker().time(),
-            new RestoreReport(output.printout, command.getOut()));
+            new RestoreReport(output.commandOutput, command.getOut()));
     try {
       new JournalRestorer(
               files(),
               (short) 1,
               replace -> new JournalRestorer.Connection(cluster.office().journal(), () -> {}))
-          .restore(run);
+          .restore(context);
       for (SimulatedSite site : localSites()) {
-        JoinedMachines.keyRingRestorer(site).restore(run);
+        JoinedMachines.keyRingRestorer(site).restore(context);
       }
     } catch (IOException | CommandFailure e) {
       throw new AssertionError("the restore failed after this output: " + printed, e);
@@ -141,7 +141,7 @@ final class HeadOfficeDisk {
   }
 
   private static void copyTree(Path from, Path to) throws IOException {
-    Files.createDirectories(Directories.of(to));
+    Files.createDirectories(Directories.parentOf(to));
     try (Stream<Path> files = Files.walk(from)) {
       for (Path file : files.toList()) {
         Files.copy(file, to.resolve(from.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);

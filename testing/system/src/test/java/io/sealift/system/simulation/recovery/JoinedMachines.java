@@ -119,7 +119,7 @@ final class JoinedMachines {
             SealedBackup.seal(
                 ring.label(),
                 lineKey.publicHalf(),
-                lineKey.headOffice(),
+                lineKey.headOfficeSigner(),
                 StrictJson.bytes(ring.contents())));
   }
 
@@ -136,7 +136,7 @@ final class JoinedMachines {
         assertThat(copy.restoreTo(site.keyRingLocator(), Simulation.START).problems()).isEmpty();
         copy.retireVersions(site.keyRingLocator());
       } else {
-        keyRingRestorer(site).takeOver(ring, change -> {});
+        keyRingRestorer(site).importRing(ring, change -> {});
       }
     } catch (IOException | CommandFailure e) {
       throw new AssertionError("join cannot restore the key ring of " + site.region(), e);

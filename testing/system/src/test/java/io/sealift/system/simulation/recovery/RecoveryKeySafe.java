@@ -36,7 +36,8 @@ final class RecoveryKeySafe {
     Optional<RecoveryKeys> old = office.call(BackupApi.LIST_BACKUP_FILES).recoveryKeys();
     RecoveryKeys chain =
         old.isPresent() ? old.get().replacing(current(old.get()), key) : RecoveryKeys.of(key);
-    office.call(BackupApi.SET_RECOVERY_KEY, new BackupApi.NewRecoveryKey(chain, key.headOffice()));
+    office.call(
+        BackupApi.SET_RECOVERY_KEY, new BackupApi.NewRecoveryKey(chain, key.headOfficeSigner()));
   }
 
   /** Proves to the head office that the operator has its key, as {@code backup check} does. */

@@ -67,9 +67,9 @@ public record SafeBackups(SimulatedCluster cluster, Operator operator) {
             HeadOfficeBackupSource.keysIn(
                 backup.part(HeadOfficeBackupSource.PART).text(HeadOfficeBackupSource.SECRETS));
         assertThat(
-                new JournalRestore(name, backup::journal)
+                new JournalRestore(name, backup::openJournal)
                     .summary()
-                    .opensWith(SecretSealer.of(backup.file(), secrets)))
+                    .canDecryptWith(SecretSealer.of(backup.file(), secrets)))
             .as("%s has its journal's secrets", name)
             .isTrue();
       }

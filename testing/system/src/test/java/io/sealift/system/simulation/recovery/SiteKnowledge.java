@@ -140,8 +140,8 @@ public final class SiteKnowledge {
                 region, "access key %s is disabled".formatted(id), later -> isRevoked(later, id)));
       }
     }
-    for (SiteImage entry : viewOf(branch)) {
-      ImageJson image = entry.image();
+    for (SiteImage siteImage : viewOf(branch)) {
+      ImageJson image = siteImage.image();
       VersionId version = new ImageNameId(image.owner(), image.name()).version(image.version());
       if (image.status().is(ImageStatus.AVAILABLE)) {
         numbers.add(new UsedNumber(region, version, image.digest()));
@@ -154,7 +154,7 @@ public final class SiteKnowledge {
                       build ->
                           ImageNameRecord.of(later, version.nameId()).withdrawnAs(build).findAny())
                   .isPresent();
-      if (entry.state().is(VersionJson.VersionState.WITHDRAWN) && isWithdrawn.test(state)) {
+      if (siteImage.state().is(VersionJson.VersionState.WITHDRAWN) && isWithdrawn.test(state)) {
         missing.add(new Fact(region, version + " is withdrawn", isWithdrawn));
       }
     }
@@ -178,12 +178,12 @@ public final class SiteKnowledge {
     unawareJournal =
         isAware
             ? OptionalLong.empty()
-            : OptionalLong.of(JournalRevision.journal(cluster.office().state()));
+            : OptionalLong.of(JournalRevision.journalEpoch(cluster.office().state()));
     check();
   }
 
   private boolean isUnaware(ClusterState state) {
-    return unawareJournal.equals(OptionalLong.of(JournalRevision.journal(state)));
+    return unawareJournal.equals(OptionalLong.of(JournalRevision.journalEpoch(state)));
   }
 
   /** A machine takes its knowledge with it. */

@@ -53,13 +53,13 @@ final class MemoryTopicReader implements TopicSubscription {
     List<String> names = topics.get();
     cursors.keySet().retainAll(names);
     if (!caughtUp.isDone()) {
-      handler.readingFrom(
+      handler.onReadStarted(
           names.stream()
               .collect(Collectors.toMap(name -> new TopicPartition(name, 0), broker::end)));
     }
     names.forEach(name -> cursors.computeIfAbsent(name, Cursor::new).fetch());
     if (!caughtUp.isDone()) {
-      handler.caughtUp();
+      handler.onCaughtUp();
       caughtUp.complete(true);
     }
   }
@@ -84,7 +84,7 @@ final class MemoryTopicReader implements TopicSubscription {
     @Override
     public void run() {
       if (!isClosed && equals(cursors.get(topic))) {
-        thread.once(this::fetch);
+        thread.execute(this::fetch);
       }
     }
 
@@ -95,14 +95,14 @@ final class MemoryTopicReader implements TopicSubscription {
       if (epoch != broker.epoch(topic)) {
         epoch = broker.epoch(topic);
         offset = 0;
-        handler.recordsLost(topic);
+        handler.onRecordsLost(topic);
       }
       broker.afterNextChange(topic, this);
       long end = broker.end(topic);
       if (end > offset) {
         broker.read(topic, offset).forEach(handler::handle);
         offset = end;
-        handler.handledBefore(new TopicPartition(topic, 0), end);
+        handler.onPositionAdvanced(new TopicPartition(topic, 0), end);
       }
     }
   }
@@ -117,7 +117,7 @@ final class MemoryTopicReader implements TopicSubscription {
   }
 
   @Override
-  public void recreated(String topic) {
+  public void onTopicRecreated(String topic) {
     // The next fetch sees the topic's new epoch.
   }
 

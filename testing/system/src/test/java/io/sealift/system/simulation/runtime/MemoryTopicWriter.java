@@ -56,7 +56,7 @@ final class MemoryTopicWriter implements TopicWriter {
   }
 
   private void deliverAfter(Duration delay) {
-    process.simulation.after(delay, () -> sender.once(this::deliver));
+    process.simulation.after(delay, () -> sender.execute(this::deliver));
   }
 
   private void deliver() {

@@ -168,7 +168,7 @@ public final class SimulatedProcess implements RoleRuntime {
 
   @Override
   public Executor threads(String threadName) {
-    return task -> worker(threadName).once(task::run);
+    return task -> worker(threadName).execute(task::run);
   }
 
   @Override
@@ -177,7 +177,7 @@ public final class SimulatedProcess implements RoleRuntime {
         timeout,
         () -> {
           if (!result.isDone()) {
-            worker("timeout").once(() -> result.completeExceptionally(new TimeoutException()));
+            worker("timeout").execute(() -> result.completeExceptionally(new TimeoutException()));
           }
         });
     return result;
@@ -199,7 +199,7 @@ public final class SimulatedProcess implements RoleRuntime {
 
   @Override
   public String bootId() {
-    return Hashes.shortName(machine.name().getBytes(StandardCharsets.UTF_8));
+    return Hashes.shortSha256Hex(machine.name().getBytes(StandardCharsets.UTF_8));
   }
 
   @Override

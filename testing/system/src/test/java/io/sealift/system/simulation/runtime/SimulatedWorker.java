@@ -45,7 +45,7 @@ final class SimulatedWorker implements Worker {
   }
 
   @Override
-  public void once(Worker.Work work) {
+  public void execute(Worker.Work work) {
     requireOpen();
     queue.add(work);
     later(Duration.ZERO, this::drain);

@@ -92,8 +92,8 @@ public final class Simulation implements AutoCloseable {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  public Duration between(Duration least, Duration most) {
-    return Duration.ofNanos(random.nextLong(least.toNanos(), most.toNanos() + 1));
+  public Duration between(Duration min, Duration max) {
+    return Duration.ofNanos(random.nextLong(min.toNanos(), max.toNanos() + 1));
   }
 
   /** Starts a process without any work on this machine. */

@@ -59,7 +59,7 @@ class SimulationTest {
   void aWaitReleasesItsMonitor() {
     process
         .worker("waits")
-        .once(
+        .execute(
             () -> {
               synchronized (seen) {
                 while (seen.isEmpty()) {
@@ -81,7 +81,7 @@ class SimulationTest {
   void aKilledProcessDoesNoMoreWork() {
     process
         .worker("sleeps")
-        .once(
+        .execute(
             () -> {
               try {
                 process.sleep(HOUR);
@@ -99,7 +99,7 @@ class SimulationTest {
 
   @Test
   void aPausedProcessContinuesLater() {
-    process.worker("late").once(() -> seen.add("ran"));
+    process.worker("late").execute(() -> seen.add("ran"));
     process.pause(true);
     simulation.run(HOUR);
     seen.add("continued");
@@ -111,7 +111,7 @@ class SimulationTest {
 
   @Test
   void aDefectInAnyThreadFailsTheTest() {
-    process.worker("broken").once(() -> seen.remove(0));
+    process.worker("broken").execute(() -> seen.remove(0));
 
     assertThatThrownBy(() -> simulation.run(HOUR)).hasMessageContaining("thread broken of agent");
   }
@@ -139,7 +139,7 @@ class SimulationTest {
       SimulatedProcess agent = simulation.start(machine, "agent-" + site);
       agent
           .worker("retries")
-          .once(
+          .execute(
               () -> {
                 RetryLoop retries = new RetryLoop(agent, Backoff.CONNECTION);
                 for (int tries = 0; tries < 30; tries++) {

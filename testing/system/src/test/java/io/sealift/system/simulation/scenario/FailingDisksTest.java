@@ -58,7 +58,7 @@ class FailingDisksTest extends CopyScenario {
     CopyJobId job = submit(request(source, south));
     // The steps are short, so that the agent dies before it reports the commit.
     while (FileTree.files(south.storeDirectory())
-        .noneMatch(file -> file.endsWith(StoreLayout.MANIFEST))) {
+        .noneMatch(file -> file.endsWith(StoreLayout.MANIFEST_FILE))) {
       assertThat(cluster.simulation().elapsedNanos()).isLessThan(TIMEOUT.toNanos());
       cluster.run(Duration.ofNanos(100_000));
     }

@@ -28,7 +28,7 @@ class SecretChangesTest extends JoinedClusterScenario {
 
   @Test
   void theKeyThatSealsAccessKeysIsExchanged() throws Exception {
-    Path keys = new CoordinatorDataDirectory(office.dataDirectory()).secrets();
+    Path keys = new CoordinatorDataDirectory(office.dataDirectory()).secretsFile();
     String fresh = Base64.getEncoder().encodeToString(new byte[32]) + "\n";
 
     for (String content : List.of(fresh + Files.readString(keys), fresh)) {

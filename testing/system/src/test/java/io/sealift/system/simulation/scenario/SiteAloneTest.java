@@ -45,7 +45,7 @@ class SiteAloneTest extends CopyScenario {
     assertThat(host.findImages(key, south.region(), WEB).alone()).isEmpty();
 
     for (int step = 0; step <= 10; step++) {
-      cluster.run(AgentMessage.RESTING_SILENCE.dividedBy(10));
+      cluster.run(AgentMessage.RESTING_HEARTBEAT_TIMEOUT.dividedBy(10));
       assertReads();
     }
 

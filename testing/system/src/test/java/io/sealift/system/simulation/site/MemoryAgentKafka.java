@@ -64,10 +64,10 @@ record MemoryAgentKafka(
           }
           skipped.set(0);
           if (!broker.isReachableFrom(process)) {
-            health.unreachable();
+            health.markUnreachable();
             return;
           }
-          health.reachable();
+          health.markReachable();
           if (epoch.getAndSet(broker.epoch(topic)) != broker.epoch(topic)) {
             recreated.accept(topic);
           }
@@ -76,18 +76,18 @@ record MemoryAgentKafka(
   }
 
   @Override
-  public Optional<String> hiddenFault() {
+  public Optional<String> findNetworkFault() {
     return Optional.empty();
   }
 
   @Override
-  public void startMachineChecks(CheckRunner list, Instant now) {
+  public void startMachineChecks(CheckRunner checks, Instant now) {
     // They would examine the machine that runs the test.
   }
 
   @Override
-  public void startNetworkChecks(CheckRunner list, List<NetworkChecks.AgentAddress> sources) {
-    list.add(
+  public void startNetworkChecks(CheckRunner checks, List<NetworkChecks.AgentAddress> sources) {
+    checks.add(
         broker.isReachableFrom(process)
             ? CheckResult.ok("port", "Kafka answers")
             : CheckResult.failed("port", NO_ANSWER, "check the network"));

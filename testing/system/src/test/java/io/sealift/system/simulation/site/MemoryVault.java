@@ -36,7 +36,7 @@ public final class MemoryVault implements ExternalMasterKey {
     if (isDown) {
       throw KmsException.outage(OUTAGE);
     }
-    return WrappedKey.VAULT_START + "1:" + Hashes.shortName(context);
+    return WrappedKey.VAULT_PREFIX + "1:" + Hashes.shortSha256Hex(context);
   }
 
   @Override
@@ -45,7 +45,7 @@ public final class MemoryVault implements ExternalMasterKey {
   }
 
   @Override
-  public Optional<String> problem(String sealed, byte[] context) {
+  public Optional<String> findProblem(String sealed, byte[] context) {
     return isDown ? Optional.of(OUTAGE) : Optional.empty();
   }
 }

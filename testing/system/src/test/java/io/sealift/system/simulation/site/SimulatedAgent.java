@@ -74,7 +74,7 @@ public final class SimulatedAgent {
     failure = Optional.empty();
     isStopping = false;
     simulation.note(id + " starts");
-    own.worker("main").once(() -> run(own, metrics));
+    own.worker("main").execute(() -> run(own, metrics));
   }
 
   private void run(SimulatedProcess own, RoleMetricsRegistry metrics) {
@@ -122,7 +122,7 @@ public final class SimulatedAgent {
       isStopping = true;
       SimulatedProcess own = process();
       own.worker("stop")
-          .once(
+          .execute(
               () -> {
                 agent.close();
                 own.requireAlive();

@@ -181,11 +181,11 @@ public final class SimulatedSite {
     }
   }
 
-  AgentEnvironment environment(SimulatedProcess process, RoleMetricsRegistry telemetry) {
+  AgentEnvironment environment(SimulatedProcess process, RoleMetricsRegistry metrics) {
     var kafka = new MemoryAgentKafka(broker, process, region, tasks);
     return new AgentEnvironment(
         process,
-        new KafkaHealth(telemetry.registry(), process),
+        new KafkaHealth(metrics.registry(), process),
         broker.clients(process),
         kafka,
         masterKey(),

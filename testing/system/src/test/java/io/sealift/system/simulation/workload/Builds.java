@@ -61,7 +61,7 @@ final class Builds implements Feature {
     simulation.note("import build " + build);
     process
         .worker("import")
-        .once(
+        .execute(
             () -> {
               try {
                 JobJson accepted = images.importDisk(World.IMAGE, site.region(), disks.get(build));

@@ -131,11 +131,11 @@ final class Faults implements Feature {
         && skip(Duration.ofDays(1), Duration.ofDays(4));
   }
 
-  private boolean skip(Duration least, Duration most) {
+  private boolean skip(Duration min, Duration max) {
     if (!cluster.office().isReady()) {
       return false;
     }
-    Duration time = simulation.between(least, most).truncatedTo(ChronoUnit.SECONDS);
+    Duration time = simulation.between(min, max).truncatedTo(ChronoUnit.SECONDS);
     simulation.note("skip " + time);
     cluster.office().skipIdle(time);
     cluster.run(Duration.ofSeconds(5)); // The last heartbeats look old after a skip.

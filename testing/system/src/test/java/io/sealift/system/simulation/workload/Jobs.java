@@ -42,7 +42,7 @@ final class Jobs implements Feature {
 
   private boolean controlAny(String verb, ApiRoute<JobApi.JobControl, JobJson> route)
       throws InterruptedException {
-    List<TargetCopy> open = targets(target -> !target.state().isEnd() && !target.imported());
+    List<TargetCopy> open = targets(target -> !target.state().isTerminal() && !target.imported());
     return !open.isEmpty() && control(verb, route, world.simulation().pick(open));
   }
 
@@ -64,7 +64,7 @@ final class Jobs implements Feature {
       if (last != null && last.round() == target.round() && !last.state().equals(target.state())) {
         throw new AssertionError("a final state has changed: %s, then %s".formatted(last, target));
       }
-      if (target.state().isEnd()) {
+      if (target.state().isTerminal()) {
         ended.put(target.id(), target);
       }
     }
@@ -97,7 +97,7 @@ final class Jobs implements Feature {
   @Override
   public List<String> unfinished() {
     return Stream.concat(
-            targets(target -> !target.state().isEnd()).stream(),
+            targets(target -> !target.state().isTerminal()).stream(),
             world.state().all(AgentTask.class, AgentTask.KIND).stream())
         .map(work -> "still open: " + work)
         .toList();

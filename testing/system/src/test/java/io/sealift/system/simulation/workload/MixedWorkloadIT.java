@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Timeout;
 
 /** Runs enough seeds to reach each action, and each situation that an invariant is about. */
 class MixedWorkloadIT {
-  private static final int LEAST_SEEDS = 30;
-  private static final int MOST_SEEDS = 200;
+  private static final int MIN_SEEDS = 30;
+  private static final int MAX_SEEDS = 200;
 
   private static final List<String> SITUATIONS =
       List.of(
@@ -33,8 +33,8 @@ class MixedWorkloadIT {
     Set<String> happened = new TreeSet<>();
     Seeds.run(
         1,
-        LEAST_SEEDS,
-        MOST_SEEDS - LEAST_SEEDS,
+        MIN_SEEDS,
+        MAX_SEEDS - MIN_SEEDS,
         seed -> {
           MixedWorkload.Result result = MixedWorkload.run(seed);
           happened.addAll(result.happened());

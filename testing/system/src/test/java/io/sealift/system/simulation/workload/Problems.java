@@ -73,7 +73,7 @@ final class Problems implements Feature {
                                 problem.message(),
                                 problem
                                     .remedy()
-                                    .map(remedy -> remedy.after(problem.detail().orElse("")))
+                                    .map(remedy -> remedy.appendTo(problem.detail().orElse("")))
                                     .or(problem::detail)
                                     .orElse(""))),
             announced.stream().map(problem -> "no end was notified of " + problem))

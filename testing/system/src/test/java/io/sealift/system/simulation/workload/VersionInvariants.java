@@ -262,11 +262,13 @@ final class VersionInvariants implements Feature {
 
   /** Whether the region's store lacks a disk that the version had before this transaction. */
   private boolean lacksFiles(int number, RegionId region) {
-    Path snapshots = world.cluster().site(region).storeDirectory().resolve(StoreLayout.SNAPSHOTS);
+    Path snapshots =
+        world.cluster().site(region).storeDirectory().resolve(StoreLayout.SNAPSHOTS_DIRECTORY);
     return imagesBefore.stream()
         .filter(image -> image.version().number() == number && image.region().equals(region))
         .flatMap(image -> image.snapshots().stream())
-        .anyMatch(id -> !Files.exists(snapshots.resolve(id.value()).resolve(StoreLayout.MANIFEST)));
+        .anyMatch(
+            id -> !Files.exists(snapshots.resolve(id.value()).resolve(StoreLayout.MANIFEST_FILE)));
   }
 
   private boolean hasPassed(@Nullable Instant since, Optional<Long> seconds) {

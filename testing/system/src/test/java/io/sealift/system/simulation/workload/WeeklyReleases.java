@@ -114,7 +114,7 @@ final class WeeklyReleases {
     cluster.office().skipIdle(Duration.ofDays(7));
     // Idle seconds cost most of this test's time, so the sites come to rest only once a quarter.
     // Until the next refresh, an agent takes the skipped week for silence of its sources.
-    cluster.run(week % 13 == 2 ? Duration.ofMinutes(3) : AgentRegistryUpdater.REFRESH);
+    cluster.run(week % 13 == 2 ? Duration.ofMinutes(3) : AgentRegistryUpdater.REFRESH_INTERVAL);
   }
 
   private void publish(int week) throws IOException, InterruptedException {
@@ -155,7 +155,7 @@ final class WeeklyReleases {
     cluster.await("no problem remains", () -> cluster.office().problems().isEmpty(), TIMEOUT);
     assertThat(versions().rows().keySet()).containsExactly(weeks - 2, weeks - 1, weeks);
     for (SimulatedSite site : cluster.sites()) {
-      assertThat(site.storeDirectory().resolve(StoreLayout.SNAPSHOTS).toFile().list())
+      assertThat(site.storeDirectory().resolve(StoreLayout.SNAPSHOTS_DIRECTORY).toFile().list())
           .as("the disks in %s", site)
           .hasSize(KEEP);
     }
