@@ -166,8 +166,7 @@ public final class RegionAgentConfig {
       new CertificateSettings(MANAGEMENT_CERTIFICATE, MANAGEMENT_KEY);
 
   // Only the management port is checked for clear-text exposure: the block port serves encrypted
-  // blocks, and the control port
-  // always uses TLS.
+  // blocks, and the control port always uses TLS.
   private static final List<ConfigCheck> CHECKS =
       List.of(
           MANAGEMENT_TLS,

@@ -147,8 +147,7 @@ record ProxmoxHardware(ImageFollowConfig config, TemplateSpec template) {
         Map.of("cpu", "x86-64-v2-AES", "memory", "2048", "ostype", "l26", "serial0", "socket"));
     options.putAll(Map.of("scsihw", "virtio-scsi-single", "ipconfig0", "ip=dhcp"));
     // Disable cloud-init's upgrade, or each clone upgrades its packages at its first boot, over a
-    // link that may be
-    // metered.
+    // link that may be metered.
     options.put("ciupgrade", "0");
     boolean hasVirtio = bus() == DiskBus.SCSI || bus() == DiskBus.VIRTIO;
     options.put(

@@ -114,8 +114,7 @@ public final class KafkaSettings {
 
   // How long a broker waits for records before it answers a fetch; new records are sent at once.
   // Kafka's default of 500 ms keeps a processor busy in an idle cluster. Consumers in groups keep
-  // that
-  // default: they cannot stop during a fetch, and some of them poll the brokers in turn.
+  // that default: they cannot stop during a fetch, and some of them poll the brokers in turn.
   private static final int IDLE_FETCH_MILLIS = 2_000;
 
   // A share consumer rejects these properties. Its start offset and isolation level come from the

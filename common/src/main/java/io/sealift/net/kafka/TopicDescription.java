@@ -85,8 +85,8 @@ record TopicDescription(String name, Map<String, String> config) {
         .with(TopicConfig.RETENTION_MS_CONFIG, retention.toMillis());
   }
 
-  // Compact early and keep Kafka's log segments small, because a process reads each
-  // of these topics completely when it starts.
+  // Compact early and keep Kafka's log segments small, because a process reads each of these topics
+  // completely when it starts.
   private static TopicDescription compacted(String name) {
     return new TopicDescription(name, Map.of())
         .with(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT)

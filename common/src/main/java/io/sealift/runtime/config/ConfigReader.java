@@ -169,8 +169,7 @@ public final class ConfigReader {
     List<String> variables = names.stream().map(ConfigKey::variable).toList();
     for (String suppliedName : new TreeSet<>(environment.keySet())) {
       // Other Sealift programs also use SEALIFT_* variables. If a variable is not clearly meant for
-      // this
-      // program, refuse it only if it looks like a typo.
+      // this program, refuse it only if it looks like a typo.
       if (suppliedName.startsWith("SEALIFT_")
           && !variables.contains(suppliedName)
           && (hasOwnGroupPrefix(suppliedName)

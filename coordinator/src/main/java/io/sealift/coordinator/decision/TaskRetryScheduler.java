@@ -152,8 +152,7 @@ record TaskRetryScheduler(DecisionContext context) implements Decider {
    */
   private boolean postponeDuringOutage(AgentTask task, FailureCode code, String reason) {
     // Time in which the bandwidth calendar forbids transfers does not count as an outage, because
-    // the link may be down
-    // on purpose.
+    // the link may be down on purpose.
     boolean isOutageExcused =
         RegionRateLimit.of(state(), task.region()).isOff()
             || Uplink.of(state(), task.targetId())

@@ -117,8 +117,7 @@ final class CopyRequestReader {
       Refusal refusal,
       Instant now) {
     // The refusal event includes the request token only for a signed request. Otherwise a forged
-    // request could make another
-    // sender's token look refused.
+    // request could make another sender's token look refused.
     Optional<RequestToken> token =
         account.flatMap(signer -> PartiallyParsedRequest.of(record.value()).token());
     decider.refuse(

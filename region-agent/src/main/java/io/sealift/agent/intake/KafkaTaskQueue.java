@@ -68,8 +68,7 @@ final class KafkaTaskQueue implements TaskQueue {
     properties.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 1);
     properties.put(ConsumerConfig.SHARE_ACQUIRE_MODE_CONFIG, "record_limit");
     // Keep fetches small, because the broker scans this many bytes of waiting tasks for each fetch.
-    // It always sends the
-    // first batch, even a larger one.
+    // It always sends the first batch, even a larger one.
     properties.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, MAX_FETCH_BYTES);
     properties.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (int) FETCH_TIMEOUT.toMillis());
     // Allow a long time between polls, because this thread does not poll while all slots are taken.

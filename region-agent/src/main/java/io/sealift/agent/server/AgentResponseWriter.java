@@ -178,8 +178,7 @@ final class AgentResponseWriter {
   }
 
   // Drains the unread request body before closing. Closing at once would reset the connection while
-  // the client still sends. The client would then
-  // never read the response.
+  // the client still sends. The client would then never read the response.
   private void discardRequestBody() {
     if (!request.isEnded()) {
       request.handler(buffer -> {});

@@ -199,8 +199,8 @@ public record CopySegmentHandler(
       downloader.expectAllBlocks();
     }
     // If the segment has not changed, take its block hashes from the local older version. A repair
-    // then asks the source only
-    // for damaged blocks, so it also works if the source is damaged elsewhere.
+    // then asks the source only for damaged blocks, so it also works if the source is damaged
+    // elsewhere.
     Optional<BlockHashes> baseHashes =
         deltaBase.hashes(attempt.task().segment()).filter(source.hashes()::contains);
     Optional<PatchDownload.LocalDeltaBase> base =

@@ -163,8 +163,7 @@ public record SourceAgentSelector(RoleRuntime runtime, AgentRegistry agents, Ins
   /** Whether another agent or another attempt may succeed after this failure. */
   public static boolean retryMayHelp(FailureCode code) {
     // TICKET_REFUSED can be temporary: an agent refuses a ticket if it has not yet received the
-    // signer's key or the registration of
-    // the pulling agent.
+    // signer's key or the registration of the pulling agent.
     return code == FailureCode.SOURCE_UNREACHABLE
         || code == FailureCode.STORE_UNAVAILABLE
         || code == FailureCode.NEEDS_UPGRADE

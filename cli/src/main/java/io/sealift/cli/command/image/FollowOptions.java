@@ -239,8 +239,7 @@ final class FollowOptions {
     merged.values().removeIf(String::isEmpty);
     String sshKeysPath = settings.getOrDefault(SSH_KEYS, "");
     // Save an absolute path, because Proxmox's qm reads the key file again for each version, from
-    // another
-    // directory.
+    // another directory.
     if (!sshKeysPath.isEmpty() && kind.equals("proxmox")) {
       Path file = Path.of(sshKeysPath).toAbsolutePath().normalize();
       if (!Files.isRegularFile(file)) {

@@ -31,8 +31,7 @@ record ImportMessages(ImportAnswer response, ImportRequest request, CommandHintF
               .formatted(version(), request.region()));
     } else if (response.outcome().is(Outcome.NEW_VERSION)) {
       // List other unfinished imports of this name, but do not cancel them: the user must judge
-      // whether they are abandoned or still
-      // uploading.
+      // whether they are abandoned or still uploading.
       for (UnfinishedImport other : response.unfinished()) {
         lines.add(
             "the import of %s:%d is unfinished, too; if nobody continues it: %s"

@@ -43,8 +43,7 @@ public final class KeyLifecycleCommand extends ClientCommand {
                 new KeyDeletion(spec().findOption("--days").<Integer>getValue()))
             : client.call(route.of(keyId));
     // When disabling or deleting a key, do not wait for an offline site. Only the site can change
-    // its key
-    // ring, so the request stays pending in the journal until the site is back.
+    // its key ring, so the request stays pending in the journal until the site is back.
     boolean revokesKey = isDeletion || route.equals(KeyApi.DISABLE_KEY);
     OperationJson operation =
         revokesKey

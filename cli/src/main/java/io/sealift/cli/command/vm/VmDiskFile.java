@@ -132,8 +132,7 @@ record VmDiskFile(Path path, KeyFile content) {
    */
   boolean isLinked() throws IOException, CommandFailure {
     // The qcow2 header begins with the magic number, the version and the offset of the backing
-    // file's
-    // name.
+    // file's name.
     int length = 2 * Long.BYTES;
     try (InputStream input = SymlinkSafeFile.newInputStream(path)) {
       ByteBuffer header = ByteBuffer.wrap(input.readNBytes(length));

@@ -157,8 +157,7 @@ final class ConsoleFiles {
   }
 
   // Adds modulepreload links to the HTML page, so that the browser requests all modules at once.
-  // Otherwise, it requests a module only after it has
-  // read the one that imports it.
+  // Otherwise, it requests a module only after it has read the one that imports it.
   private static byte[] withModulePreloads(byte[] page) {
     String links =
         Stream.concat(CONSOLE_FILES.stream(), LIBRARIES.keySet().stream().sorted())
@@ -179,8 +178,8 @@ final class ConsoleFiles {
   }
 
   // Rewrites a library's import of "preact" to a relative URL, because browsers cannot resolve
-  // package names. An import map could, but it would be an inline script,
-  // which the content security policy forbids.
+  // package names. An import map could, but it would be an inline script, which the content
+  // security policy forbids.
   private static byte[] rewriteLibrary(byte[] content) {
     return new String(content, UTF_8)
         .replace("from\"preact\"", "from\"./preact.js\"")

@@ -111,8 +111,8 @@ class ArchitectureTest {
             "AccessKeyRecords.jobs", // Jobs, when an access key is disabled.
             "AccessKeyRecords.mismatchReports", // These reports, when an access key ends.
             "AccessKeyRecords.versions", // One account's versions, when its key is changed.
-            "AccountCommandValidator.isAdministeredWith", // Accounts, until it finds an
-            // administrator.
+            // Accounts, until it finds an administrator.
+            "AccountCommandValidator.isAdministeredWith",
             "EngineClock.after", // Tasks, once at a takeover.
             "HostSilenceDetector.check", // The hosts' reports, once a minute.
             "JoinedMachineAccessKeys.accounts", // Accounts, when a region is replaced or removed.
