@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.app.broker.EmbeddedKafka;
 import io.sealift.cli.CliRun;
+import io.sealift.model.digest.Hashes;
 import io.sealift.runtime.file.DataFormat;
-import io.sealift.security.signature.Hashes;
-import io.sealift.security.ticket.TextSigner;
+import io.sealift.security.signature.TextSigner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

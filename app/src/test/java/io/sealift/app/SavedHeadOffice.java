@@ -4,11 +4,11 @@ import io.sealift.coordinator.backup.HeadOfficeBackupSource;
 import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.operations.backup.BackupDirectory;
-import io.sealift.operations.backup.BackupSigner;
 import io.sealift.operations.backup.HeadOfficeBackupParts;
-import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.operations.backup.SealedBackup;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
+import io.sealift.security.recovery.BackupSigner;
+import io.sealift.security.recovery.RecoveryKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -17,16 +17,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Writes backups as a coordinator does, but without a journal. */
-final class SavedHeadOffice {
-  static final RecoveryKey KEY = RecoveryKey.generate();
+public final class SavedHeadOffice {
+  public static final RecoveryKey KEY = RecoveryKey.generate();
 
   private SavedHeadOffice() {}
 
-  static Path write(Path directory, Map<String, BackupContents> parts) throws IOException {
+  public static Path write(Path directory, Map<String, BackupContents> parts) throws IOException {
     return write(directory, parts, KEY.headOfficeSigner());
   }
 
-  static Path write(Path directory, Map<String, BackupContents> parts, BackupSigner signer)
+  public static Path write(Path directory, Map<String, BackupContents> parts, BackupSigner signer)
       throws IOException {
     Map<String, BackupContents> all = new HashMap<>(parts);
     all.put(

@@ -1,10 +1,10 @@
 package io.sealift.client;
 
 import io.sealift.client.report.CommandFailure;
+import io.sealift.net.dial.ServerCertificateProbe;
 import io.sealift.protocol.api.SiteApi;
 import io.sealift.security.tls.ClusterSocketFactory;
 import io.sealift.security.tls.Pem;
-import io.sealift.security.tls.ServerCertificateProbe;
 import io.sealift.security.tls.TlsErrorClassifier;
 import java.io.IOException;
 import java.net.URI;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.decision.MemoryEngine;
 import io.sealift.model.SnapshotGeometry;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.io.ByteArrayInputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -31,7 +31,7 @@ public record CliRun(int exitCode, String out, String err) {
   }
 
   /** Creates the program with all commands of this module. */
-  static CommandLine program(Map<String, String> environment) {
+  public static CommandLine program(Map<String, String> environment) {
     return commands(environment, System.in).build();
   }
 

@@ -26,20 +26,20 @@ import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
+import io.sealift.model.digest.Hashes;
 import io.sealift.protocol.message.BlockBitmap;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SegmentTransferHandshake;
-import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.protocol.ticket.TicketRefusedException;
+import io.sealift.protocol.ticket.TicketVerifier;
+import io.sealift.protocol.ticket.TransferTicket;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.cipher.TransferCipher;
-import io.sealift.security.signature.Hashes;
-import io.sealift.security.ticket.TicketRefusedException;
-import io.sealift.security.ticket.TicketVerifier;
-import io.sealift.security.ticket.TransferTicket;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -67,30 +67,30 @@ import javax.net.ssl.SSLContext;
  * The upload and download side of a region agent, with both of its ports. It keeps plain segments
  * in memory, accepts only the coordinator's tickets, and reports each segment to the engine.
  */
-final class FakeAgent implements AutoCloseable {
+public final class FakeAgent implements AutoCloseable {
   /**
    * Answers the status for the n-th transfer of a segment, 0 for the normal answer; -1 breaks the
    * connection off.
    */
-  volatile IntUnaryOperator fault = n -> 0;
+  public volatile IntUnaryOperator fault = n -> 0;
 
   /** Runs when an upload has named its blocks. */
-  volatile Start atStart = channel -> true;
+  public volatile Start atStart = channel -> true;
 
   /** Whether uploads ask for a patch, whatever their mode is. */
-  volatile boolean alwaysWantsUnits;
+  public volatile boolean alwaysWantsUnits;
 
   /** The first step of an upload. */
   @FunctionalInterface
-  interface Start {
+  public interface Start {
     /** Returns false to break the connection off. */
     boolean goesOn(SealedChannel channel) throws FailureException;
   }
 
-  volatile String refusal = "refused on purpose";
+  public volatile String refusal = "refused on purpose";
 
   /** The first step of a download that uses forged bytes. All later steps use them too. */
-  enum Lie {
+  public enum Lie {
     LIST,
     HASHES,
     BLOCKS,
@@ -103,12 +103,12 @@ final class FakeAgent implements AutoCloseable {
   volatile Lie lie = Lie.LIST;
 
   /** Gets a snapshot's id and its bytes, and may change the bytes. */
-  volatile BiConsumer<String, byte[]> forger = (snapshotId, bytes) -> {};
+  public volatile BiConsumer<String, byte[]> forger = (snapshotId, bytes) -> {};
 
-  final AtomicInteger requests = new AtomicInteger();
-  final AtomicInteger received = new AtomicInteger();
+  public final AtomicInteger requests = new AtomicInteger();
+  public final AtomicInteger received = new AtomicInteger();
   private final AtomicInteger announced = new AtomicInteger();
-  final TestAgents.ControlPort port;
+  public final TestAgents.ControlPort port;
 
   private final MemoryCoordinator coordinator;
   private final Map<String, byte[]> segments = new ConcurrentHashMap<>();
@@ -117,7 +117,7 @@ final class FakeAgent implements AutoCloseable {
   private final HttpServer blockPort;
   private final ExecutorService threads = Executors.newFixedThreadPool(4);
 
-  FakeAgent(MemoryCoordinator coordinator) {
+  public FakeAgent(MemoryCoordinator coordinator) {
     this.coordinator = coordinator;
     try {
       TlsCertificate own = CertificateAuthority.create("agent", Instant.now(), Duration.ofDays(1));

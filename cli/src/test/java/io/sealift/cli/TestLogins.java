@@ -7,8 +7,8 @@ import java.net.URI;
 import java.util.List;
 
 /** Logins for tests that call an agent without a coordinator. */
-final class TestLogins {
-  static final ClientTunnels WITHOUT_TUNNELS =
+public final class TestLogins {
+  public static final ClientTunnels WITHOUT_TUNNELS =
       new ClientTunnels(
           URI.create("http://localhost"),
           List.of(),

@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.Arguments;
 
 /** The agent of region a answers with other bytes than the digest names, or refuses them. */
 @Timeout(120)
-abstract class WithLyingAgent extends WithTransfers {
+public abstract class WithLyingAgent extends WithTransfers {
   /** Block 5 is alone in its segment; block 9 is not. */
-  enum Forgery {
+  public enum Forgery {
     OTHER_BYTE(bytes -> bytes[9 * BLOCK + 3]++),
     HOLE(bytes -> Arrays.fill(bytes, 9 * BLOCK, 10 * BLOCK, (byte) 0)),
     EMPTY_SEGMENT(bytes -> Arrays.fill(bytes, 5 * BLOCK, 6 * BLOCK, (byte) 0));
@@ -29,7 +29,7 @@ abstract class WithLyingAgent extends WithTransfers {
     }
   }
 
-  Path system;
+  public Path system;
 
   @Override
   protected List<String> regions() {
@@ -47,7 +47,7 @@ abstract class WithLyingAgent extends WithTransfers {
     assertThat(importing(system).exitCode()).isZero();
   }
 
-  void lie(FakeAgent.Lie lie, Forgery forgery) {
+  public void lie(FakeAgent.Lie lie, Forgery forgery) {
     String liar = json("image show golden:1 --region a").findValue("snapshotId").asText();
     agent.lie = lie;
     agent.forger =

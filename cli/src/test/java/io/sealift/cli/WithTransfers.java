@@ -20,11 +20,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Disk files, and a coordinator and an agent to import them into. */
-abstract class WithTransfers extends WithCoordinator {
-  static final int BLOCK = MemoryEngine.BLOCK_BYTES;
+public abstract class WithTransfers extends WithCoordinator {
+  public static final int BLOCK = MemoryEngine.BLOCK_BYTES;
 
-  @TempDir Path directory;
-  FakeAgent agent;
+  @TempDir public Path directory;
+  public FakeAgent agent;
 
   @Override
   protected List<String> regions() {
@@ -49,7 +49,7 @@ abstract class WithTransfers extends WithCoordinator {
   }
 
   /** Ends the command as Ctrl-C does, while the agent has this request. */
-  void interruptAt(int request) {
+  public void interruptAt(int request) {
     Thread command = Thread.currentThread();
     agent.fault =
         n -> {
@@ -62,42 +62,42 @@ abstract class WithTransfers extends WithCoordinator {
   }
 
   /** The files that commands keep beside this one. */
-  List<Path> leftOf(Path file) throws IOException {
+  public List<Path> leftOf(Path file) throws IOException {
     String name = file.getFileName() + ".";
     try (Stream<Path> files = Files.list(directory)) {
       return files.filter(left -> left.getFileName().toString().startsWith(name)).toList();
     }
   }
 
-  static void change(Path file, int block) throws IOException {
+  public static void change(Path file, int block) throws IOException {
     try (RandomAccessFile disk = new RandomAccessFile(file.toFile(), "rw")) {
       disk.seek((long) block * BLOCK + 77);
       disk.write(disk.read() + 1);
     }
   }
 
-  CliRun importing(Path file, String... more) {
+  public CliRun importing(Path file, String... more) {
     String[] fixed = {
       "image", "import", "--json", "--region", "a", "--name", "golden", file.toString()
     };
     return CliRun.of(environment(), concat(fixed, more));
   }
 
-  CliRun exporting(String image, Path output, String... more) {
+  public CliRun exporting(String image, Path output, String... more) {
     String[] fixed = {
       "image", "export", "--json", image, "--region", "a", "--output", output.toString()
     };
     return CliRun.of(environment(), concat(fixed, more));
   }
 
-  static String[] concat(String[] first, String[] second) {
+  public static String[] concat(String[] first, String[] second) {
     String[] all = Arrays.copyOf(first, first.length + second.length);
     System.arraycopy(second, 0, all, first.length, second.length);
     return all;
   }
 
   /** A file with random data in the named blocks and holes elsewhere. */
-  Path disk(String name, long sizeBytes, int... dataBlocks) throws IOException {
+  public Path disk(String name, long sizeBytes, int... dataBlocks) throws IOException {
     Path file = directory.resolve(name);
     SplittableRandom random = new SplittableRandom(name.hashCode());
     try (RandomAccessFile disk = new RandomAccessFile(file.toFile(), "rw")) {
@@ -113,7 +113,7 @@ abstract class WithTransfers extends WithCoordinator {
   }
 
   /** Prepares a command under these words of {@code env}, which may end in another program. */
-  ProcessBuilder process(String environment, String... arguments) {
+  public ProcessBuilder process(String environment, String... arguments) {
     List<String> line = new ArrayList<>(List.of("env", "--default-signal=INT,HUP"));
     line.addAll(List.of(environment.split(" ")));
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -129,7 +129,7 @@ abstract class WithTransfers extends WithCoordinator {
    * Runs a shell line in the directory, and returns its output. Skips the test if a program is
    * missing.
    */
-  String shell(String line) throws IOException, InterruptedException {
+  public String shell(String line) throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder("sh", "-c", line)
             .directory(directory.toFile())
@@ -143,14 +143,14 @@ abstract class WithTransfers extends WithCoordinator {
   }
 
   /** Exports an image, which must succeed. Returns the number of received bytes. */
-  int exported(String image, Path output, String... more) {
+  public int exported(String image, Path output, String... more) {
     CliRun run = exporting(image, output, more);
     assertThat(run.exitCode()).as(run.err()).isZero();
     return run.json().path("receivedBytes").asInt();
   }
 
   /** Returns the states of all imports, the newest first. */
-  List<String> imports() {
+  public List<String> imports() {
     return json("job list")
         .path("jobs")
         .valueStream()
@@ -158,12 +158,12 @@ abstract class WithTransfers extends WithCoordinator {
         .toList();
   }
 
-  void cancelImport() {
+  public void cancelImport() {
     json("job cancel " + json("job list").findValue("jobId").asText());
   }
 
   /** Returns a disk of an image as the agent has it. */
-  byte[] stored(String image, int disk) {
+  public byte[] stored(String image, int disk) {
     return agent.disk(
         json("image show " + image).path("disks").path(disk).path("snapshotId").asText());
   }

@@ -13,7 +13,7 @@ import io.sealift.protocol.api.ImageApi;
 import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.RefusalReason;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.tls.Pem;

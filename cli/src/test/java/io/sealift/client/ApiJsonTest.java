@@ -26,7 +26,7 @@ import io.sealift.protocol.api.TransferApi;
 import io.sealift.protocol.api.VersionApi;
 import io.sealift.protocol.api.WeeklyHours;
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;

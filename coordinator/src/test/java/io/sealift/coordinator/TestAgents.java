@@ -11,8 +11,8 @@ import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StoreStatus;
-import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.UntrustedText;
+import io.sealift.runtime.json.StrictJson;
 import java.time.Instant;
 import java.util.Optional;
 

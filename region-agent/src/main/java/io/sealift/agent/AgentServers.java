@@ -1,6 +1,9 @@
 package io.sealift.agent;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.config.RegionAgentSettings;
+import io.sealift.agent.environment.AgentEnvironment;
+import io.sealift.agent.membership.AgentEndpoints;
 import io.sealift.agent.server.BlockPortContent;
 import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.server.BlockingFutures;

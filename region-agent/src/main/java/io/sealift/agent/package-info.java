@@ -3,8 +3,8 @@
  * controls a kubelet. It runs tasks, owns its region's store and keys, and exchanges blocks
  * directly with other agents and hosts. Hosts can still read when Kafka is unreachable.
  *
- * <p>This package assembles the agent: its settings and its composition root. Everything that can
- * be tested alone belongs in another package.
+ * <p>This package only starts the agent and connects its parts. Everything that can be tested alone
+ * belongs in another package.
  */
 @NullMarked
 package io.sealift.agent;

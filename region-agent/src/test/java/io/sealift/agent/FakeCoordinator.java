@@ -17,6 +17,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
+import io.sealift.model.digest.Hashes;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.Endpoint;
@@ -36,10 +37,9 @@ import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.protocol.ticket.TicketSigner;
+import io.sealift.protocol.ticket.TransferTicket;
 import io.sealift.runtime.schedule.SystemRuntime;
-import io.sealift.security.signature.Hashes;
-import io.sealift.security.ticket.TicketSigner;
-import io.sealift.security.ticket.TransferTicket;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -59,24 +59,24 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Plays the coordinator for real regions: its ticket key, and the tasks of each transfer. */
-final class FakeCoordinator implements AutoCloseable {
+public final class FakeCoordinator implements AutoCloseable {
   static final SerializedCatalogEntry CATALOG =
       new SerializedCatalogEntry("{\"name\":\"payroll\"}");
-  static final AccountId ACCOUNT = new AccountId("acme");
-  final TestRegion north;
-  TestRegion south;
+  public static final AccountId ACCOUNT = new AccountId("acme");
+  public final TestRegion north;
+  public TestRegion south;
   private final Map<RegionId, TestRegion> regions = new HashMap<>();
 
   /** What the tickets of users rest on. */
   static final Set<AccessRight> RIGHTS = Set.of(AccessRight.accessKey("ak-1"));
 
-  final TicketSigner signer = new TicketSigner("k1", SystemRuntime.INSTANCE.monotonic());
+  public final TicketSigner signer = new TicketSigner("k1", SystemRuntime.INSTANCE.monotonic());
 
   /** Whether the next imports may be stored compressed. */
-  boolean compressed = true;
+  public boolean compressed = true;
 
   /** The older version that copies may use. */
-  Optional<SnapshotId> base = Optional.empty();
+  public Optional<SnapshotId> base = Optional.empty();
 
   /** The source's copy of the older version. */
   Optional<SnapshotId> baseAtSource = Optional.empty();
@@ -89,10 +89,10 @@ final class FakeCoordinator implements AutoCloseable {
   /** The key of the next imports. */
   KeyReference importKey = KeyReference.DEFAULT;
 
-  TransferMode transfer = TransferMode.PLAIN;
+  public TransferMode transfer = TransferMode.PLAIN;
 
   /** The job of the next tasks. */
-  CopyJobId job = new CopyJobId("j-1");
+  public CopyJobId job = new CopyJobId("j-1");
 
   /** What a coordinator knows of each snapshot that was prepared. */
   final Map<SnapshotId, SnapshotPlan> plans = new HashMap<>();
@@ -102,7 +102,7 @@ final class FakeCoordinator implements AutoCloseable {
   /** Each transfer has another key. */
   private int keys;
 
-  FakeCoordinator(Path root) throws Exception {
+  public FakeCoordinator(Path root) throws Exception {
     this(new TestRegion("north", root), new TestRegion("south", root));
   }
 
@@ -135,7 +135,7 @@ final class FakeCoordinator implements AutoCloseable {
     south = add(south.region.value());
   }
 
-  TaskHeader head(TestRegion region) {
+  public TaskHeader head(TestRegion region) {
     tasks++;
     return new TaskHeader(new TaskId("t-" + tasks), 1, job, region.region);
   }
@@ -145,7 +145,7 @@ final class FakeCoordinator implements AutoCloseable {
     return Instant.now().plusSeconds(300).truncatedTo(ChronoUnit.MINUTES);
   }
 
-  String pullTicket(SourceSnapshot source, TestRegion target) {
+  public String pullTicket(SourceSnapshot source, TestRegion target) {
     return pullTicket(source, target, Optional.empty());
   }
 
@@ -164,14 +164,14 @@ final class FakeCoordinator implements AutoCloseable {
             Optional.empty()));
   }
 
-  String grantTicket(SourceSnapshot source, TestRegion target) {
+  public String grantTicket(SourceSnapshot source, TestRegion target) {
     return signer.sign(
         new TransferTicket.Grant(
             new CopyJobId("j-1"), source.region(), target.region, source.snapshotId(), soon()));
   }
 
   /** Imports the bytes as a snapshot, through prepare, upload and commit. */
-  SourceSnapshot imported(
+  public SourceSnapshot imported(
       TestRegion region, String snapshotId, SnapshotGeometry geometry, byte[] disk)
       throws Exception {
     TestDisk bytes = new TestDisk(geometry, disk);
@@ -199,7 +199,8 @@ final class FakeCoordinator implements AutoCloseable {
     return new SourceSnapshot(region.region, plan.snapshotId(), prepared.sealId());
   }
 
-  String uploadTicket(TestRegion region, SnapshotGeometry geometry, PreparedSnapshot prepared) {
+  public String uploadTicket(
+      TestRegion region, SnapshotGeometry geometry, PreparedSnapshot prepared) {
     return signer.sign(
         new TransferTicket.Upload(
             ACCOUNT,
@@ -230,7 +231,7 @@ final class FakeCoordinator implements AutoCloseable {
   }
 
   /** Downloads the whole snapshot. */
-  byte[] exported(TestRegion region, SnapshotId snapshot, SnapshotGeometry geometry)
+  public byte[] exported(TestRegion region, SnapshotId snapshot, SnapshotGeometry geometry)
       throws Exception {
     byte[] disk = new byte[Math.toIntExact(geometry.sizeBytes())];
     for (int segment = 0; segment < geometry.segmentCount(); segment++) {
@@ -246,14 +247,14 @@ final class FakeCoordinator implements AutoCloseable {
     return disk;
   }
 
-  String downloadTicket(TestRegion region, SnapshotId snapshot) {
+  public String downloadTicket(TestRegion region, SnapshotId snapshot) {
     return signer.sign(
         new TransferTicket.Download(
             ACCOUNT, region.region, snapshot, planOf(snapshot).digest(), RIGHTS, soon()));
   }
 
   /** Asks for the segment's list of blocks, and in a second transfer for these blocks. */
-  Answer download(TestRegion region, SnapshotId snapshot, int segment) throws Exception {
+  public Answer download(TestRegion region, SnapshotId snapshot, int segment) throws Exception {
     Message done = Message.of(UserCalls.DONE, "");
     Answer list = download(region, snapshot, segment, List.of(done));
     if (list.statusCode() != 200) {
@@ -279,18 +280,18 @@ final class FakeCoordinator implements AutoCloseable {
             blocks);
   }
 
-  static HttpRequest.Builder request(TestRegion region, String path, String ticket) {
+  public static HttpRequest.Builder request(TestRegion region, String path, String ticket) {
     return HttpRequest.newBuilder(
             URI.create("https://" + region.registration().controlEndpoint() + path))
         .timeout(Duration.ofSeconds(30))
         .header("Authorization", "Sealift-Ticket " + ticket);
   }
 
-  static HttpResponse<byte[]> call(TestRegion region, HttpRequest request) throws Exception {
+  public static HttpResponse<byte[]> call(TestRegion region, HttpRequest request) throws Exception {
     return region.client.send(request, HttpResponse.BodyHandlers.ofByteArray());
   }
 
-  PreparedSnapshot prepare(
+  public PreparedSnapshot prepare(
       TestRegion region, KeyReference key, SnapshotPlan plan, List<String> grantTickets)
       throws Exception {
     return expect(region.run(prepareTask(region, key, plan, grantTickets)), TargetPrepared.class)
@@ -305,7 +306,7 @@ final class FakeCoordinator implements AutoCloseable {
         head(region), ACCOUNT, key, 1 << 20, List.of(plan), grantTickets);
   }
 
-  TaskMessage.CopySegment copyTask(
+  public TaskMessage.CopySegment copyTask(
       TestRegion target, SnapshotPlan plan, PreparedSnapshot prepared, SegmentReceipt receipt)
       throws IOException {
     SourceSnapshot source = plan.source().orElseThrow();
@@ -347,7 +348,7 @@ final class FakeCoordinator implements AutoCloseable {
   }
 
   /** Copies a committed snapshot as planned. */
-  SnapshotPlan copied(
+  public SnapshotPlan copied(
       TestRegion target, KeyReference key, SnapshotPlan plan, List<SegmentReceipt> receipts)
       throws Exception {
     String ticket = grantTicket(plan.source().orElseThrow(), target);
@@ -369,12 +370,12 @@ final class FakeCoordinator implements AutoCloseable {
     return type.cast(result);
   }
 
-  SnapshotPlan planOf(SnapshotId snapshot) {
+  public SnapshotPlan planOf(SnapshotId snapshot) {
     return Objects.requireNonNull(plans.get(snapshot));
   }
 
   /** The plan of a copy, which inherits the digest and the compression. */
-  SnapshotPlan copyPlan(SnapshotId copy, SourceSnapshot source) {
+  public SnapshotPlan copyPlan(SnapshotId copy, SourceSnapshot source) {
     SnapshotPlan from = planOf(source.snapshotId());
     return new SnapshotPlan(
         copy, from.geometry(), from.digest(), from.compressed(), Optional.of(source));
@@ -425,11 +426,11 @@ final class FakeCoordinator implements AutoCloseable {
         Optional.empty());
   }
 
-  static Path manifest(TestRegion region, SnapshotId snapshot) {
+  public static Path manifest(TestRegion region, SnapshotId snapshot) {
     return region.directory.resolve("store/snapshots/%s/manifest.json".formatted(snapshot));
   }
 
-  static Path file(TestRegion region, SnapshotId snapshot, int segment, AttemptId attempt) {
+  public static Path file(TestRegion region, SnapshotId snapshot, int segment, AttemptId attempt) {
     return region.directory.resolve(
         "store/snapshots/%s/%08d-%s.seg".formatted(snapshot, segment, attempt));
   }

@@ -10,12 +10,12 @@ import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 
 /** A certificate with an RSA key, made by the JDK's own program. */
-final class LargeKey {
+public final class LargeKey {
   private static final String PASSWORD = "password";
 
   private LargeKey() {}
 
-  static KeyManagerFactory certificate(Path directory, String name) throws Exception {
+  public static KeyManagerFactory certificate(Path directory, String name) throws Exception {
     Path store = directory.resolve("large.p12");
     List<String> command =
         List.of(

@@ -29,7 +29,7 @@ import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.security.ticket.TransferTicket;
+import io.sealift.protocol.ticket.TransferTicket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.util.List;

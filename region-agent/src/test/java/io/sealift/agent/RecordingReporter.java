@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Keeps what was reported. Safe for use by many threads. */
-final class RecordingReporter implements Reporter {
+public final class RecordingReporter implements Reporter {
   private final List<ReportMessage> hints = new ArrayList<>();
   private final List<ReportMessage> published = new ArrayList<>();
   private boolean losesNext;
@@ -35,7 +35,7 @@ final class RecordingReporter implements Reporter {
     return hints.stream().filter(type::isInstance).map(type::cast).toList();
   }
 
-  synchronized <T extends ReportMessage> List<T> published(Class<T> type) {
+  public synchronized <T extends ReportMessage> List<T> published(Class<T> type) {
     return published.stream().filter(type::isInstance).map(type::cast).toList();
   }
 

@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.attempt.ReportFailedException;
+import io.sealift.agent.config.RegionAgentSettings;
 import io.sealift.agent.envelope.CacheKey;
 import io.sealift.agent.envelope.DataKey;
+import io.sealift.agent.environment.AgentEnvironment;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.MonitoredKms;
 import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.KeyRingSettings;
+import io.sealift.agent.membership.OpenedStore;
 import io.sealift.agent.server.HostApiHandler;
 import io.sealift.agent.site.HostAuthorizer;
 import io.sealift.agent.testing.LoneKms;
@@ -27,10 +30,10 @@ import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.ticket.CoordinatorTimeEstimator;
 import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
-import io.sealift.security.ticket.CoordinatorTimeEstimator;
 import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.File;
 import java.net.http.HttpClient;
@@ -45,20 +48,20 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /** One region with one agent, without Kafka: tasks are handed in and reports are kept. */
-final class TestRegion implements AutoCloseable {
+public final class TestRegion implements AutoCloseable {
   private static final TraceParent TRACE =
       new TraceParent("4bf92f3577b34da6a3ce929d0e0e4736", "00f067aa0ba902b7", true);
 
-  final RegionId region;
+  public final RegionId region;
   final Path directory;
-  final RecordingReporter reporter = new RecordingReporter();
-  final RoleMetricsRegistry metrics = new RoleMetricsRegistry();
+  public final RecordingReporter reporter = new RecordingReporter();
+  public final RoleMetricsRegistry metrics = new RoleMetricsRegistry();
   final CacheKey cacheKey = new CacheKey(DataKey.generate(new SecureRandom()));
-  final Kms kms;
+  public final Kms kms;
   private final AuditTrail audit;
   final AgentServices services;
-  final HostAuthorizer authorizer;
-  final List<String> auditLines = new CopyOnWriteArrayList<>();
+  public final HostAuthorizer authorizer;
+  public final List<String> auditLines = new CopyOnWriteArrayList<>();
 
   /** Trusts the agent's certificate. */
   final HttpClient client;
@@ -118,17 +121,17 @@ final class TestRegion implements AutoCloseable {
             .build();
   }
 
-  AgentRegistered registration() {
+  public AgentRegistered registration() {
     return services.registration(0, StoreStatus.directory("store"), KeyProtection.DEFAULT);
   }
 
   /** Makes the agents of both regions known to each other. */
-  void meet(AgentRegistered agent) {
+  public void meet(AgentRegistered agent) {
     services.sources().agents().recordRegistration(agent, Instant.now());
   }
 
   /** The segment files of a snapshot, also the unfinished ones. */
-  List<String> segmentFiles(String snapshot) {
+  public List<String> segmentFiles(String snapshot) {
     String[] names = directory.resolve("store/snapshots").resolve(snapshot).toFile().list();
     return names == null
         ? List.of()
@@ -165,33 +168,33 @@ final class TestRegion implements AutoCloseable {
   }
 
   /** Runs the task and gives its result. */
-  ReportMessage run(TaskMessage task) throws ReportFailedException {
+  public ReportMessage run(TaskMessage task) throws ReportFailedException {
     services.runner().run(task, TRACE, () -> {});
     return reporter.last();
   }
 
-  double bytes(String path) {
+  public double bytes(String path) {
     return metrics.registry().counter(MetricNames.BYTES, "path", path).count();
   }
 
   /** Waits until the region has sent this many bytes to others. */
-  void awaitSent(long bytes) {
+  public void awaitSent(long bytes) {
     SentBytes.await(metrics.registry(), bytes);
   }
 
   /** How often a data key was unwrapped. */
-  long unwraps() {
+  public long unwraps() {
     return metrics
         .registry()
         .timer(MetricNames.KMS_CALLS, "operation", "unwrap", "outcome", "ok")
         .count();
   }
 
-  double seconds(String stage) {
+  public double seconds(String stage) {
     return metrics.registry().get(MetricNames.STAGE_TIME).tag("stage", stage).counter().count();
   }
 
-  double stageSeconds() {
+  public double stageSeconds() {
     return metrics.registry().get(MetricNames.STAGE_TIME).counters().stream()
         .mapToDouble(Counter::count)
         .sum();

@@ -5,8 +5,8 @@ import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.model.StopSignal;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.runtime.json.StrictJson;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,26 +27,26 @@ import javax.crypto.spec.SecretKeySpec;
  * The transfers of a user, written from docs/reference/agent-http.md alone. It needs only AES-GCM
  * and HTTP. It sends all its messages in advance.
  */
-record UserCalls(TestRegion region) {
-  static final int BLOCK_LIST = 1;
+public record UserCalls(TestRegion region) {
+  public static final int BLOCK_LIST = 1;
 
   static final int WANT_BLOCKS = 2;
   static final int BLOCK = 3;
   static final int WANT_UNITS = 4;
-  static final int DONE = 6;
+  public static final int DONE = 6;
   static final int REFUSAL = 7;
   static final int STORED = 11;
 
   /** How much longer a frame is than its message. */
-  static final int OVERHEAD = 5 + 16;
+  public static final int OVERHEAD = 5 + 16;
 
   private static final HttpClient CLIENT =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   /** A message. Only a block has a number. */
   @SuppressWarnings("ArrayRecordComponent") // Never compared as a record.
-  record Message(int kind, int block, byte[] bytes) {
-    static Message of(int kind, String text) {
+  public record Message(int kind, int block, byte[] bytes) {
+    public static Message of(int kind, String text) {
       return new Message(kind, 0, text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -54,7 +54,7 @@ record UserCalls(TestRegion region) {
       return new Message(BLOCK_LIST, 0, hashes.encode());
     }
 
-    static Message block(int number, byte[] bytes) {
+    public static Message block(int number, byte[] bytes) {
       return new Message(BLOCK, number, bytes);
     }
 
@@ -70,17 +70,17 @@ record UserCalls(TestRegion region) {
    * @param text the reason of a refusal, or else the last message
    * @param messages all of the agent's but the refusal
    */
-  record Answer(int statusCode, String text, List<Message> messages) {}
+  public record Answer(int statusCode, String text, List<Message> messages) {}
 
-  static byte[] key(long seed) {
+  public static byte[] key(long seed) {
     byte[] key = new byte[32];
     new Random(seed).nextBytes(key);
     return key;
   }
 
   /** Announces a transfer at the control port. */
-  HttpResponse<byte[]> announce(String path, String ticket, byte[] key, TransferMode transfer)
-      throws Exception {
+  public HttpResponse<byte[]> announce(
+      String path, String ticket, byte[] key, TransferMode transfer) throws Exception {
     String body =
         "{\"key\":\"%s\",\"transfer\":\"%s\"}"
             .formatted(Base64.getEncoder().encodeToString(key), transfer);
@@ -103,7 +103,7 @@ record UserCalls(TestRegion region) {
   }
 
   /** Sends this start of a request's body, and leaves the request open. */
-  static BlockConnection begin(HttpResponse<byte[]> announcement, String path, byte[] start)
+  public static BlockConnection begin(HttpResponse<byte[]> announcement, String path, byte[] start)
       throws Exception {
     HttpRequest request = started(announcement, path, start);
     BlockConnection connection =
@@ -122,7 +122,7 @@ record UserCalls(TestRegion region) {
   }
 
   /** Reads the frames of an answer whose head was read, up to its refusal. */
-  static byte[] untilRefusal(BlockConnection connection) throws Exception {
+  public static byte[] untilRefusal(BlockConnection connection) throws Exception {
     ByteArrayOutputStream frames = new ByteArrayOutputStream();
     ByteBuffer header = ByteBuffer.allocate(5);
     while (header.get(0) != REFUSAL) {
@@ -140,7 +140,7 @@ record UserCalls(TestRegion region) {
    *
    * @param blocks the numbers of the blocks that the answer may hold
    */
-  static Answer run(
+  public static Answer run(
       HttpResponse<byte[]> announcement, String path, byte[] key, byte[] body, int... blocks)
       throws Exception {
     HttpResponse<byte[]> answer =
@@ -155,12 +155,12 @@ record UserCalls(TestRegion region) {
   }
 
   /** Announces a transfer that compares nothing, and runs it. */
-  Answer transfer(String path, String ticket, byte[] key, byte[] body, int... blocks)
+  public Answer transfer(String path, String ticket, byte[] key, byte[] body, int... blocks)
       throws Exception {
     return run(announce(path, ticket, key, TransferMode.FULL), path, key, body, blocks);
   }
 
-  static byte[] seal(byte[] key, List<Message> messages) throws Exception {
+  public static byte[] seal(byte[] key, List<Message> messages) throws Exception {
     ByteArrayOutputStream sealed = new ByteArrayOutputStream();
     for (int number = 0; number < messages.size(); number++) {
       Message message = messages.get(number);
@@ -174,7 +174,7 @@ record UserCalls(TestRegion region) {
   }
 
   /** Opens the agent's frames. */
-  static Answer open(byte[] key, byte[] frames, int... blocks) throws Exception {
+  public static Answer open(byte[] key, byte[] frames, int... blocks) throws Exception {
     List<Message> messages = new ArrayList<>();
     int next = 0;
     for (ByteBuffer rest = ByteBuffer.wrap(frames); rest.hasRemaining(); ) {

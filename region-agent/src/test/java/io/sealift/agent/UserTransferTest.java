@@ -20,7 +20,7 @@ import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.TargetDirective;
 import io.sealift.protocol.message.TransferMode;
-import io.sealift.security.ticket.TicketVerifier;
+import io.sealift.protocol.ticket.TicketVerifier;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

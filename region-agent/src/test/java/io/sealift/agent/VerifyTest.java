@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a check of a snapshot calls damage, and what it does not. */
-class VerifyTest {
+public class VerifyTest {
   private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(49_152, 4096, 16_384);
   private static final SnapshotId ID = new SnapshotId("s-1");
 
@@ -58,8 +58,8 @@ class VerifyTest {
         .orElseThrow();
   }
 
-  static SnapshotsVerified verified(FakeCoordinator cluster, TestRegion region, SnapshotId id)
-      throws Exception {
+  public static SnapshotsVerified verified(
+      FakeCoordinator cluster, TestRegion region, SnapshotId id) throws Exception {
     return (SnapshotsVerified)
         run(
             cluster,

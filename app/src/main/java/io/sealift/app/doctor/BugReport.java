@@ -1,6 +1,6 @@
 package io.sealift.app.doctor;
 
-import io.sealift.agent.HeadOfficeConfig;
+import io.sealift.agent.config.HeadOfficeConfig;
 import io.sealift.agent.diagnosis.DiagnosticState;
 import io.sealift.app.layout.Role;
 import io.sealift.app.layout.TrialClusterLayout;

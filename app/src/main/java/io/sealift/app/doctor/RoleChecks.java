@@ -1,9 +1,9 @@
 package io.sealift.app.doctor;
 
-import io.sealift.agent.AgentHealthChecks;
-import io.sealift.agent.RegionAgentConfig;
-import io.sealift.agent.RegionAgentSettings;
+import io.sealift.agent.config.RegionAgentConfig;
+import io.sealift.agent.config.RegionAgentSettings;
 import io.sealift.agent.diagnosis.DiagnosticState;
+import io.sealift.agent.monitor.AgentHealthChecks;
 import io.sealift.app.broker.BrokerConfig;
 import io.sealift.app.layout.HeadOfficeRoles;
 import io.sealift.app.layout.MachineLayout;

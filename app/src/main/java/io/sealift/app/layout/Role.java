@@ -1,6 +1,6 @@
 package io.sealift.app.layout;
 
-import io.sealift.agent.RegionAgentConfig;
+import io.sealift.agent.config.RegionAgentConfig;
 import io.sealift.app.broker.BrokerConfig;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.coordinator.CoordinatorSettings;

@@ -1,7 +1,7 @@
 package io.sealift.app.layout;
 
-import io.sealift.agent.KeyRingConfig;
-import io.sealift.agent.RegionAgentSettings;
+import io.sealift.agent.config.KeyRingConfig;
+import io.sealift.agent.config.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.KeyRingSettings;

@@ -1,7 +1,7 @@
 package io.sealift.app.run;
 
-import io.sealift.agent.RegionAgentConfig;
-import io.sealift.agent.RegionAgentSettings;
+import io.sealift.agent.config.RegionAgentConfig;
+import io.sealift.agent.config.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyRingBackupCopy;
 import io.sealift.agent.kms.local.KeyRingLocator;

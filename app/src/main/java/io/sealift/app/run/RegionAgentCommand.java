@@ -1,8 +1,8 @@
 package io.sealift.app.run;
 
 import io.sealift.agent.RegionAgent;
-import io.sealift.agent.RegionAgentConfig;
-import io.sealift.agent.RegionAgentSettings;
+import io.sealift.agent.config.RegionAgentConfig;
+import io.sealift.agent.config.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
 import io.sealift.app.layout.HeadOfficeRoles;

@@ -4,7 +4,7 @@ import io.sealift.app.layout.SettingsFile;
 import io.sealift.cli.terminal.CommandOutput;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.operations.backup.PinnedRecoveryKey;
-import io.sealift.operations.backup.RecoveryKeys;
+import io.sealift.security.recovery.RecoveryKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

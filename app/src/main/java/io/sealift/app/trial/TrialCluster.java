@@ -1,8 +1,8 @@
 package io.sealift.app.trial;
 
 import io.sealift.agent.RegionAgent;
-import io.sealift.agent.RegionAgentConfig;
-import io.sealift.agent.RegionAgentSettings;
+import io.sealift.agent.config.RegionAgentConfig;
+import io.sealift.agent.config.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
 import io.sealift.app.broker.BrokerConfig;
@@ -21,7 +21,6 @@ import io.sealift.coordinator.account.AccessKeyFile;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
-import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.protocol.api.RegionApi;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
@@ -29,6 +28,7 @@ import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
+import io.sealift.security.recovery.RecoveryKey;
 import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;

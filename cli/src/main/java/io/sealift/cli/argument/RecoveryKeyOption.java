@@ -1,8 +1,8 @@
 package io.sealift.cli.argument;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
+import io.sealift.security.recovery.RecoveryKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.sealift.client.download;
 
 import io.sealift.client.report.CommandFailure;
+import io.sealift.model.digest.Hashes;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.privilege.RootPathChecks;
-import io.sealift.security.signature.Hashes;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

@@ -2,7 +2,7 @@ package io.sealift.client.format;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.client.nbd.NbdAddress;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

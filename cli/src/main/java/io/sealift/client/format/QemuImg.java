@@ -1,9 +1,9 @@
 package io.sealift.client.format;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.runtime.file.TemporaryFile;
+import io.sealift.runtime.json.StrictJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -20,7 +20,7 @@ import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.SiteImage;
-import io.sealift.security.ticket.TextVerifier;
+import io.sealift.security.signature.TextVerifier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

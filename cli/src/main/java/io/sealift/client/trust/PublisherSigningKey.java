@@ -2,14 +2,14 @@ package io.sealift.client.trust;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.protocol.publisher.PublisherSignature;
+import io.sealift.protocol.publisher.PublisherStatement;
+import io.sealift.protocol.publisher.SshPrivateKey;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.TemporaryFile;
 import io.sealift.runtime.privilege.Subprocesses;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
-import io.sealift.security.publisher.PublisherSignature;
-import io.sealift.security.publisher.PublisherStatement;
-import io.sealift.security.publisher.SshPrivateKey;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

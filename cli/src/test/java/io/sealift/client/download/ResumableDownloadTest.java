@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.sealift.client.input;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -13,7 +13,7 @@ import io.sealift.model.digest.DiskDigest;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.SiteImage;
-import io.sealift.security.ticket.TextSigner;
+import io.sealift.security.signature.TextSigner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -32,7 +32,7 @@ import io.sealift.protocol.view.HostApi.SiteImages;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.signature.AccessKey;
-import io.sealift.security.ticket.TextSigner;
+import io.sealift.security.signature.TextSigner;
 import io.sealift.security.tls.LeafCertificateChecker;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.sealift.blocks.disk;
 
 import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.digest.Hashes;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.security.cipher.BlockHash;
-import io.sealift.security.signature.Hashes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -3,7 +3,7 @@ package io.sealift.blocks.patch;
 import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.sealift.model.SnapshotId;
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

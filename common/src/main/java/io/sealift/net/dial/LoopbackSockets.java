@@ -1,7 +1,7 @@
 package io.sealift.net.dial;
 
+import io.sealift.model.digest.Hashes;
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.security.signature.Hashes;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;

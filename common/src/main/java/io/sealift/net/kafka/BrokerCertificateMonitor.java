@@ -1,13 +1,13 @@
 package io.sealift.net.kafka;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.net.dial.ServerCertificateProbe;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.schedule.Worker;
 import io.sealift.runtime.telemetry.CertificateGauges;
 import io.sealift.security.tls.CertificateExpiry;
 import io.sealift.security.tls.Pem;
-import io.sealift.security.tls.ServerCertificateProbe;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.sealift.net.tunnel;
 
+import io.sealift.model.digest.Hashes;
 import io.sealift.security.signature.AccessKey;
-import io.sealift.security.signature.Hashes;
 import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;

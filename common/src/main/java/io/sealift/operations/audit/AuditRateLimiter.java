@@ -1,8 +1,9 @@
 package io.sealift.operations.audit;
 
-import io.sealift.operations.audit.AuditEntry.Outcome;
-import io.sealift.operations.audit.AuditEntry.What;
-import io.sealift.operations.audit.AuditEntry.Who;
+import io.sealift.protocol.audit.AuditEntry;
+import io.sealift.protocol.audit.AuditEntry.Outcome;
+import io.sealift.protocol.audit.AuditEntry.What;
+import io.sealift.protocol.audit.AuditEntry.Who;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,7 +2,9 @@ package io.sealift.operations.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.operations.audit.ReverseAuditFileReader.Line;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.audit.AuditSearch.Found;
+import io.sealift.protocol.audit.AuditSearch.Question;
+import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,40 +33,6 @@ public record AuditReader(Path file, int maxRotatedFiles, int maxScanned) {
     return settings
         .file()
         .map(file -> new AuditReader(file, settings.maxRotatedFiles(), MAX_SCANNED));
-  }
-
-  /**
-   * A query for audit records.
-   *
-   * @param search any part of the record's line, for example an account or an id, in upper or lower
-   *     case
-   * @param before a record id; only older records are selected
-   * @param limit 1 to 1000 records, by default 1000
-   */
-  public record Question(
-      Optional<AuditEntry.Outcome> outcome,
-      Optional<String> search,
-      Optional<String> before,
-      Optional<Integer> limit) {
-    private static final int MAX_LIMIT = 1_000;
-
-    public Question {
-      if (limit.isPresent() && (limit.get() < 1 || limit.get() > MAX_LIMIT)) {
-        throw new IllegalArgumentException("limit: must be 1 to 1000, not " + limit.get());
-      }
-    }
-  }
-
-  /**
-   * The selected records, newest first.
-   *
-   * @param next the id to pass as {@code before} in the next {@link Question}, to get older
-   *     records; absent at the end of the log
-   */
-  public record Found(List<JsonNode> records, Optional<String> next) {
-    public Found {
-      records = List.copyOf(records);
-    }
   }
 
   /**

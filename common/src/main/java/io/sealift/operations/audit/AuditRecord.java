@@ -1,6 +1,7 @@
 package io.sealift.operations.audit;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.sealift.protocol.audit.AuditEntry;
 import java.time.Instant;
 
 /**

@@ -2,8 +2,9 @@ package io.sealift.operations.backup;
 
 import com.github.luben.zstd.ZstdInputStream;
 import com.github.luben.zstd.ZstdOutputStream;
-import io.sealift.protocol.message.ForwardCompatibleJson;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.ForwardCompatibleJson;
+import io.sealift.runtime.json.StrictJson;
+import io.sealift.security.recovery.RecoveryKey;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;

@@ -1,6 +1,8 @@
 package io.sealift.operations.backup;
 
 import io.sealift.runtime.file.StateFile;
+import io.sealift.security.recovery.PublicRecoveryKey;
+import io.sealift.security.recovery.RecoveryKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

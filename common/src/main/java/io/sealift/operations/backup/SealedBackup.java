@@ -2,12 +2,15 @@ package io.sealift.operations.backup;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.model.digest.Hashes;
 import io.sealift.runtime.file.DataFormat;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
 import io.sealift.security.cipher.PublicKeyCipher;
-import io.sealift.security.signature.Hashes;
+import io.sealift.security.recovery.BackupSigner;
+import io.sealift.security.recovery.PublicRecoveryKey;
+import io.sealift.security.recovery.RecoveryKey;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -3,7 +3,7 @@ package io.sealift.protocol.api;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
-import io.sealift.operations.audit.AuditReader;
+import io.sealift.protocol.audit.AuditSearch;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -45,8 +45,8 @@ public final class AccountApi {
       ApiRoute.postOnce("/v1/resource-groups", ResourceGroupCreated.class);
   public static final ApiRoute<Empty, Empty> DELETE_RESOURCE_GROUP =
       ApiRoute.delete("/v1/resource-groups/:resourceGroupId", Empty.class);
-  public static final ApiRoute<AuditReader.Question, AuditReader.Found> LIST_AUDIT =
-      ApiRoute.get("/v1/audit", AuditReader.Found.class);
+  public static final ApiRoute<AuditSearch.Question, AuditSearch.Found> LIST_AUDIT =
+      ApiRoute.get("/v1/audit", AuditSearch.Found.class);
   public static final ApiRoute<ListFilter, WebhooksJson> LIST_WEBHOOKS =
       ApiRoute.get("/v1/webhooks", WebhooksJson.class);
   public static final ApiRoute<NewWebhook, WebhookJson> ADD_WEBHOOK =

@@ -1,8 +1,8 @@
 package io.sealift.protocol.api;
 
 import io.sealift.model.RegionId;
-import io.sealift.operations.backup.BackupSigner;
-import io.sealift.operations.backup.RecoveryKeys;
+import io.sealift.security.recovery.BackupSigner;
+import io.sealift.security.recovery.RecoveryKeys;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

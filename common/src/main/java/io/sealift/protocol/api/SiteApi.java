@@ -4,7 +4,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
-import io.sealift.operations.backup.RecoveryKeys;
+import io.sealift.security.recovery.RecoveryKeys;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

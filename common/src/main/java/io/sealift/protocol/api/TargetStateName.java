@@ -1,6 +1,6 @@
 package io.sealift.protocol.api;
 
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.util.Locale;
 
 /** The state of a target, as shown to users and in metrics. */

@@ -2,6 +2,7 @@ package io.sealift.protocol.message;
 
 import io.sealift.model.FailureCode;
 import io.sealift.model.release.NewerReleaseException;
+import io.sealift.runtime.json.ForwardCompatibleJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

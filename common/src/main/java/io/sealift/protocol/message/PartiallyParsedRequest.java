@@ -2,6 +2,7 @@ package io.sealift.protocol.message;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.model.RequestToken;
+import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.util.Optional;
 

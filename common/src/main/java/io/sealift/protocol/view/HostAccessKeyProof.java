@@ -2,8 +2,8 @@ package io.sealift.protocol.view;
 
 import io.sealift.model.RegionId;
 import io.sealift.security.signature.AccessKey;
-import io.sealift.security.ticket.TextSigner;
-import io.sealift.security.ticket.TextVerifier;
+import io.sealift.security.signature.TextSigner;
+import io.sealift.security.signature.TextVerifier;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;

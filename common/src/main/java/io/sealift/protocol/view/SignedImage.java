@@ -1,8 +1,8 @@
 package io.sealift.protocol.view;
 
-import io.sealift.protocol.message.StrictJson;
-import io.sealift.security.ticket.TextSigner;
-import io.sealift.security.ticket.TextVerifier;
+import io.sealift.runtime.json.StrictJson;
+import io.sealift.security.signature.TextSigner;
+import io.sealift.security.signature.TextVerifier;
 
 /**
  * A {@link SiteImage} with a coordinator's signature. Agents forward these records to hosts. A

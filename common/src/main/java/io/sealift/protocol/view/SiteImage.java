@@ -6,7 +6,7 @@ import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.VersionJson;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

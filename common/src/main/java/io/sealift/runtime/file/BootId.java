@@ -1,6 +1,6 @@
 package io.sealift.runtime.file;
 
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.sealift.runtime.file;
 
 import io.sealift.model.release.NewerReleaseException;
-import io.sealift.protocol.message.ForwardCompatibleJson;
+import io.sealift.runtime.json.ForwardCompatibleJson;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.sealift.runtime.file;
 
 import io.sealift.model.release.NewerReleaseException;
-import io.sealift.protocol.message.ForwardCompatibleJson;
-import io.sealift.protocol.message.StrictJson;
-import io.sealift.protocol.message.UnknownFieldPreserver;
+import io.sealift.runtime.json.ForwardCompatibleJson;
+import io.sealift.runtime.json.StrictJson;
+import io.sealift.runtime.json.UnknownFieldPreserver;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

@@ -1,6 +1,6 @@
 package io.sealift.security.authority;
 
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
 import io.sealift.security.tls.LeafCertificateChecker;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;

@@ -1,5 +1,6 @@
 package io.sealift.security.signature;
 
+import io.sealift.model.digest.Hashes;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

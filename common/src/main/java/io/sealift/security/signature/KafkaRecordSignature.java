@@ -1,5 +1,7 @@
 package io.sealift.security.signature;
 
+import io.sealift.model.digest.Hashes;
+
 /**
  * The signature of a record on {@code sealift.copy-requests}, in three record headers of UTF-8
  * text. It covers {@code SEALIFT-RECORD-V1 \n topic \n access key id \n date \n

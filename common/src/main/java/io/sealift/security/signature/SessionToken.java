@@ -1,5 +1,6 @@
 package io.sealift.security.signature;
 
+import io.sealift.model.digest.Hashes;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.regex.Pattern;

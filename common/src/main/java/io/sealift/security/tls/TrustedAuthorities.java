@@ -34,7 +34,7 @@ public final class TrustedAuthorities {
     return context("TLS", new KeyManager[0], trustManagers);
   }
 
-  static SSLContext context(
+  public static SSLContext context(
       String protocol, KeyManager[] keyManagers, TrustManager... trustManagers) {
     try {
       SSLContext context = SSLContext.getInstance(protocol);

@@ -3,9 +3,10 @@ package io.sealift.operations.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.sealift.operations.audit.AuditEntry.Outcome;
-import io.sealift.operations.audit.AuditEntry.What;
-import io.sealift.operations.audit.AuditEntry.Who;
+import io.sealift.protocol.audit.AuditEntry;
+import io.sealift.protocol.audit.AuditEntry.Outcome;
+import io.sealift.protocol.audit.AuditEntry.What;
+import io.sealift.protocol.audit.AuditEntry.Who;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

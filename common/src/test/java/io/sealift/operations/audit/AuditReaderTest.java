@@ -3,9 +3,9 @@ package io.sealift.operations.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.operations.audit.AuditEntry.Outcome;
-import io.sealift.operations.audit.AuditReader.Found;
-import io.sealift.operations.audit.AuditReader.Question;
+import io.sealift.protocol.audit.AuditEntry.Outcome;
+import io.sealift.protocol.audit.AuditSearch.Found;
+import io.sealift.protocol.audit.AuditSearch.Question;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

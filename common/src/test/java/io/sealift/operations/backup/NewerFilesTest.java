@@ -3,11 +3,12 @@ package io.sealift.operations.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.protocol.message.ForwardCompatibleJson;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.model.digest.Hashes;
 import io.sealift.runtime.file.DataFormat;
 import io.sealift.runtime.file.StateFile;
-import io.sealift.security.signature.Hashes;
+import io.sealift.runtime.json.ForwardCompatibleJson;
+import io.sealift.runtime.json.StrictJson;
+import io.sealift.security.recovery.RecoveryKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

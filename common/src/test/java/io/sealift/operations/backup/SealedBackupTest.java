@@ -3,6 +3,7 @@ package io.sealift.operations.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.security.recovery.RecoveryKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -13,17 +14,17 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class SealedBackupTest {
-  static final RecoveryKey KEY =
+public class SealedBackupTest {
+  public static final RecoveryKey KEY =
       RecoveryKey.findIn("slr1-" + "0".repeat(64) + "6668").orElseThrow();
-  static final Instant NOW = Instant.parse("2026-03-01T00:30:00Z");
+  public static final Instant NOW = Instant.parse("2026-03-01T00:30:00Z");
   private static final String MAKER = KEY.headOfficeSigner().publicKey();
 
-  static SealedBackup.Label label(String series) {
+  public static SealedBackup.Label label(String series) {
     return new SealedBackup.Label(Optional.empty(), series, "0".repeat(32), NOW);
   }
 
-  static byte[] file(String series) throws IOException {
+  public static byte[] file(String series) throws IOException {
     return SealedBackup.seal(
         label(series), KEY.publicHalf(), KEY.headOfficeSigner(), new byte[] {7});
   }

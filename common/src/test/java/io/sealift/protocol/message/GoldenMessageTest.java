@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.view.ViewMessage;
+import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

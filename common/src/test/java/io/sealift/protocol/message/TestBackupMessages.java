@@ -2,9 +2,9 @@ package io.sealift.protocol.message;
 
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
-import io.sealift.operations.backup.RecoveryKey;
-import io.sealift.operations.backup.RecoveryKeys;
 import io.sealift.protocol.view.ViewMessage;
+import io.sealift.security.recovery.RecoveryKey;
+import io.sealift.security.recovery.RecoveryKeys;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

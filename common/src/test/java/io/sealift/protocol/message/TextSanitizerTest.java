@@ -13,6 +13,7 @@ import io.sealift.model.TaskId;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.message.ReportMessage.AttemptFailed;
 import io.sealift.protocol.message.ReportMessage.SnapshotsVerified;
+import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package io.sealift.security.cipher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;

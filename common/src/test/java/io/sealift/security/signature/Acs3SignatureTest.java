@@ -3,6 +3,7 @@ package io.sealift.security.signature;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.sealift.model.digest.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;

@@ -10,7 +10,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /** Self-signed certificates, made by the JDK's own program. */
-final class Keytool {
+public final class Keytool {
   private static final char[] PASSWORD = "password".toCharArray();
 
   private Keytool() {}
@@ -20,7 +20,8 @@ final class Keytool {
    *
    * @param start when it begins, as {@code -2d}
    */
-  static TlsCertificate certificate(Path directory, String name, String start) throws Exception {
+  public static TlsCertificate certificate(Path directory, String name, String start)
+      throws Exception {
     Path store = directory.resolve(name + start + ".p12");
     Process process =
         new ProcessBuilder(

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.account;
 
-import io.sealift.coordinator.rules.CopyKeyRestrictions;
-import io.sealift.coordinator.rules.RequestFieldValidator;
-import io.sealift.coordinator.rules.SeedKeyRestrictions;
+import io.sealift.coordinator.policy.RequestFieldValidator;
+import io.sealift.coordinator.policy.account.CopyKeyRestrictions;
+import io.sealift.coordinator.policy.account.SeedKeyRestrictions;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;

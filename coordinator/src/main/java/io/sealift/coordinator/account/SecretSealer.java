@@ -3,7 +3,7 @@ package io.sealift.coordinator.account;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.coordinator.state.Account;
-import io.sealift.security.ticket.TextSigner;
+import io.sealift.security.signature.TextSigner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

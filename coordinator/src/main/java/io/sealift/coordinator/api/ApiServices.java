@@ -8,18 +8,18 @@ import io.sealift.coordinator.audit.CoordinatorAuditLogger;
 import io.sealift.coordinator.backup.ClusterBackupService;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.engine.CommandSender;
+import io.sealift.coordinator.policy.CatalogPolicy;
 import io.sealift.coordinator.problem.CoordinatorHealth;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.query.JobArchive;
-import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.tunnel.ClusterTunnels;
 import io.sealift.model.IdSource;
 import io.sealift.operations.audit.AuditReader;
+import io.sealift.protocol.ticket.TicketSigner;
 import io.sealift.runtime.schedule.RoleRuntime;
-import io.sealift.security.ticket.TicketSigner;
 import java.util.Optional;
 
 /**

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.operations.audit.AuditEntry.UsedKey;
+import io.sealift.protocol.audit.AuditEntry.UsedKey;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.sealift.coordinator.backup;
 
 import io.sealift.model.RegionId;
 import io.sealift.operations.backup.BackupDirectory;
-import io.sealift.operations.backup.PublicRecoveryKey;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.message.AgentMessage.HeldBackup;
+import io.sealift.security.recovery.PublicRecoveryKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import io.sealift.model.EngineGeneration;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.operations.backup.HeadOfficeBackupParts;
 import io.sealift.operations.backup.SealedBackup;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.HashMap;

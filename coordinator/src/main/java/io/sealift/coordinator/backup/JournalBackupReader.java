@@ -2,9 +2,9 @@ package io.sealift.coordinator.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sealift.model.digest.Hashes;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
-import io.sealift.security.signature.Hashes;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;

@@ -2,7 +2,7 @@ package io.sealift.coordinator.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.backup;
 
 import io.sealift.coordinator.account.CoordinatorDataDirectory;
-import io.sealift.operations.backup.BackupSigner;
-import io.sealift.operations.backup.RecoveryKey;
-import io.sealift.operations.backup.RecoveryKeys;
 import io.sealift.runtime.file.StateFile;
+import io.sealift.security.recovery.BackupSigner;
+import io.sealift.security.recovery.RecoveryKey;
+import io.sealift.security.recovery.RecoveryKeys;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.io.IOException;
 import java.time.Instant;

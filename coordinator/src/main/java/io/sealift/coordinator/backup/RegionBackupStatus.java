@@ -5,10 +5,10 @@ import io.sealift.model.RegionId;
 import io.sealift.operations.backup.BackupDirectory;
 import io.sealift.operations.backup.BackupDirectory.StoredBackup;
 import io.sealift.operations.backup.BackupRetention;
-import io.sealift.operations.backup.PublicRecoveryKey;
-import io.sealift.operations.backup.RecoveryKeys;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.BackupsChecked;
+import io.sealift.security.recovery.PublicRecoveryKey;
+import io.sealift.security.recovery.RecoveryKeys;
 import java.util.List;
 import java.util.Optional;
 

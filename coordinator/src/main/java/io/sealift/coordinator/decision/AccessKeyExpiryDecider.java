@@ -2,7 +2,7 @@ package io.sealift.coordinator.decision;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.rules.AccessKeyRecords;
+import io.sealift.coordinator.policy.account.AccessKeyRecords;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClockReading;

@@ -44,7 +44,7 @@ import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SignedJournalPosition;
 import io.sealift.protocol.message.TaskHeader;
-import io.sealift.security.ticket.TextVerifier;
+import io.sealift.security.signature.TextVerifier;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

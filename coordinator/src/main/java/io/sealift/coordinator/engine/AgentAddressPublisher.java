@@ -1,6 +1,6 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.rules.PeerPlan;
+import io.sealift.coordinator.policy.routing.PeerPlan;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.RecordHandler;
@@ -14,8 +14,8 @@ import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.StoreStatus;
+import io.sealift.protocol.ticket.TicketVerifier;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.security.ticket.TicketVerifier;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,9 +2,9 @@ package io.sealift.coordinator.engine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sealift.model.digest.Hashes;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.TextSanitizer;
-import io.sealift.security.signature.Hashes;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.sealift.coordinator.engine;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.TraceParent;
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 

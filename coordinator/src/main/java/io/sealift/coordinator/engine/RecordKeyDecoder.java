@@ -2,7 +2,7 @@ package io.sealift.coordinator.engine;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.engine;
 
+import io.sealift.coordinator.policy.routing.PeerPlan;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.ClusterStateReplica;
-import io.sealift.coordinator.rules.PeerPlan;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.TopicClients;
@@ -12,10 +12,10 @@ import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.DirectiveMessage.TicketKey;
 import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.ticket.TicketSigner;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
-import io.sealift.security.ticket.TicketSigner;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

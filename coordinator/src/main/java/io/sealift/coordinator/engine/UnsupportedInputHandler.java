@@ -13,9 +13,9 @@ import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.ReportMessage;
-import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.UntrustedText;
+import io.sealift.runtime.json.StrictJson;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 

@@ -2,8 +2,8 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
+import io.sealift.coordinator.policy.account.CopyKeyRestrictions;
 import io.sealift.coordinator.progress.TargetProgress;
-import io.sealift.coordinator.rules.CopyKeyRestrictions;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -11,7 +11,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.IdSource;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.JobEventMessage;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

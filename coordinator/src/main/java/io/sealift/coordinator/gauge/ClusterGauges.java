@@ -21,7 +21,7 @@ import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.TargetStateName;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.runtime.telemetry.SiteMetricNames;
 import io.sealift.runtime.telemetry.TargetMetricNames;

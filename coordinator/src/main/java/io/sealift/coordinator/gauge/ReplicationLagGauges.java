@@ -1,10 +1,10 @@
 package io.sealift.coordinator.gauge;
 
 import io.micrometer.core.instrument.Tags;
+import io.sealift.coordinator.policy.retention.RetainedVersions;
+import io.sealift.coordinator.policy.routing.AwaitedRegions;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.IncrementalRuleScanner;
-import io.sealift.coordinator.rules.AwaitedRegions;
-import io.sealift.coordinator.rules.RetainedVersions;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;

@@ -2,7 +2,7 @@ package io.sealift.coordinator.http;
 
 import io.sealift.coordinator.http.Response.Event;
 import io.sealift.coordinator.http.Response.StreamPosition;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.Optional;

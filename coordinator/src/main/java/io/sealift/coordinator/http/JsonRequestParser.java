@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.JsonErrorMessages;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.util.Map;
 
 /** Parses bodies and parameters strictly. An error is one line that names the field. */

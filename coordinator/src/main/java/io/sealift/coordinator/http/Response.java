@@ -1,7 +1,7 @@
 package io.sealift.coordinator.http;
 
 import io.sealift.model.AccountId;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.vertx.core.buffer.Buffer;
 import java.util.Map;
 import java.util.Optional;

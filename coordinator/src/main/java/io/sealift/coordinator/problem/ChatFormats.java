@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.sealift.coordinator.state.Webhook.Event;
 import io.sealift.net.dial.Urls;
 import io.sealift.protocol.api.WebhookFormat;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;

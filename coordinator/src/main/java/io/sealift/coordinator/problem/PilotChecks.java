@@ -1,7 +1,7 @@
 package io.sealift.coordinator.problem;
 
 import io.sealift.coordinator.account.CallerIdentity;
-import io.sealift.coordinator.rules.PilotVersion;
+import io.sealift.coordinator.policy.replication.PilotVersion;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;

@@ -1,13 +1,13 @@
 package io.sealift.coordinator.problem;
 
+import io.sealift.coordinator.policy.CatalogPolicy;
+import io.sealift.coordinator.policy.replication.PilotVersion;
+import io.sealift.coordinator.policy.replication.ReplicationPlanner;
+import io.sealift.coordinator.policy.replication.ReplicationPlanner.Blocked;
+import io.sealift.coordinator.policy.retention.RetainedVersions;
+import io.sealift.coordinator.policy.routing.AwaitedRegions;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.ImageNameReader;
-import io.sealift.coordinator.rules.AwaitedRegions;
-import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.rules.PilotVersion;
-import io.sealift.coordinator.rules.ReplicationPlanner;
-import io.sealift.coordinator.rules.ReplicationPlanner.Blocked;
-import io.sealift.coordinator.rules.RetainedVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.RegionAbsence;

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.coordinator.rules.UnsettledVersions;
+import io.sealift.coordinator.policy.retention.UnsettledVersions;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ImageVersions;

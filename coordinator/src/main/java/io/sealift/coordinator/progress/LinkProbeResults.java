@@ -1,8 +1,8 @@
 package io.sealift.coordinator.progress;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.sealift.coordinator.rules.ProbeTable;
-import io.sealift.coordinator.rules.Reachability;
+import io.sealift.coordinator.policy.routing.ProbeTable;
+import io.sealift.coordinator.policy.routing.Reachability;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.LinkProbeResult;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.progress;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.sealift.coordinator.rules.PeerPlan;
+import io.sealift.coordinator.policy.routing.PeerPlan;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.cluster.ClusterState;

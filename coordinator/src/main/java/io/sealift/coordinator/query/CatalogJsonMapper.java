@@ -1,7 +1,7 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.coordinator.rules.KeyDisplayNames;
-import io.sealift.coordinator.rules.OperationValidator;
+import io.sealift.coordinator.policy.KeyDisplayNames;
+import io.sealift.coordinator.policy.OperationValidator;
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
@@ -28,8 +28,8 @@ import io.sealift.protocol.api.SignatureJson;
 import io.sealift.protocol.api.SnapshotJson;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyRotation;
-import io.sealift.security.publisher.PublisherKey;
-import io.sealift.security.publisher.PublisherSignature;
+import io.sealift.protocol.publisher.PublisherKey;
+import io.sealift.protocol.publisher.PublisherSignature;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

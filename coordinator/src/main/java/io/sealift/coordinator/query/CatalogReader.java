@@ -1,9 +1,9 @@
 package io.sealift.coordinator.query;
 
+import io.sealift.coordinator.policy.KeyDisplayNames;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
-import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ExtendedImageAttributes;

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.coordinator.rules.AccessKeyRecords;
+import io.sealift.coordinator.policy.account.AccessKeyRecords;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;

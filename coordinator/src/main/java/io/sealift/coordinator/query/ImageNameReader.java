@@ -1,11 +1,11 @@
 package io.sealift.coordinator.query;
 
+import io.sealift.coordinator.policy.CatalogPolicy;
+import io.sealift.coordinator.policy.replication.ReplicationPlanner;
+import io.sealift.coordinator.policy.replication.ReplicationPlanner.Blocked;
+import io.sealift.coordinator.policy.retention.RetainedVersions;
+import io.sealift.coordinator.policy.routing.AwaitedRegions;
 import io.sealift.coordinator.progress.LiveAgents;
-import io.sealift.coordinator.rules.AwaitedRegions;
-import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.rules.ReplicationPlanner;
-import io.sealift.coordinator.rules.ReplicationPlanner.Blocked;
-import io.sealift.coordinator.rules.RetainedVersions;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.FollowingHost;

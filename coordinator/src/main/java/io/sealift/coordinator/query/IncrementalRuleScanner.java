@@ -1,6 +1,6 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.coordinator.rules.RetainedVersions;
+import io.sealift.coordinator.policy.retention.RetainedVersions;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;

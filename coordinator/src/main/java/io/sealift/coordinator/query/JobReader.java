@@ -1,12 +1,12 @@
 package io.sealift.coordinator.query;
 
+import io.sealift.coordinator.policy.KeyDisplayNames;
+import io.sealift.coordinator.policy.copy.DeltaBaseSelector;
+import io.sealift.coordinator.policy.replication.ReplicationRetryPolicy;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.progress.TargetStatistics;
-import io.sealift.coordinator.rules.DeltaBaseSelector;
-import io.sealift.coordinator.rules.KeyDisplayNames;
-import io.sealift.coordinator.rules.ReplicationRetryPolicy;
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopySourceOverride;

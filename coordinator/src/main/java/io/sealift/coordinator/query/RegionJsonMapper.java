@@ -1,7 +1,7 @@
 package io.sealift.coordinator.query;
 
+import io.sealift.coordinator.policy.routing.HubRouting;
 import io.sealift.coordinator.progress.LiveAgents;
-import io.sealift.coordinator.rules.HubRouting;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.cluster.ClusterState;

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.coordinator.rules.AwaitedRegions;
-import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.rules.KeyDisplayNames;
-import io.sealift.coordinator.rules.PilotVersion;
+import io.sealift.coordinator.policy.CatalogPolicy;
+import io.sealift.coordinator.policy.KeyDisplayNames;
+import io.sealift.coordinator.policy.replication.PilotVersion;
+import io.sealift.coordinator.policy.routing.AwaitedRegions;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.UnconfirmedImageName;
 import io.sealift.coordinator.state.Version;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.coordinator.rules.HoldValidator;
-import io.sealift.coordinator.rules.RetainedVersions;
+import io.sealift.coordinator.policy.retention.HoldValidator;
+import io.sealift.coordinator.policy.retention.RetainedVersions;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.FinishedRestore;

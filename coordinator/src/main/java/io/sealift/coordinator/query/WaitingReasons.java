@@ -1,8 +1,8 @@
 package io.sealift.coordinator.query;
 
+import io.sealift.coordinator.policy.routing.AwaitedRegions;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
-import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Restore;

@@ -6,7 +6,7 @@ import io.sealift.protocol.message.JournalHistory;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.SignedJournalPosition;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.security.ticket.TextSigner;
+import io.sealift.security.signature.TextSigner;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -2,16 +2,16 @@ package io.sealift.coordinator.site;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.model.AccountId;
+import io.sealift.model.digest.Hashes;
 import io.sealift.protocol.api.KeyJson;
 import io.sealift.protocol.message.SignedRevocations;
-import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
-import io.sealift.security.signature.Hashes;
-import io.sealift.security.ticket.TextSigner;
+import io.sealift.runtime.json.StrictJson;
+import io.sealift.security.signature.TextSigner;
 import java.util.List;
 import java.util.Optional;
 

@@ -28,7 +28,7 @@ import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
-import io.sealift.security.publisher.PublisherKey;
+import io.sealift.protocol.publisher.PublisherKey;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

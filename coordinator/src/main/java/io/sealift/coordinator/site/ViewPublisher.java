@@ -1,9 +1,9 @@
 package io.sealift.coordinator.site;
 
 import io.sealift.coordinator.account.SecretSealer;
+import io.sealift.coordinator.policy.CatalogPolicy;
 import io.sealift.coordinator.progress.ViewSyncTracker;
 import io.sealift.coordinator.query.StateReader;
-import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -14,7 +14,7 @@ import io.sealift.protocol.message.SignedJournalPosition;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.security.ticket.TextSigner;
+import io.sealift.security.signature.TextSigner;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.BitSet;

@@ -2,7 +2,7 @@ package io.sealift.coordinator.state;
 
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.model.FailureCode;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.time.Instant;
 
 /**

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImportedFrom;
-import io.sealift.security.publisher.PublisherSignature;
+import io.sealift.protocol.publisher.PublisherSignature;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.Collections;

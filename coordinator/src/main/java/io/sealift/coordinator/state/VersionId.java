@@ -3,7 +3,7 @@ package io.sealift.coordinator.state;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.api.Build;
-import io.sealift.security.publisher.PublisherStatement;
+import io.sealift.protocol.publisher.PublisherStatement;
 import java.util.Comparator;
 
 /**

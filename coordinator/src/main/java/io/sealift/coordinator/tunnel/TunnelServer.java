@@ -15,7 +15,7 @@ import io.sealift.net.server.ConnectionGuard;
 import io.sealift.net.server.TcpSocketTuning;
 import io.sealift.net.tunnel.TunnelRequest;
 import io.sealift.net.tunnel.TunnelTarget;
-import io.sealift.protocol.message.ForwardCompatibleJson;
+import io.sealift.runtime.json.ForwardCompatibleJson;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;

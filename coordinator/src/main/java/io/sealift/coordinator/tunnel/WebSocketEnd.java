@@ -23,7 +23,7 @@ import io.sealift.net.http.ClientWebSocket;
 import io.sealift.net.server.ConnectionGuard;
 import io.sealift.net.tunnel.TunnelAnswer;
 import io.sealift.net.tunnel.TunnelRequest;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

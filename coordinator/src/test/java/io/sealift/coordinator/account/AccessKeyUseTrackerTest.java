@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.engine.CommandSender;
+import io.sealift.coordinator.policy.account.AccountCommandValidator;
 import io.sealift.coordinator.query.ClusterStateReplica;
-import io.sealift.coordinator.rules.AccountCommandValidator;
 import io.sealift.coordinator.state.Account;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.AccountRole;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.model.RandomIdSource;
 import io.sealift.security.signature.AccessKey;
-import io.sealift.security.ticket.TextVerifier;
+import io.sealift.security.signature.TextVerifier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -36,14 +36,14 @@ import io.sealift.operations.audit.AuditReader;
 import io.sealift.operations.audit.AuditSettings;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.ticket.TicketSigner;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.runtime.schedule.ManualRuntime;
 import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.Acs3Signature;
 import io.sealift.security.signature.SignedRequest;
-import io.sealift.security.ticket.TicketSigner;
 import io.vertx.core.Vertx;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -68,17 +68,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
 /** A real server on a real socket, and clients of it. */
-final class ApiFixture implements AutoCloseable {
-  static final AccessKey ALICE_KEY = new AccessKey("ak-alice", "alices-secret");
-  static final AccessKey BOB_KEY = new AccessKey("ak-bob", "bobs-secret");
-  static final AccessKey VIEWER_KEY = new AccessKey("ak-viewer", "viewers-secret");
-  static final AccessKey ADMIN_KEY = new AccessKey("ak-admin", "admins-secret");
-  static final AccessKey DISABLED_KEY = new AccessKey("ak-disabled", "disabled-secret");
+public final class ApiFixture implements AutoCloseable {
+  public static final AccessKey ALICE_KEY = new AccessKey("ak-alice", "alices-secret");
+  public static final AccessKey BOB_KEY = new AccessKey("ak-bob", "bobs-secret");
+  public static final AccessKey VIEWER_KEY = new AccessKey("ak-viewer", "viewers-secret");
+  public static final AccessKey ADMIN_KEY = new AccessKey("ak-admin", "admins-secret");
+  public static final AccessKey DISABLED_KEY = new AccessKey("ak-disabled", "disabled-secret");
   private static final ClusterTunnels NO_TUNNELS =
       new ClusterTunnels(LocalTargets.NONE, (region, message) -> {});
 
-  record Reply(int status, Map<String, List<String>> headers, String text) {
-    JsonNode json() {
+  public record Reply(int status, Map<String, List<String>> headers, String text) {
+    public JsonNode json() {
       try {
         return StrictJson.mapper().readTree(text);
       } catch (IOException e) {
@@ -86,72 +86,73 @@ final class ApiFixture implements AutoCloseable {
       }
     }
 
-    String code() {
+    public String code() {
       return json().path("code").asText();
     }
 
-    String message() {
+    public String message() {
       return json().path("message").asText();
     }
   }
 
-  final ClusterStateReplica replica = new ClusterStateReplica();
-  final FakeJournal cluster = new FakeJournal(replica);
-  final CompletionWaiter waiter = new CompletionWaiter(replica, SystemRuntime.INSTANCE);
-  final FakeEngine engine = new FakeEngine();
+  public final ClusterStateReplica replica = new ClusterStateReplica();
+  public final FakeJournal cluster = new FakeJournal(replica);
+  public final CompletionWaiter waiter = new CompletionWaiter(replica, SystemRuntime.INSTANCE);
+  public final FakeEngine engine = new FakeEngine();
   final NoKafkaAccess topics = new NoKafkaAccess();
-  final FakeArchive archive = new FakeArchive();
-  final LiveAgents agents = new LiveAgents();
-  final ProgressAggregator progress = new ProgressAggregator();
-  final ClusterCertificates certificates;
-  final ClusterBackupService backups;
-  final TicketSigner tickets = new TicketSigner("test", SystemRuntime.INSTANCE.monotonic());
-  final SecretSealer sealer;
-  final NonceCache nonces = new NonceCache(replica);
-  final FakeNonceLog nonceLog = new FakeNonceLog();
-  volatile Instant now = FakeJournal.NOW;
-  final RecordedAudits audits = new RecordedAudits(() -> now);
-  final KafkaHealth kafka = new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE);
-  volatile Optional<String> diskShortage = Optional.empty();
-  volatile Optional<String> whyNotReady = Optional.empty();
-  volatile CopyDryRunChecker dryRun =
+  public final FakeArchive archive = new FakeArchive();
+  public final LiveAgents agents = new LiveAgents();
+  public final ProgressAggregator progress = new ProgressAggregator();
+  public final ClusterCertificates certificates;
+  public final ClusterBackupService backups;
+  public final TicketSigner tickets = new TicketSigner("test", SystemRuntime.INSTANCE.monotonic());
+  public final SecretSealer sealer;
+  public final NonceCache nonces = new NonceCache(replica);
+  public final FakeNonceLog nonceLog = new FakeNonceLog();
+  public volatile Instant now = FakeJournal.NOW;
+  public final RecordedAudits audits = new RecordedAudits(() -> now);
+  public final KafkaHealth kafka =
+      new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE);
+  public volatile Optional<String> diskShortage = Optional.empty();
+  public volatile Optional<String> whyNotReady = Optional.empty();
+  public volatile CopyDryRunChecker dryRun =
       (state, account, request) -> {
         throw RefusedException.invalid("", "not planned");
       };
-  final HttpClient client =
+  public final HttpClient client =
       HttpClient.newBuilder()
           .version(HttpClient.Version.HTTP_1_1)
           .connectTimeout(Duration.ofSeconds(5))
           .build();
-  final int port;
-  final int metricsPort;
+  public final int port;
+  public final int metricsPort;
 
   private final AtomicInteger nonceNumbers = new AtomicInteger();
   private final Vertx vertx;
-  final RoleMetricsRegistry metrics = new RoleMetricsRegistry();
+  public final RoleMetricsRegistry metrics = new RoleMetricsRegistry();
   private final ApiServer server;
 
-  ApiFixture(Path directory) throws IOException, InterruptedException {
+  public ApiFixture(Path directory) throws IOException, InterruptedException {
     this(directory, ApiSettings.listeningOn("127.0.0.1", 0));
   }
 
-  static ApiSettings limited(int connections, int streams, Duration head, Duration idle) {
+  public static ApiSettings limited(int connections, int streams, Duration head, Duration idle) {
     return ApiSettings.listeningOn("127.0.0.1", 0)
         .withLimits(new ConnectionGuard.Limits(connections, head, idle))
         .withMaxEventStreams(streams);
   }
 
   /** A server with long deadlines. It closes a connection only to refuse it. */
-  static ApiFixture patient(Path directory) throws IOException, InterruptedException {
+  public static ApiFixture patient(Path directory) throws IOException, InterruptedException {
     Duration never = Duration.ofMinutes(10);
     return new ApiFixture(directory, limited(100, 1, never, never));
   }
 
-  ApiFixture(Path directory, ApiSettings settings) throws IOException, InterruptedException {
+  public ApiFixture(Path directory, ApiSettings settings) throws IOException, InterruptedException {
     this(directory, settings, noRefusalLimit());
   }
 
-  ApiFixture(Path directory, ApiSettings settings, AuthFailureLimiter failureLimiter)
+  public ApiFixture(Path directory, ApiSettings settings, AuthFailureLimiter failureLimiter)
       throws IOException, InterruptedException {
     this(
         directory,
@@ -165,7 +166,8 @@ final class ApiFixture implements AutoCloseable {
     this(directory, ApiSettings.listeningOn("127.0.0.1", 0), noRefusalLimit(), policy, NO_TUNNELS);
   }
 
-  ApiFixture(Path directory, ApiSettings settings, EnginePolicy policy, ClusterTunnels tunnels)
+  public ApiFixture(
+      Path directory, ApiSettings settings, EnginePolicy policy, ClusterTunnels tunnels)
       throws IOException, InterruptedException {
     this(directory, settings, noRefusalLimit(), policy, tunnels);
   }
@@ -240,7 +242,7 @@ final class ApiFixture implements AutoCloseable {
     return authority;
   }
 
-  static Path auditFile(Path directory) {
+  public static Path auditFile(Path directory) {
     return directory.resolve("audit.jsonl");
   }
 
@@ -252,7 +254,7 @@ final class ApiFixture implements AutoCloseable {
     cluster.account(new AccountId("disabled"), AccountRole.OPERATOR, stored(DISABLED_KEY, false));
   }
 
-  void account(AccountId id, AccountRole role, AccessKey key) {
+  public void account(AccountId id, AccountRole role, AccessKey key) {
     cluster.account(id, role, stored(key, true));
   }
 
@@ -260,29 +262,29 @@ final class ApiFixture implements AutoCloseable {
     return new Account.StoredAccessKey(key.id(), sealer.seal(key.id(), key.secret()), enabled);
   }
 
-  Reply get(String target) throws IOException, InterruptedException {
+  public Reply get(String target) throws IOException, InterruptedException {
     return get(ALICE_KEY, target);
   }
 
-  Reply get(AccessKey key, String target) throws IOException, InterruptedException {
+  public Reply get(AccessKey key, String target) throws IOException, InterruptedException {
     return send(key, "GET", target, "");
   }
 
-  Reply post(String target, String body) throws IOException, InterruptedException {
+  public Reply post(String target, String body) throws IOException, InterruptedException {
     return send(ALICE_KEY, "POST", target, body);
   }
 
-  Reply delete(String target) throws IOException, InterruptedException {
+  public Reply delete(String target) throws IOException, InterruptedException {
     return send(ALICE_KEY, "DELETE", target, "");
   }
 
-  Reply send(AccessKey key, String method, String target, String body)
+  public Reply send(AccessKey key, String method, String target, String body)
       throws IOException, InterruptedException {
     return send(key, method, target, body.getBytes(UTF_8), UnaryOperator.identity());
   }
 
   /** Signs, lets the test change the headers, sends. */
-  Reply send(
+  public Reply send(
       AccessKey key,
       String method,
       String target,
@@ -294,7 +296,7 @@ final class ApiFixture implements AutoCloseable {
   }
 
   /** The headers of a signed request, without host. */
-  Map<String, String> signed(AccessKey key, String method, String target, byte[] body) {
+  public Map<String, String> signed(AccessKey key, String method, String target, byte[] body) {
     URI uri = URI.create(target);
     Map<String, String> headers = new TreeMap<>();
     headers.put("host", "127.0.0.1:" + port);
@@ -316,7 +318,7 @@ final class ApiFixture implements AutoCloseable {
     return headers;
   }
 
-  Reply sendRaw(String method, String target, byte[] body, Map<String, String> headers)
+  public Reply sendRaw(String method, String target, byte[] body, Map<String, String> headers)
       throws IOException, InterruptedException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target))
@@ -354,7 +356,7 @@ final class ApiFixture implements AutoCloseable {
   }
 
   /** The methods of each path that is served. */
-  Map<String, List<String>> methods() {
+  public Map<String, List<String>> methods() {
     return server.methods();
   }
 
@@ -362,7 +364,7 @@ final class ApiFixture implements AutoCloseable {
    * Sends bytes as they are, and gives all that comes back until the server closes, which it may do
    * while there is still something to send.
    */
-  String exchange(String request) throws IOException {
+  public String exchange(String request) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(15_000);
       ByteArrayOutputStream answer = new ByteArrayOutputStream();
@@ -393,7 +395,7 @@ final class ApiFixture implements AutoCloseable {
     metrics.close();
   }
 
-  String metrics() throws IOException, InterruptedException {
+  public String metrics() throws IOException, InterruptedException {
     return atMetricsPort("/metrics").body();
   }
 

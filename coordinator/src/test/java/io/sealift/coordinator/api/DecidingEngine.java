@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Decides by the real rules, tells what was written, and takes it back. Operations of keys end well
  * at once, as if an agent had carried them out.
  */
-final class DecidingEngine implements FakeEngine.Decision {
+public final class DecidingEngine implements FakeEngine.Decision {
   private final ClusterStateReplica replica;
   private final EngineDecider decider =
       new EngineDecider(
@@ -40,7 +40,7 @@ final class DecidingEngine implements FakeEngine.Decision {
   private final Set<String> written = new TreeSet<>();
 
   /** Begins with what the view holds now. */
-  DecidingEngine(ClusterStateReplica replica) {
+  public DecidingEngine(ClusterStateReplica replica) {
     this.replica = replica;
     replica.visit(state -> seeds.putAll(state.entities()));
   }
@@ -86,7 +86,7 @@ final class DecidingEngine implements FakeEngine.Decision {
   }
 
   /** The keys of what was written since the last call, which is all as it was again. */
-  Set<String> takeBack() {
+  public Set<String> takeBack() {
     return replica.read(
         state -> {
           Set<String> touched = new TreeSet<>(state.entities().keySet());

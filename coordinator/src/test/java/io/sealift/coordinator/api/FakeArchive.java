@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** An archive in memory. The first record is the newest. */
-final class FakeArchive implements JobArchive {
-  final List<ArchivedJobOrOperation> records = new CopyOnWriteArrayList<>();
-  volatile Optional<String> omission = Optional.empty();
+public final class FakeArchive implements JobArchive {
+  public final List<ArchivedJobOrOperation> records = new CopyOnWriteArrayList<>();
+  public volatile Optional<String> omission = Optional.empty();
 
   @Override
   public Optional<ArchivedJobOrOperation> find(String kind, AccountId account, CopyJobId id) {

@@ -18,11 +18,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Decides as a test has told it to, on a thread of its own, and remembers what it was sent. */
-final class FakeEngine implements CommandSender {
-  record Sent(AccountId account, Command command, TraceParent trace, String thread) {}
+public final class FakeEngine implements CommandSender {
+  public record Sent(AccountId account, Command command, TraceParent trace, String thread) {}
 
   @FunctionalInterface
-  interface Decision {
+  public interface Decision {
     CommandOutcome decide(AccountId account, Command command) throws EngineUnavailableException;
   }
 
@@ -37,7 +37,7 @@ final class FakeEngine implements CommandSender {
   private volatile KeyedDecision decision =
       (account, command, key) -> accepted("nothing-was-planned");
 
-  void decides(Decision planned) {
+  public void decides(Decision planned) {
     decidesWithKey((account, command, key) -> planned.decide(account, command));
   }
 
@@ -45,15 +45,15 @@ final class FakeEngine implements CommandSender {
     decision = planned;
   }
 
-  List<Sent> sent() {
+  public List<Sent> sent() {
     return List.copyOf(sent);
   }
 
-  static CommandOutcome accepted(String subject) {
+  public static CommandOutcome accepted(String subject) {
     return new CommandOutcome("c-1", Optional.of(subject), Optional.empty(), Instant.EPOCH);
   }
 
-  static CommandOutcome accepted(ImportAnswer answer) {
+  public static CommandOutcome accepted(ImportAnswer answer) {
     return new CommandOutcome(
         "c-1",
         answer.jobId().map(CopyJobId::value),
@@ -62,7 +62,7 @@ final class FakeEngine implements CommandSender {
         Instant.EPOCH);
   }
 
-  static CommandOutcome refused(RefusalReason reason, String field, Object... details) {
+  public static CommandOutcome refused(RefusalReason reason, String field, Object... details) {
     return new CommandOutcome(
         "c-1", Optional.empty(), Optional.of(Refusal.of(reason, field, details)), Instant.EPOCH);
   }

@@ -42,13 +42,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Entities with valid defaults, put into a view as the journal would. */
-final class FakeJournal {
-  static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
-  static final RegionId EAST = new RegionId("east");
-  static final RegionId WEST = new RegionId("west");
-  static final AccountId ALICE = new AccountId("alice");
-  static final AccountId BOB = new AccountId("bob");
-  static final long MIB = 1 << 20;
+public final class FakeJournal {
+  public static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
+  public static final RegionId EAST = new RegionId("east");
+  public static final RegionId WEST = new RegionId("west");
+  public static final AccountId ALICE = new AccountId("alice");
+  public static final AccountId BOB = new AccountId("bob");
+  public static final long MIB = 1 << 20;
 
   private final ClusterStateReplica replica;
 
@@ -56,19 +56,20 @@ final class FakeJournal {
     this.replica = replica;
   }
 
-  void put(Entity entity) {
+  public void put(Entity entity) {
     replica.apply(entity.key(), entity);
   }
 
-  void account(AccountId id, AccountRole role, Account.StoredAccessKey... keys) {
+  public void account(AccountId id, AccountRole role, Account.StoredAccessKey... keys) {
     put(new Account(id, role, List.of(keys), NOW));
   }
 
-  Image image(String id, AccountId owner, ImageStatus status, KeyReference key) {
+  public Image image(String id, AccountId owner, ImageStatus status, KeyReference key) {
     return image(id, owner, status, key, "web server");
   }
 
-  Image image(String id, AccountId owner, ImageStatus status, KeyReference key, String name) {
+  public Image image(
+      String id, AccountId owner, ImageStatus status, KeyReference key, String name) {
     Image image =
         new Image(
             new ImageId("m-" + id),
@@ -87,7 +88,7 @@ final class FakeJournal {
     return image;
   }
 
-  Snapshot snapshot(String id, AccountId owner, KeyReference key, Snapshot.Status status) {
+  public Snapshot snapshot(String id, AccountId owner, KeyReference key, Snapshot.Status status) {
     return new Snapshot(
         new SnapshotId(id),
         EAST,
@@ -118,7 +119,7 @@ final class FakeJournal {
         Optional.empty());
   }
 
-  void sealed(String snapshot, int segment, long plainBytes) {
+  public void sealed(String snapshot, int segment, long plainBytes) {
     put(
         new SealedSegment(
             new SnapshotId(snapshot),
@@ -127,7 +128,7 @@ final class FakeJournal {
             plainBytes));
   }
 
-  void key(String id, Optional<AccountId> owner) {
+  public void key(String id, Optional<AccountId> owner) {
     put(
         new RegionKey(
             new KeyDescription(
@@ -144,7 +145,7 @@ final class FakeJournal {
   }
 
   /** A job with one target in the east. */
-  void job(String id, AccountId owner, JobKind kind, JobState state, TargetState target) {
+  public void job(String id, AccountId owner, JobKind kind, JobState state, TargetState target) {
     put(
         new CopyJob(
             new CopyJobId(id),
@@ -166,7 +167,7 @@ final class FakeJournal {
     target(id, owner, kind, target);
   }
 
-  void target(String job, AccountId owner, JobKind kind, TargetState state) {
+  public void target(String job, AccountId owner, JobKind kind, TargetState state) {
     put(
         new TargetCopy(
             new CopyJobId(job),
@@ -185,7 +186,7 @@ final class FakeJournal {
             Optional.empty()));
   }
 
-  static AgentRegistered agent(String id, RegionId region, int freeSlots) {
+  public static AgentRegistered agent(String id, RegionId region, int freeSlots) {
     return TestAgents.agent(
         id, region, 4, freeSlots, new TestAgents.Store(50 * MIB, 100 * MIB), NOW);
   }

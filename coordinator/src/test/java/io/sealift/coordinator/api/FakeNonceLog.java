@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** Has one order of claims, in which other coordinators may have been before. */
-final class FakeNonceLog implements NonceLog {
+public final class FakeNonceLog implements NonceLog {
   // The real log, too, answers later and on its own thread.
   private static final Executor ANSWERS =
       CompletableFuture.delayedExecutor(
@@ -24,16 +24,16 @@ final class FakeNonceLog implements NonceLog {
   private volatile boolean isSilent;
 
   /** Whether anything is heard of claims. */
-  void silent(boolean silent) {
+  public void silent(boolean silent) {
     isSilent = silent;
   }
 
   /** Another coordinator was first. */
-  synchronized void claimedElsewhere(String nonce) {
+  public synchronized void claimedElsewhere(String nonce) {
     claimed.add(nonce);
   }
 
-  List<String> told() {
+  public List<String> told() {
     return List.copyOf(told);
   }
 

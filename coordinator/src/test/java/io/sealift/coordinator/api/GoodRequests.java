@@ -10,11 +10,11 @@ import io.sealift.coordinator.alibaba.ecs.EcsActionContext;
 import io.sealift.coordinator.alibaba.kms.KmsActionContext;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
 import io.sealift.coordinator.alibaba.rpc.AlibabaProduct;
+import io.sealift.coordinator.policy.CatalogPolicy;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.CompletionWaiter;
-import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.RegionKey;
@@ -41,12 +41,12 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** A cluster in which every action has something to do, and a request of each that does it. */
-final class GoodRequests {
+public final class GoodRequests {
 
   private GoodRequests() {}
 
   /** Every action that is served. */
-  static Stream<ActionSpec> actions() {
+  public static Stream<ActionSpec> actions() {
     ClusterStateReplica replica = new ClusterStateReplica();
     EcsActionContext ecs =
         new EcsActionContext(
@@ -62,7 +62,7 @@ final class GoodRequests {
     return RpcActionRegistryFactory.of(ecs, kms).all().stream();
   }
 
-  static void seed(FakeJournal cluster) {
+  public static void seed(FakeJournal cluster) {
     cluster.image("1", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT, "web");
     cluster.put(
         cluster.snapshot("s-alone", ALICE, KeyReference.DEFAULT, Snapshot.Status.AVAILABLE));
@@ -123,7 +123,7 @@ final class GoodRequests {
   }
 
   /** The interfaces have some actions of the same name, for other resources. */
-  static Map<String, String> of(ActionSpec spec) {
+  public static Map<String, String> of(ActionSpec spec) {
     Map<String, String> request = of(spec.name());
     if (request.containsKey("ResourceType") && spec.product() != AlibabaProduct.ECS) {
       boolean isKey = spec.product() == AlibabaProduct.KMS;

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A coordinator that has just heard an agent of each region, and its list of problems. */
-abstract class ProblemsFixture {
-  ApiFixture api;
+public abstract class ProblemsFixture {
+  public ApiFixture api;
 
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
@@ -38,7 +38,7 @@ abstract class ProblemsFixture {
   }
 
   /** Lets time pass, and then hears an agent of each of these regions. */
-  void pass(int seconds, RegionId... heard) {
+  public void pass(int seconds, RegionId... heard) {
     api.now = api.now.plusSeconds(seconds);
     for (RegionId region : heard) {
       api.agents.recordRegistration(
@@ -46,7 +46,7 @@ abstract class ProblemsFixture {
     }
   }
 
-  AccessKey scoped(KeyPermission allow, RegionId region, String image) {
+  public AccessKey scoped(KeyPermission allow, RegionId region, String image) {
     AccessKey key = new AccessKey("ak-scoped", "scoped-secret");
     AccessScope scope = new AccessScope(allow, List.of(region), List.of(image));
     String sealed = api.sealer.seal(key.id(), key.secret());
@@ -58,24 +58,24 @@ abstract class ProblemsFixture {
     return key;
   }
 
-  Stream<JsonNode> problems(AccessKey caller) throws Exception {
+  public Stream<JsonNode> problems(AccessKey caller) throws Exception {
     ApiFixture.Reply reply = api.get(caller, "/v1/problems");
     assertThat(reply.status()).as(reply.text()).isEqualTo(200);
     return reply.json().path("problems").valueStream();
   }
 
-  List<String> listed(AccessKey caller) throws Exception {
+  public List<String> listed(AccessKey caller) throws Exception {
     return problems(caller)
         .map(one -> one.path("code").asText() + " " + one.path("subject").asText())
         .toList();
   }
 
   /** Returns the messages below the first problem with this code. */
-  List<String> consequences(AccessKey caller, ProblemCode code) throws Exception {
+  public List<String> consequences(AccessKey caller, ProblemCode code) throws Exception {
     return problem(caller, code).path("consequences").findValuesAsText("message");
   }
 
-  JsonNode problem(AccessKey caller, ProblemCode code) throws Exception {
+  public JsonNode problem(AccessKey caller, ProblemCode code) throws Exception {
     return problems(caller)
         .filter(one -> one.path("code").asText().equals(code.name()))
         .findFirst()

@@ -18,12 +18,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /** A client of the RPC interfaces that signs in both ways. */
-record RpcClient(ApiFixture api) {
+public record RpcClient(ApiFixture api) {
   private static final byte[] NO_BODY = {};
   private static final AtomicInteger NONCES = new AtomicInteger();
 
   /** The parameters of a request in the older protocol, but for its signature. */
-  Map<String, String> old(AccessKey key, String action, String... more) {
+  public Map<String, String> old(AccessKey key, String action, String... more) {
     Map<String, String> parameters = new TreeMap<>();
     parameters.put("Action", action);
     parameters.put("Version", "2014-05-26");
@@ -39,7 +39,8 @@ record RpcClient(ApiFixture api) {
     return parameters;
   }
 
-  static Map<String, String> signed(AccessKey key, String method, Map<String, String> parameters) {
+  public static Map<String, String> signed(
+      AccessKey key, String method, Map<String, String> parameters) {
     Map<String, String> all = new LinkedHashMap<>(parameters);
     all.put(
         "Signature",
@@ -49,7 +50,7 @@ record RpcClient(ApiFixture api) {
     return all;
   }
 
-  static String encoded(Map<String, String> parameters) {
+  public static String encoded(Map<String, String> parameters) {
     return parameters.entrySet().stream()
         .map(
             pair ->
@@ -59,26 +60,26 @@ record RpcClient(ApiFixture api) {
         .collect(Collectors.joining("&"));
   }
 
-  Reply get(Map<String, String> parameters) throws Exception {
+  public Reply get(Map<String, String> parameters) throws Exception {
     return api.sendRaw("GET", "/?" + encoded(parameters), NO_BODY, Map.of());
   }
 
-  Reply getSigned(String action, String... more) throws Exception {
+  public Reply getSigned(String action, String... more) throws Exception {
     return get(signed(ApiFixture.ALICE_KEY, "GET", old(ApiFixture.ALICE_KEY, action, more)));
   }
 
   /** A signed request to the service of stacks. */
-  Reply ros(String action, String... more) throws Exception {
+  public Reply ros(String action, String... more) throws Exception {
     Map<String, String> parameters = old(ApiFixture.ALICE_KEY, action, more);
     parameters.put("Version", "2019-09-10");
     return get(signed(ApiFixture.ALICE_KEY, "GET", parameters));
   }
 
-  static String code(Reply reply) {
+  public static String code(Reply reply) {
     return reply.json().path("Code").asText();
   }
 
-  static void assertRefused(Reply reply, int status, String code) {
+  public static void assertRefused(Reply reply, int status, String code) {
     assertThat(code(reply)).as(reply.text()).isEqualTo(code);
     assertThat(reply.status()).isEqualTo(status);
     assertThat(reply.json().path("RequestId").asText()).matches("[0-9A-F-]{36}");
@@ -88,7 +89,7 @@ record RpcClient(ApiFixture api) {
     assertThat(reply.text()).doesNotContain("Exception", "\tat ");
   }
 
-  Map<String, String> headers(AccessKey key, String action, String version, String query) {
+  public Map<String, String> headers(AccessKey key, String action, String version, String query) {
     Map<String, String> headers = new TreeMap<>();
     headers.put("host", "127.0.0.1:" + api.port);
     headers.put("x-acs-action", action);
@@ -107,7 +108,7 @@ record RpcClient(ApiFixture api) {
     return headers;
   }
 
-  Reply postSigned(AccessKey key, String action, String query) throws Exception {
+  public Reply postSigned(AccessKey key, String action, String query) throws Exception {
     return api.sendRaw("POST", "/?" + query, NO_BODY, headers(key, action, "2014-05-26", query));
   }
 }

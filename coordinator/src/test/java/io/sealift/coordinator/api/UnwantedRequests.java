@@ -14,9 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
  * deadlines are far away. After each test a good request to either interface must work.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class UnwantedRequests {
-  ApiFixture api;
-  RpcClient rpc;
+public abstract class UnwantedRequests {
+  public ApiFixture api;
+  public RpcClient rpc;
 
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {

@@ -6,8 +6,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that have an API of their own, each a new one. */
-abstract class WithApi {
-  ApiFixture api;
+public abstract class WithApi {
+  public ApiFixture api;
 
   @BeforeEach
   final void openApi(@TempDir Path directory) throws Exception {

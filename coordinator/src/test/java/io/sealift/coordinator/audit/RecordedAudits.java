@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.model.RandomIdSource;
 import io.sealift.operations.audit.AuditTrail;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Commands as the ECS interface sends them, and its errors for their refusals. */
-final class EcsCommands {
+public final class EcsCommands {
   private EcsCommands() {}
 
   /** The parameters of {@code CopyImage}. */
-  record CopyImageRequest(
+  public record CopyImageRequest(
       String region,
       String imageId,
       String targetRegion,
@@ -35,9 +35,9 @@ final class EcsCommands {
       String token) {}
 
   /** Status and code of a documented error. */
-  record ServiceError(int status, String code) {}
+  public record ServiceError(int status, String code) {}
 
-  static SubmitCopy copyImage(CopyImageRequest request) {
+  public static SubmitCopy copyImage(CopyImageRequest request) {
     CopyTargetRequest target =
         new CopyTargetRequest(
             request.targetRegion(),
@@ -63,7 +63,7 @@ final class EcsCommands {
         CopyOption.ECS);
   }
 
-  static SubmitCopy copySnapshot(
+  public static SubmitCopy copySnapshot(
       String region, String snapshotId, CopyTargetRequest target, String token) {
     return new SubmitCopy(
         new CopyRequest(
@@ -79,11 +79,11 @@ final class EcsCommands {
         Set.of());
   }
 
-  static RpcException error(Command command, Refusal refusal) {
+  public static RpcException error(Command command, Refusal refusal) {
     return RpcErrorMapper.of(AlibabaProduct.ECS, action(command), refusal);
   }
 
-  static ServiceError serviceError(Command command, Refusal refusal) {
+  public static ServiceError serviceError(Command command, Refusal refusal) {
     RpcException error = error(command, refusal);
     return new ServiceError(error.status(), error.code());
   }

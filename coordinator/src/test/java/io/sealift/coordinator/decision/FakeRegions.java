@@ -52,7 +52,7 @@ import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.message.WrappedKey;
-import io.sealift.security.ticket.TransferTicket;
+import io.sealift.protocol.ticket.TransferTicket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -66,51 +66,51 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A decider with a state, a clock, and agents that do what the test says. */
-final class FakeRegions {
-  static final RegionId NORTH = new RegionId("north-1");
-  static final RegionId SOUTH = new RegionId("south-1");
-  static final RegionId WEST = new RegionId("west-1");
-  static final AccountId ACME = new AccountId("acme");
-  static final AccountId BOLD = new AccountId("bold");
+public final class FakeRegions {
+  public static final RegionId NORTH = new RegionId("north-1");
+  public static final RegionId SOUTH = new RegionId("south-1");
+  public static final RegionId WEST = new RegionId("west-1");
+  public static final AccountId ACME = new AccountId("acme");
+  public static final AccountId BOLD = new AccountId("bold");
   private static final AgentId AGENT = new AgentId("agent-1");
 
   private static final long DATA_BYTES = 100;
 
-  final ClusterState state = new ClusterState();
-  final List<Map.Entry<String, Optional<Entity>>> journal = new ArrayList<>();
-  final List<TaskMessage> tasks = new ArrayList<>();
-  final List<JobEventMessage> events = new ArrayList<>();
-  Instant now = Instant.parse("2026-01-01T00:00:00Z");
-  Duration clockError = Duration.ZERO;
-  BatchChanges last = new BatchChanges(state, now);
-  final EnginePolicy policy;
+  public final ClusterState state = new ClusterState();
+  public final List<Map.Entry<String, Optional<Entity>>> journal = new ArrayList<>();
+  public final List<TaskMessage> tasks = new ArrayList<>();
+  public final List<JobEventMessage> events = new ArrayList<>();
+  public Instant now = Instant.parse("2026-01-01T00:00:00Z");
+  public Duration clockError = Duration.ZERO;
+  public BatchChanges last = new BatchChanges(state, now);
+  public final EnginePolicy policy;
   private final Map<String, TransferTicket> signed = new HashMap<>();
   private EngineDecider decider;
   Consumer<ReportMessage> reports = this::report;
-  int drawn;
-  Runnable afterBatch = () -> {};
+  public int drawn;
+  public Runnable afterBatch = () -> {};
   IdSource ids = () -> Long.toString(1_000_000 + ++drawn);
 
-  FakeRegions() {
+  public FakeRegions() {
     this(TestPolicies.defaults(Set.of(NORTH, SOUTH, WEST)));
   }
 
-  FakeRegions(EnginePolicy policy) {
+  public FakeRegions(EnginePolicy policy) {
     this.policy = policy;
     this.decider = new EngineDecider(policy, this::next, TestSigner.SIGNER.verifier());
     claim();
   }
 
-  String next() {
+  public String next() {
     return ids.next();
   }
 
-  EngineDecider decider() {
+  public EngineDecider decider() {
     return decider;
   }
 
   /** Another coordinator decides from now on. It knows the journal, but no agent yet. */
-  void takeOver(EnginePolicy settings) {
+  public void takeOver(EnginePolicy settings) {
     decider = new EngineDecider(settings, this::next, TestSigner.SIGNER.verifier());
     claim();
   }
@@ -141,7 +141,7 @@ final class FakeRegions {
   }
 
   /** The older version that the task's ticket names for patches. */
-  Optional<TransferTicket.PatchBase> pairOf(TaskMessage.CopySegment task) {
+  public Optional<TransferTicket.PatchBase> pairOf(TaskMessage.CopySegment task) {
     return ticketOf(task).older();
   }
 
@@ -149,13 +149,13 @@ final class FakeRegions {
     return (TransferTicket.Pull) Objects.requireNonNull(signed.get(task.pullTicket()));
   }
 
-  void pass(Duration time) {
+  public void pass(Duration time) {
     now = now.plus(time);
     decided(new BatchChanges(state, now));
   }
 
   /** Time passes, and the region's agents are heard all the time. */
-  void listen(Duration time, RegionId region, int slots, int freeSlots) {
+  public void listen(Duration time, RegionId region, int slots, int freeSlots) {
     for (long second = 0; second < time.toSeconds(); second++) {
       pass(Duration.ofSeconds(1));
       agents(region, slots, freeSlots);
@@ -168,49 +168,49 @@ final class FakeRegions {
     decided(changes);
   }
 
-  void agents(RegionId region, int slots, int freeSlots) {
+  public void agents(RegionId region, int slots, int freeSlots) {
     agent(region, AGENT.value() + region, slots, freeSlots);
   }
 
-  void agent(RegionId region, String id, int slots, int freeSlots) {
+  public void agent(RegionId region, String id, int slots, int freeSlots) {
     decider.agentRegistered(TestAgents.agent(id, region, slots, freeSlots, now), now);
     decided(new BatchChanges(state, now));
   }
 
-  CommandOutcome command(AccountId account, Command command) {
+  public CommandOutcome command(AccountId account, Command command) {
     return command(new CommandMessage("c-" + next(), account, command, Optional.empty()));
   }
 
-  CommandOutcome command(CommandMessage message) {
+  public CommandOutcome command(CommandMessage message) {
     BatchChanges changes = new BatchChanges(state, now);
     decider.command(changes, message, now.plus(clockError));
     decided(changes);
     return state.find(CommandOutcome.class, CommandOutcome.key(message.commandId())).orElseThrow();
   }
 
-  CopyJobId accepted(AccountId account, Command command) {
+  public CopyJobId accepted(AccountId account, Command command) {
     CommandOutcome outcome = command(account, command);
     return new CopyJobId(outcome.subject().orElseThrow(() -> new AssertionError(outcome)));
   }
 
-  void done(AccountId account, Command command) {
+  public void done(AccountId account, Command command) {
     assertThat(command(account, command).refusal()).isEmpty();
   }
 
-  String refusal(AccountId account, Command command) {
+  public String refusal(AccountId account, Command command) {
     CommandOutcome outcome = command(account, command);
     Refusal refusal = outcome.refusal().orElseThrow(() -> new AssertionError(outcome));
     return refusal.code() + " " + refusal.message();
   }
 
-  void request(AccountId account, CopyRequest request) {
+  public void request(AccountId account, CopyRequest request) {
     BatchChanges changes = new BatchChanges(state, now);
     var sent = new RefusedRequest.RecordPosition(0, 7, empty());
     decider.request(changes, account, request, sent, now.plus(clockError));
     decided(changes);
   }
 
-  void report(ReportMessage message) {
+  public void report(ReportMessage message) {
     report(List.of(message));
   }
 
@@ -221,27 +221,27 @@ final class FakeRegions {
   }
 
   /** Does every task there is, and what follows from it. */
-  void work() {
+  public void work() {
     while (!tasks.isEmpty()) {
       perform(tasks.remove(0));
     }
   }
 
-  <T extends TaskMessage> T take(Class<T> type) {
+  public <T extends TaskMessage> T take(Class<T> type) {
     T task = all(type).findFirst().orElseThrow(() -> new AssertionError("no such task: " + tasks));
     tasks.remove(task);
     return task;
   }
 
-  <T extends TaskMessage> Stream<T> all(Class<T> type) {
+  public <T extends TaskMessage> Stream<T> all(Class<T> type) {
     return tasks.stream().filter(type::isInstance).map(type::cast);
   }
 
-  AttemptId attempt() {
+  public AttemptId attempt() {
     return new AttemptId(AttemptId.PREFIX + next());
   }
 
-  void perform(TaskMessage task) {
+  public void perform(TaskMessage task) {
     AttemptId attempt = attempt();
     if (task instanceof TaskMessage.PrepareTarget prepare) {
       List<PreparedSnapshot> prepared =
@@ -282,7 +282,7 @@ final class FakeRegions {
         id, commit.plan().geometry(), state.segments().of(id).values(), "ab".repeat(32), 1);
   }
 
-  ReportMessage keyChanged(TaskHeader head, KeyId key, AccountId owner, KeyState keyState) {
+  public ReportMessage keyChanged(TaskHeader head, KeyId key, AccountId owner, KeyState keyState) {
     return new ReportMessage.KeyChanged(
         head,
         attempt(),
@@ -297,7 +297,7 @@ final class FakeRegions {
         new WrappedKey(new KeyId("key-1"), 1, "wrapped"));
   }
 
-  SegmentReceipt receipt(int segment, AttemptId attempt, long plainBytes) {
+  public SegmentReceipt receipt(int segment, AttemptId attempt, long plainBytes) {
     return new SegmentReceipt(segment, attempt, 1, plainBytes, plainBytes + 4096, "ab".repeat(32));
   }
 
@@ -307,19 +307,19 @@ final class FakeRegions {
   }
 
   /** Returns an agent's report of an upload that is in the middle of a segment. */
-  ReportMessage uploading(TargetCopy target, long bytesDone) {
+  public ReportMessage uploading(TargetCopy target, long bytesDone) {
     TaskHeader head = new TaskHeader(new TaskId("t-up"), 1, target.jobId(), target.region());
     var attempt = new ReportMessage.RunningAttempt(head, new AttemptId("a-up"), bytesDone);
     return new ReportMessage.AttemptsRunning(AGENT, target.region(), List.of(attempt));
   }
 
-  void fail(TaskMessage task, FailureCode code) {
+  public void fail(TaskMessage task, FailureCode code) {
     report(
         new ReportMessage.AttemptFailed(
             task.head(), attempt(), AGENT, code, new UntrustedText("because")));
   }
 
-  void upload(TargetCopy target, SnapshotId snapshot, int segment) {
+  public void upload(TargetCopy target, SnapshotId snapshot, int segment) {
     TaskHeader head =
         new TaskHeader(new TaskId("t-up" + next()), 1, target.jobId(), target.region());
     report(
@@ -327,29 +327,31 @@ final class FakeRegions {
             head, attempt(), AGENT, snapshot, receipt(segment, attempt(), DATA_BYTES)));
   }
 
-  KeyId key(AccountId account, RegionId region) {
+  public KeyId key(AccountId account, RegionId region) {
     accepted(account, new Command.CreateKey(region.value(), empty(), empty(), empty()));
     TaskMessage.ChangeKey task = take(TaskMessage.ChangeKey.class);
     perform(task);
     return task.keyId();
   }
 
-  ImportRequest importRequest(String token, Optional<Boolean> encrypt, Optional<String> key) {
+  public ImportRequest importRequest(
+      String token, Optional<Boolean> encrypt, Optional<String> key) {
     return TestImages.upload(token, encrypt, key);
   }
 
-  TargetCopy creatingImport(AccountId account, String token, Optional<Boolean> encrypt) {
+  public TargetCopy creatingImport(AccountId account, String token, Optional<Boolean> encrypt) {
     return creatingImport(account, importRequest(token, encrypt, empty()));
   }
 
-  TargetCopy creatingImport(AccountId account, ImportRequest request) {
+  public TargetCopy creatingImport(AccountId account, ImportRequest request) {
     CopyJobId job = accepted(account, submitImport(request));
     perform(take(TaskMessage.PrepareTarget.class));
     return target(job, NORTH);
   }
 
   /** An available image of 4 segments of which these hold data. */
-  Image image(AccountId account, String token, Optional<Boolean> encrypt, Integer... segments) {
+  public Image image(
+      AccountId account, String token, Optional<Boolean> encrypt, Integer... segments) {
     TargetCopy target = creatingImport(account, token, encrypt);
     List.of(segments).forEach(segment -> upload(target, target.snapshots().get(0), segment));
     done(account, complete(target, segments));
@@ -357,20 +359,21 @@ final class FakeRegions {
     return image(target);
   }
 
-  Image image(Integer... segments) {
+  public Image image(Integer... segments) {
     return image(ACME, "import-" + next(), empty(), segments);
   }
 
-  static CopyTargetRequest to(RegionId region) {
+  public static CopyTargetRequest to(RegionId region) {
     return CopyTargetRequest.to(region);
   }
 
-  static CopyTargetRequest to(RegionId region, Optional<Boolean> encrypt, Optional<String> key) {
+  public static CopyTargetRequest to(
+      RegionId region, Optional<Boolean> encrypt, Optional<String> key) {
     return new CopyTargetRequest(
         region.value(), encrypt, key, empty(), empty(), empty(), empty(), empty(), empty());
   }
 
-  static CopyRequest copy(String token, Image image, CopyTargetRequest... targets) {
+  public static CopyRequest copy(String token, Image image, CopyTargetRequest... targets) {
     return copy(token, image, 5, empty(), targets);
   }
 
@@ -384,47 +387,47 @@ final class FakeRegions {
   }
 
   /** A copy with segments that can be dispatched. */
-  TargetCopy creating(CopyRequest request, AccountId account) {
+  public TargetCopy creating(CopyRequest request, AccountId account) {
     CopyJobId job = accepted(account, new Command.SubmitCopy(request));
     RegionId region = new RegionId(request.targets().get(0).region());
     perform(take(TaskMessage.PrepareTarget.class));
     return target(job, region);
   }
 
-  CommandOutcome control(CopyJobId job, Command.Action action) {
+  public CommandOutcome control(CopyJobId job, Command.Action action) {
     return command(ACME, new Command.ControlJob(job, empty(), action));
   }
 
-  CopyJob job(CopyJobId job) {
+  public CopyJob job(CopyJobId job) {
     return state.find(CopyJob.class, CopyJob.KIND + job).orElseThrow();
   }
 
-  TargetCopy target(CopyJobId job, RegionId region) {
+  public TargetCopy target(CopyJobId job, RegionId region) {
     return state.find(TargetCopy.class, TargetCopy.KIND + new TargetId(job, region)).orElseThrow();
   }
 
-  TargetCopy again(TargetCopy target) {
+  public TargetCopy again(TargetCopy target) {
     return target(target.jobId(), target.region());
   }
 
-  Image image(TargetCopy target) {
+  public Image image(TargetCopy target) {
     return state.find(Image.class, Image.KIND + target.imageId().orElseThrow()).orElseThrow();
   }
 
-  Snapshot snapshot(TargetCopy target) {
+  public Snapshot snapshot(TargetCopy target) {
     return state.find(Snapshot.class, Snapshot.KIND + target.snapshots().get(0)).orElseThrow();
   }
 
-  Operation operation(CopyJobId id) {
+  public Operation operation(CopyJobId id) {
     return state.find(Operation.class, Operation.KIND + id).orElseThrow();
   }
 
-  Optional<RegionKey> key(KeyId id) {
+  public Optional<RegionKey> key(KeyId id) {
     return state.find(RegionKey.class, RegionKey.KIND + id);
   }
 
   /** For tests that call one decider directly. */
-  DecisionContext context(BatchChanges changes) {
+  public DecisionContext context(BatchChanges changes) {
     return new DecisionContext(
         changes,
         decider.policy(),

@@ -8,14 +8,14 @@ import java.time.Instant;
 import java.util.Arrays;
 
 /** Accounts that are not disabled: they have an enabled access key. */
-final class TestAccounts {
+public final class TestAccounts {
   private TestAccounts() {}
 
-  static Account account(AccountId id, AccountRole role) {
+  public static Account account(AccountId id, AccountRole role) {
     return account(id, role, "ak-" + id);
   }
 
-  static Account account(AccountId id, AccountRole role, String... keys) {
+  public static Account account(AccountId id, AccountRole role, String... keys) {
     return new Account(
         id,
         role,

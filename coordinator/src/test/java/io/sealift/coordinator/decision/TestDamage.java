@@ -16,14 +16,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** Plays the agents that check snapshots, and find damage. */
-record TestDamage(FakeRegions cluster) {
+public record TestDamage(FakeRegions cluster) {
   /** Makes the agents of all regions heard. */
-  void agents() {
+  public void agents() {
     cluster.state.regions().forEach(region -> cluster.agents(region, 4, 4));
   }
 
   /** Copies an image, with another key. */
-  Image copy(Image image, RegionId region) {
+  public Image copy(Image image, RegionId region) {
     agents();
     var request =
         FakeRegions.copy(
@@ -34,13 +34,13 @@ record TestDamage(FakeRegions cluster) {
   }
 
   /** A user's check finds damage in the image's first disk. */
-  void damage(Image image) {
+  public void damage(Image image) {
     cluster.accepted(ACME, new Command.VerifyImage(image.imageId()));
     answer(cluster.take(TaskMessage.VerifySnapshots.class), true);
   }
 
   /** Reports a problem of the task's first snapshot. */
-  void answer(TaskMessage.VerifySnapshots task, boolean isDamage) {
+  public void answer(TaskMessage.VerifySnapshots task, boolean isDamage) {
     var problem =
         new SnapshotVerificationProblem(
             task.snapshots().get(0).snapshotId(),
@@ -51,12 +51,12 @@ record TestDamage(FakeRegions cluster) {
             task.head(), cluster.attempt(), new AgentId("agent"), 1, 1, List.of(problem)));
   }
 
-  Image now(Image image) {
+  public Image now(Image image) {
     return cluster.state.image(image.imageId()).orElseThrow();
   }
 
   /** Lets time pass, and the engine take two turns with all agents. */
-  void pass(Duration time) {
+  public void pass(Duration time) {
     cluster.pass(time);
     agents();
     agents();

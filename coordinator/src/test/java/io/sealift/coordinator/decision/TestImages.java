@@ -2,7 +2,7 @@ package io.sealift.coordinator.decision;
 
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshotRequest;
-import io.sealift.coordinator.rules.DiskIds;
+import io.sealift.coordinator.policy.copy.DiskIds;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TestDigests;
@@ -18,11 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Images that no job created. */
-final class TestImages {
+public final class TestImages {
   private TestImages() {}
 
   /** Adds another image of the same snapshots, so that both can be copied to a region at once. */
-  static Image twin(FakeRegions cluster, Image image) {
+  public static Image twin(FakeRegions cluster, Image image) {
     ImageId id = new ImageId("m-twin" + cluster.state.all(Image.class, Image.KIND).size());
     Image twin =
         new Image(
@@ -73,7 +73,7 @@ final class TestImages {
   }
 
   /** Returns the command that takes a snapshot of an imported disk. */
-  static CreateSnapshot snapshotOf(FakeRegions cluster, SnapshotId imported, String name) {
+  public static CreateSnapshot snapshotOf(FakeRegions cluster, SnapshotId imported, String name) {
     String disk =
         cluster
             .state
@@ -92,7 +92,7 @@ final class TestImages {
   }
 
   /** Returns a target whose copy gets a name, and the service key if it is encrypted. */
-  static CopyTargetRequest named(RegionId region, String name, Optional<Boolean> encrypt) {
+  public static CopyTargetRequest named(RegionId region, String name, Optional<Boolean> encrypt) {
     return new CopyTargetRequest(
         region.value(),
         encrypt,

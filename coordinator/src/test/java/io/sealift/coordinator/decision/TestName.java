@@ -13,11 +13,11 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
+import io.sealift.coordinator.policy.replication.ReplicationPlanner;
+import io.sealift.coordinator.policy.routing.Reachability;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.JobReader;
-import io.sealift.coordinator.rules.Reachability;
-import io.sealift.coordinator.rules.ReplicationPlanner;
 import io.sealift.coordinator.site.IncrementalStateCheck;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -50,24 +50,24 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** The name {@code acme/web} in a cluster. The regions have stores, and can be down or slow. */
-final class TestName {
-  static final ImageNameId WEB = new ImageNameId(ACME, "web");
+public final class TestName {
+  public static final ImageNameId WEB = new ImageNameId(ACME, "web");
 
-  final FakeRegions cluster;
-  final TestStores stores;
-  final ImageVersions versions;
+  public final FakeRegions cluster;
+  public final TestStores stores;
+  public final ImageVersions versions;
 
   /** The regions whose agents are silent. */
-  final Set<RegionId> down = new HashSet<>();
+  public final Set<RegionId> down = new HashSet<>();
 
   /** The regions whose agents are heard, but do not finish their tasks. */
-  final Set<RegionId> slow = new HashSet<>();
+  public final Set<RegionId> slow = new HashSet<>();
 
-  TestName() {
+  public TestName() {
     this(new FakeRegions());
   }
 
-  TestName(FakeRegions cluster) {
+  public TestName(FakeRegions cluster) {
     this.cluster = cluster;
     stores = new TestStores(cluster);
     versions = new ImageVersions(cluster.state, WEB);
@@ -79,7 +79,7 @@ final class TestName {
   }
 
   /** Also checks the views and the unsettled versions after each batch. */
-  TestName checked() {
+  public TestName checked() {
     IncrementalStateCheck check = new IncrementalStateCheck(cluster.state);
     cluster.afterBatch =
         () -> {
@@ -92,7 +92,7 @@ final class TestName {
   }
 
   /** Lets the engine and the agents do all that they can do now. */
-  void work() {
+  public void work() {
     do {
       for (int turn = 0; turn < 2; turn++) {
         cluster.state.regions().stream()
@@ -124,23 +124,23 @@ final class TestName {
     return next.isPresent();
   }
 
-  void pass(Duration time) {
+  public void pass(Duration time) {
     cluster.now = cluster.now.plus(time);
     work();
   }
 
-  void stop(RegionId region) {
+  public void stop(RegionId region) {
     down.add(region);
     pass(Duration.ofMinutes(1));
   }
 
-  void recover(RegionId region) {
+  public void recover(RegionId region) {
     down.remove(region);
     slow.remove(region);
     pass(ReplicationReconciler.POLL_INTERVAL);
   }
 
-  ImportRequest request(
+  public ImportRequest request(
       String name, Optional<Boolean> encrypt, Optional<String> label, Optional<Integer> version) {
     String token = "t-" + cluster.next();
     return new ImportRequest(
@@ -167,7 +167,7 @@ final class TestName {
         empty());
   }
 
-  TargetCopy uploaded(AccountId account, ImportRequest request) {
+  public TargetCopy uploaded(AccountId account, ImportRequest request) {
     CopyJobId job = cluster.accepted(account, submitImport(request));
     work();
     TargetCopy target = cluster.target(job, NORTH);
@@ -176,43 +176,43 @@ final class TestName {
     return target;
   }
 
-  Image completed(TargetCopy upload) {
+  public Image completed(TargetCopy upload) {
     stores.complete(upload);
     work();
     return cluster.image(upload);
   }
 
-  Image imported(AccountId account, ImportRequest request) {
+  public Image imported(AccountId account, ImportRequest request) {
     return completed(uploaded(account, request));
   }
 
   /** Imports the next version into the north. */
-  Image imported() {
+  public Image imported() {
     return imported(ACME, request("web", empty(), empty(), empty()));
   }
 
-  void imports(int count) {
+  public void imports(int count) {
     IntStream.range(0, count).forEach(i -> imported());
   }
 
-  void run(Command command) {
+  public void run(Command command) {
     cluster.done(ACME, command);
     work();
   }
 
-  void set(TestRule rule) {
+  public void set(TestRule rule) {
     run(rule.command());
   }
 
-  static Command change(VersionAction action, String image) {
+  public static Command change(VersionAction action, String image) {
     return new ImageVersionCommand.ChangeVersion(image, action, false);
   }
 
-  void run(VersionAction action, String image) {
+  public void run(VersionAction action, String image) {
     run(change(action, image));
   }
 
-  static Command delete(String image, Optional<RegionId> region, boolean allVersions) {
+  public static Command delete(String image, Optional<RegionId> region, boolean allVersions) {
     return new ImageVersionCommand.DeleteVersions(
         image,
         region.map(RegionId::value),
@@ -221,7 +221,7 @@ final class TestName {
         Optional.empty());
   }
 
-  CopyRequest copy(String image, CopyTargetRequest target) {
+  public CopyRequest copy(String image, CopyTargetRequest target) {
     return new CopyRequest(
         "t-" + cluster.next(),
         NORTH.value(),
@@ -234,14 +234,14 @@ final class TestName {
         empty());
   }
 
-  TargetCopy copied(String image, CopyTargetRequest target) {
+  public TargetCopy copied(String image, CopyTargetRequest target) {
     CopyJobId job = cluster.accepted(ACME, new Command.SubmitCopy(copy(image, target)));
     work();
     return cluster.target(job, new RegionId(target.region()));
   }
 
   /** Returns the refusal of a command, which must have changed nothing. */
-  String refusal(Command command) {
+  public String refusal(Command command) {
     int before = cluster.journal.size();
     String refusal = cluster.refusal(ACME, command);
     assertThat(cluster.journal.subList(before, cluster.journal.size())).hasSize(1);
@@ -249,23 +249,23 @@ final class TestName {
   }
 
   /** Returns 0 if no version is released. */
-  int latest() {
+  public int latest() {
     return versions.latest().map(Version::number).orElse(0);
   }
 
-  Version version(int number) {
+  public Version version(int number) {
     return versions.find(number).orElseThrow();
   }
 
-  Image image(int number, RegionId region) {
+  public Image image(int number, RegionId region) {
     return versions.in(WEB.version(number), region).orElseThrow();
   }
 
-  List<Integer> availableIn(RegionId region) {
+  public List<Integer> availableIn(RegionId region) {
     return numbers(region, image -> image.status() == ImageStatus.AVAILABLE && stores.has(image));
   }
 
-  List<Integer> copiedTo(RegionId region) {
+  public List<Integer> copiedTo(RegionId region) {
     return numbers(region, Image::isBeingCreated);
   }
 
@@ -278,12 +278,12 @@ final class TestName {
         .toList();
   }
 
-  List<CopyJob> jobs() {
+  public List<CopyJob> jobs() {
     return List.copyOf(cluster.state.all(CopyJob.class, CopyJob.KIND));
   }
 
   /** Returns the numbers in the order in which their copies to a region began. */
-  List<Integer> copiesTo(RegionId region) {
+  public List<Integer> copiesTo(RegionId region) {
     return cluster.journal.stream()
         .flatMap(record -> record.getValue().stream())
         .filter(Image.class::isInstance)
@@ -295,7 +295,7 @@ final class TestName {
   }
 
   /** Returns the events about versions, as {@code released 2}. */
-  List<String> events() {
+  public List<String> events() {
     String prefix = "io.sealift.version.";
     return cluster.events.stream()
         .filter(event -> event.type().startsWith(prefix))
@@ -303,7 +303,7 @@ final class TestName {
         .toList();
   }
 
-  void share(Image image, boolean shared) {
+  public void share(Image image, boolean shared) {
     List<String> other = List.of(BOLD.value());
     run(
         new CatalogCommand.ShareImage(
@@ -313,7 +313,7 @@ final class TestName {
             shared ? List.of() : other));
   }
 
-  KeyId key(RegionId region, String name) {
+  public KeyId key(RegionId region, String name) {
     cluster.done(ACME, new Command.CreateKey(region.value(), empty(), empty(), Optional.of(name)));
     TaskMessage.ChangeKey task = cluster.take(TaskMessage.ChangeKey.class);
     cluster.perform(task);
@@ -321,7 +321,7 @@ final class TestName {
   }
 
   /** Returns why the rule does not copy a version now. */
-  String waitingReason(int number, RegionId region) {
+  public String waitingReason(int number, RegionId region) {
     ReplicationPlanner planner =
         new ReplicationPlanner(
             versions,
@@ -342,7 +342,7 @@ final class TestName {
    * Makes a request as an administrator, and lets the cluster work. Returns the refusal, or an
    * empty text.
    */
-  String administer(Command command) {
+  public String administer(Command command) {
     if (cluster.state.account(Account.FIRST_ADMINISTRATOR).isEmpty()) {
       Account root =
           new Account(
@@ -358,7 +358,7 @@ final class TestName {
   }
 
   /** Returns why a target waits, or an empty text. */
-  String waitingReason(TargetCopy target) {
+  public String waitingReason(TargetCopy target) {
     return new JobReader(new ProgressAggregator(), new LiveAgents(), Duration.ZERO)
         .job(cluster.state, ACME, target.jobId(), cluster.now).orElseThrow().targets().stream()
             .filter(shown -> shown.region().equals(target.region()))

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.decision;
 
 import io.sealift.coordinator.decision.batch.EnginePolicy;
-import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.rules.TransferModeSetting;
+import io.sealift.coordinator.policy.CatalogPolicy;
+import io.sealift.coordinator.policy.TransferModeSetting;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.TransferMode;

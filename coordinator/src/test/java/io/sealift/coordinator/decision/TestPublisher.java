@@ -1,10 +1,10 @@
 package io.sealift.coordinator.decision;
 
-import io.sealift.security.publisher.PublisherKey;
-import io.sealift.security.publisher.PublisherSignature;
-import io.sealift.security.publisher.PublisherStatement;
-import io.sealift.security.signature.Hashes;
-import io.sealift.security.ticket.Ed25519;
+import io.sealift.model.digest.Hashes;
+import io.sealift.protocol.publisher.PublisherKey;
+import io.sealift.protocol.publisher.PublisherSignature;
+import io.sealift.protocol.publisher.PublisherStatement;
+import io.sealift.security.signature.Ed25519;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +14,7 @@ import java.util.Base64;
 import java.util.stream.Stream;
 
 /** Signs as {@code ssh-keygen -Y sign} does, without a process for each signature. */
-final class TestPublisher {
+public final class TestPublisher {
   private static final String TYPE = "ssh-ed25519";
 
   private final KeyPair pair = Ed25519.newKeyPair();
@@ -29,11 +29,11 @@ final class TestPublisher {
     return "%s %s ci@build".formatted(TYPE, Base64.getEncoder().encodeToString(key()));
   }
 
-  String fingerprint() {
+  public String fingerprint() {
     return PublisherKey.parse(line()).fingerprint();
   }
 
-  String sign(PublisherStatement statement) {
+  public String sign(PublisherStatement statement) {
     byte[] hash = Hashes.newSha256().digest(PublisherSignature.message(statement));
     byte[] head = fields(ascii("sealift"), new byte[0], ascii("sha256"));
     byte[] signature = Ed25519.sign(pair.getPrivate(), joined(ascii("SSHSIG"), head, fields(hash)));

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Builds the command that sets or changes a replication rule. */
-final class TestRule {
+public final class TestRule {
   private final String name;
   private final List<RuleTarget> targets = new ArrayList<>();
   private Optional<Boolean> all = empty();
@@ -32,79 +32,79 @@ final class TestRule {
   private Optional<List<String>> pilots = empty();
   private Optional<Long> releaseAfter = empty();
 
-  TestRule(String name) {
+  public TestRule(String name) {
     this.name = name;
   }
 
   /** Starts a rule for {@code web}. Without regions, it keeps those of the old rule. */
-  static TestRule to(RegionId... regions) {
+  public static TestRule to(RegionId... regions) {
     TestRule rule = new TestRule("web");
     Stream.of(regions).forEach(region -> rule.targets.add(new RuleTarget(region.value(), empty())));
     return rule;
   }
 
-  TestRule key(RegionId region, String key) {
+  public TestRule key(RegionId region, String key) {
     targets.add(new RuleTarget(region.value(), Optional.of(key)));
     return this;
   }
 
-  TestRule add(RegionId region) {
+  public TestRule add(RegionId region) {
     add = Optional.of(List.of(new RuleTarget(region.value(), empty())));
     return this;
   }
 
-  TestRule remove(RegionId... regions) {
+  public TestRule remove(RegionId... regions) {
     remove = Optional.of(Stream.of(regions).map(RegionId::value).toList());
     return this;
   }
 
-  TestRule all() {
+  public TestRule all() {
     all = Optional.of(true);
     return this;
   }
 
-  TestRule optional(RegionId... regions) {
+  public TestRule optional(RegionId... regions) {
     optional = Optional.of(Stream.of(regions).map(RegionId::value).toList());
     return this;
   }
 
-  TestRule keep(int versions) {
+  public TestRule keep(int versions) {
     keep = Optional.of(versions);
     return this;
   }
 
-  TestRule keepIn(RegionId region, int versions) {
+  public TestRule keepIn(RegionId region, int versions) {
     Map<String, Integer> numbers = new HashMap<>(keepIn.orElse(Map.of()));
     numbers.put(region.value(), versions);
     keepIn = Optional.of(numbers);
     return this;
   }
 
-  TestRule maxWait(Duration time) {
+  public TestRule maxWait(Duration time) {
     maxWait = Optional.of(time.toSeconds());
     return this;
   }
 
-  TestRule waitForever() {
+  public TestRule waitForever() {
     return maxWait(Duration.ofSeconds(-1));
   }
 
-  TestRule noGrace() {
+  public TestRule noGrace() {
     graceSeconds = Optional.of(0L);
     return this;
   }
 
-  TestRule pilots(RegionId... regions) {
+  public TestRule pilots(RegionId... regions) {
     pilots = Optional.of(Stream.of(regions).map(RegionId::value).toList());
     return this;
   }
 
-  TestRule releaseAfter(Duration time) {
+  public TestRule releaseAfter(Duration time) {
     releaseAfter = Optional.of(time.toSeconds());
     return this;
   }
 
-  TestRule manual() {
+  public TestRule manual() {
     manual = Optional.of(true);
     return this;
   }
@@ -114,12 +114,12 @@ final class TestRule {
     return this;
   }
 
-  TestRule trust(TestPublisher... publishers) {
+  public TestRule trust(TestPublisher... publishers) {
     trust = Optional.of(Stream.of(publishers).map(TestPublisher::line).toList());
     return this;
   }
 
-  Replicate command() {
+  public Replicate command() {
     return new Replicate(
         new RuleChange(
             name,

@@ -40,30 +40,30 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The stores of a {@link FakeRegions}. They outlive its journal. */
-final class TestStores {
-  static final AgentId AGENT = new AgentId("agent-1");
+public final class TestStores {
+  public static final AgentId AGENT = new AgentId("agent-1");
 
   private final FakeRegions cluster;
   private final Map<SnapshotId, RegionId> directories = new TreeMap<>();
-  final Map<SnapshotId, DiscoveredSnapshot> manifests = new HashMap<>();
-  final Map<SnapshotId, ManifestProblem> problems = new HashMap<>();
-  final List<KeyDescription> keys = new ArrayList<>();
+  public final Map<SnapshotId, DiscoveredSnapshot> manifests = new HashMap<>();
+  public final Map<SnapshotId, ManifestProblem> problems = new HashMap<>();
+  public final List<KeyDescription> keys = new ArrayList<>();
 
-  final Map<RegionId, List<SignedRevocations>> revocations = new HashMap<>();
+  public final Map<RegionId, List<SignedRevocations>> revocations = new HashMap<>();
   private Map<String, Entity> backup = Map.of();
 
-  TestStores(FakeRegions cluster) {
+  public TestStores(FakeRegions cluster) {
     this.cluster = cluster;
   }
 
   /** Does every task there is, and what follows from it. */
-  void work() {
+  public void work() {
     while (!cluster.tasks.isEmpty()) {
       perform(cluster.tasks.remove(0));
     }
   }
 
-  void perform(TaskMessage task) {
+  public void perform(TaskMessage task) {
     if (task instanceof TaskMessage.ReadManifests read) {
       reports(read).forEach(cluster::report);
       return;
@@ -96,22 +96,22 @@ final class TestStores {
             Optional.empty()));
   }
 
-  void delete(SnapshotId id) {
+  public void delete(SnapshotId id) {
     directories.remove(id);
     manifests.remove(id);
   }
 
-  void putBack(RegionId region, DiscoveredSnapshot found) {
+  public void putBack(RegionId region, DiscoveredSnapshot found) {
     directories.put(found.snapshotId(), region);
     manifests.put(found.snapshotId(), found);
   }
 
-  boolean has(Image image) {
+  public boolean has(Image image) {
     return manifests.keySet().containsAll(image.snapshots());
   }
 
   /** Returns one page with the keys, one for each snapshot, and the end. */
-  List<ReportMessage> reports(TaskMessage.ReadManifests task) {
+  public List<ReportMessage> reports(TaskMessage.ReadManifests task) {
     TaskHeader head = task.head();
     AttemptId attempt = cluster.attempt();
     Optional<SnapshotId> last = task.after();
@@ -157,7 +157,7 @@ final class TestStores {
   }
 
   /** Starts an import of two disks into the north, and uploads them. */
-  TargetCopy uploaded(AccountId account) {
+  public TargetCopy uploaded(AccountId account) {
     String token = "t-" + cluster.next();
     CopyJobId job =
         cluster.accepted(
@@ -193,11 +193,11 @@ final class TestStores {
     return target;
   }
 
-  void complete(TargetCopy upload) {
+  public void complete(TargetCopy upload) {
     cluster.done(upload.account(), TestCommands.complete(upload, 0));
   }
 
-  Image imported(AccountId account) {
+  public Image imported(AccountId account) {
     TargetCopy upload = uploaded(account);
     complete(upload);
     work();
@@ -205,7 +205,7 @@ final class TestStores {
   }
 
   /** Replaces the journal. The tasks in Kafka are lost, too. */
-  void replaceJournal(Map<String, Entity> entities) {
+  public void replaceJournal(Map<String, Entity> entities) {
     cluster.state.entities().descendingKeySet().forEach(key -> cluster.state.apply(key, null));
     entities.forEach(cluster.state::apply);
     cluster.tasks.clear();
@@ -213,11 +213,11 @@ final class TestStores {
   }
 
   /** Damages the first disk of an image, and starts its repair. */
-  void repair(Image image) {
+  public void repair(Image image) {
     repair(image, 0);
   }
 
-  void repair(Image image, int disk) {
+  public void repair(Image image, int disk) {
     Snapshot damaged = cluster.state.snapshot(image.snapshots().get(disk)).orElseThrow();
     new SnapshotHealthUpdater(cluster.context(new BatchChanges(cluster.state, cluster.now)))
         .markDamaged(damaged, "a flipped bit");
@@ -226,17 +226,17 @@ final class TestStores {
         image.account(), new SnapshotRepairCommand.RepairImage(image.imageId(), Optional.empty()));
   }
 
-  Image repaired(Image image) {
+  public Image repaired(Image image) {
     repair(image);
     work();
     return cluster.state.image(image.imageId()).orElseThrow();
   }
 
-  void backUp() {
+  public void backUp() {
     backup = cluster.state.entities();
   }
 
-  void restore() {
+  public void restore() {
     replaceJournal(backup);
     PostRestoreRecords records = new PostRestoreRecords();
     backup.forEach((key, entity) -> records.read(key, Optional.of(entity)));

@@ -3,7 +3,7 @@ package io.sealift.coordinator.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
-import io.sealift.coordinator.rules.PeerPlan;
+import io.sealift.coordinator.policy.routing.PeerPlan;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;

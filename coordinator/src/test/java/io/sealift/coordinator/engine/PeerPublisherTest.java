@@ -3,10 +3,10 @@ package io.sealift.coordinator.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
+import io.sealift.coordinator.policy.routing.PeerPlan;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.RegionJsonMapper;
-import io.sealift.coordinator.rules.PeerPlan;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionSettings;

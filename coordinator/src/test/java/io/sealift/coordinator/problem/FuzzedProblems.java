@@ -1,8 +1,8 @@
 package io.sealift.coordinator.problem;
 
 import io.sealift.coordinator.account.CallerIdentity;
+import io.sealift.coordinator.policy.CatalogPolicy;
 import io.sealift.coordinator.query.RegionReader;
-import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.RegionJson;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.account.NonceClaim;
 import io.sealift.protocol.message.JsonMessageCodec;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -3,9 +3,9 @@ package io.sealift.coordinator.site;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.account.SecretSealer;
-import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.rules.RetainedVersions;
-import io.sealift.coordinator.rules.UnsettledVersions;
+import io.sealift.coordinator.policy.CatalogPolicy;
+import io.sealift.coordinator.policy.retention.RetainedVersions;
+import io.sealift.coordinator.policy.retention.UnsettledVersions;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ClusterState;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.state;
 
 import io.sealift.model.digest.DiskDigest;
+import io.sealift.model.digest.Hashes;
 import io.sealift.protocol.api.ImportRequest;
-import io.sealift.security.signature.Hashes;
 import java.nio.charset.StandardCharsets;
 
 /** Digests for tests that have no bytes. Equal seeds stand for equal content. */

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.security.ticket.TextSigner;
+import io.sealift.security.signature.TextSigner;
 import java.util.List;
 
 /** Signs the catalogue entries of tests that have no {@code secrets.key}. */

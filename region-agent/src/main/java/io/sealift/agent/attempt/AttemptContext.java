@@ -15,8 +15,8 @@ import io.sealift.protocol.message.ReportMessage.RunningAttempt;
 import io.sealift.protocol.message.TargetDirective;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.UntrustedText;
+import io.sealift.protocol.ticket.TicketVerifier;
 import io.sealift.runtime.schedule.RoleRuntime;
-import io.sealift.security.ticket.TicketVerifier;
 import java.util.function.BooleanSupplier;
 
 /**

@@ -1,10 +1,10 @@
 package io.sealift.agent.backup;
 
 import io.sealift.operations.backup.BackupDirectory;
-import io.sealift.operations.backup.PublicRecoveryKey;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.view.ViewMessage;
+import io.sealift.security.recovery.PublicRecoveryKey;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Base64;

@@ -1,6 +1,6 @@
 package io.sealift.agent.envelope;
 
-import io.sealift.security.ticket.TextSigner;
+import io.sealift.security.signature.TextSigner;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;

@@ -17,7 +17,7 @@ import io.sealift.model.release.NewerReleaseException;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.protocol.message.AgentErrorResponse;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
-import io.sealift.protocol.message.ForwardCompatibleJson;
+import io.sealift.runtime.json.ForwardCompatibleJson;
 import io.sealift.runtime.schedule.InterruptibleWaits;
 import io.sealift.runtime.schedule.RoleRuntime;
 import java.io.IOException;

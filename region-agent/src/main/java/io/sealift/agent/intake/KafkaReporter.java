@@ -13,7 +13,7 @@ import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.ReportMessage.AttemptReport;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.runtime.schedule.Time;
 import java.time.Duration;
 import java.util.HashMap;

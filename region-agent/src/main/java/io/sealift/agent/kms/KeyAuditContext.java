@@ -3,10 +3,10 @@ package io.sealift.agent.kms;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.TraceParent;
-import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.security.ticket.TransferTicket;
+import io.sealift.protocol.ticket.TransferTicket;
+import io.sealift.runtime.json.StrictJson;
 import java.util.Optional;
 
 /**

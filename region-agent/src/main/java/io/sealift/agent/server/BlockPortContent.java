@@ -11,7 +11,7 @@ import io.sealift.agent.store.StoredFile;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
 import io.sealift.net.http.ByteRange;
-import io.sealift.security.ticket.TransferTicket;
+import io.sealift.protocol.ticket.TransferTicket;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

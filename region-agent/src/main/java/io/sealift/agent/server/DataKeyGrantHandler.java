@@ -11,7 +11,7 @@ import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.TicketAuthorizer;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
-import io.sealift.security.ticket.TransferTicket;
+import io.sealift.protocol.ticket.TransferTicket;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Base64;
 import java.util.Optional;

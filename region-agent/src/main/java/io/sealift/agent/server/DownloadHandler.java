@@ -14,7 +14,7 @@ import io.sealift.model.FailureException;
 import io.sealift.model.TraceParent;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.protocol.message.SegmentTransferHandshake;
-import io.sealift.security.ticket.TransferTicket;
+import io.sealift.protocol.ticket.TransferTicket;
 import java.util.Base64;
 import java.util.Optional;
 

@@ -8,8 +8,8 @@ import io.sealift.agent.transfer.PatchPendingException;
 import io.sealift.agent.transfer.TicketAuthorizer;
 import io.sealift.model.FailureException;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.protocol.message.StrictJson;
-import io.sealift.security.ticket.TransferTicket;
+import io.sealift.protocol.ticket.TransferTicket;
+import io.sealift.runtime.json.StrictJson;
 import io.vertx.core.http.HttpServerRequest;
 
 /**

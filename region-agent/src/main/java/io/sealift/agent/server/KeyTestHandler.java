@@ -11,7 +11,7 @@ import io.sealift.model.DataKeyId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.message.KeyTestRequest;
-import io.sealift.security.ticket.TransferTicket;
+import io.sealift.protocol.ticket.TransferTicket;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Optional;
 

@@ -5,7 +5,7 @@ import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.TicketAuthorizer;
-import io.sealift.security.ticket.TransferTicket;
+import io.sealift.protocol.ticket.TransferTicket;
 import io.vertx.core.http.HttpServerRequest;
 import java.nio.charset.StandardCharsets;
 

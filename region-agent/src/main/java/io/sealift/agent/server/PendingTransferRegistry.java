@@ -7,7 +7,7 @@ import io.sealift.model.TraceParent;
 import io.sealift.net.server.FairShareLimiter;
 import io.sealift.protocol.message.SegmentTransferHandshake;
 import io.sealift.protocol.message.TransferMode;
-import io.sealift.security.ticket.TransferTicket;
+import io.sealift.protocol.ticket.TransferTicket;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

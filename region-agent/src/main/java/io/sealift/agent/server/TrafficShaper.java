@@ -10,7 +10,7 @@ import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.sealift.agent.rate.SendRateLimiter;
 import io.sealift.net.http.ByteRange;
-import io.sealift.security.ticket.TransferTicket;
+import io.sealift.protocol.ticket.TransferTicket;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;

@@ -1,7 +1,7 @@
 package io.sealift.agent.site;
 
 import io.sealift.agent.envelope.Salts;
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;

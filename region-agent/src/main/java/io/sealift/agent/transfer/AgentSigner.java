@@ -1,8 +1,8 @@
 package io.sealift.agent.transfer;
 
 import io.sealift.model.AgentId;
-import io.sealift.security.ticket.Ed25519;
-import io.sealift.security.ticket.TicketVerifier;
+import io.sealift.protocol.ticket.TicketVerifier;
+import io.sealift.security.signature.Ed25519;
 import java.security.KeyPair;
 import java.util.Base64;
 

@@ -1,8 +1,8 @@
 package io.sealift.agent.transfer;
 
 import io.sealift.blocks.patch.FingerprintExchange;
+import io.sealift.model.digest.Hashes;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.security.signature.Hashes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;

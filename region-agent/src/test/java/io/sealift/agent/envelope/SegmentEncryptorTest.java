@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.envelope.SealedSegments.SealedFile;
 import io.sealift.model.AttemptId;
+import io.sealift.model.digest.Hashes;
 import io.sealift.security.cipher.AeadEngine;
-import io.sealift.security.signature.Hashes;
 import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.Map;

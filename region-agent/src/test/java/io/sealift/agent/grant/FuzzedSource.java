@@ -6,8 +6,8 @@ import io.sealift.agent.envelope.DataKey;
 import io.sealift.model.AgentId;
 import io.sealift.model.DataKeyId;
 import io.sealift.model.FailureException;
-import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.runtime.json.StrictJson;
 import java.util.Optional;
 
 /** The answers of a source's control port, for the fuzzer. */

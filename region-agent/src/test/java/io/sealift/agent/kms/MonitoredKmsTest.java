@@ -12,7 +12,7 @@ import io.sealift.model.KeyReference;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.TraceParent;
 import io.sealift.operations.audit.AuditTrail;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.runtime.telemetry.MetricNames;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static io.sealift.agent.transfer.TransferFixture.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.model.StopSignal;
-import io.sealift.security.ticket.TicketVerifier;
+import io.sealift.protocol.ticket.TicketVerifier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -10,7 +10,7 @@ import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.PartiallyParsedRequest;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.KafkaRecordSignature;

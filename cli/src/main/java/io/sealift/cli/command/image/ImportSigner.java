@@ -11,7 +11,7 @@ import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.TransferApi;
-import io.sealift.security.publisher.PublisherStatement;
+import io.sealift.protocol.publisher.PublisherStatement;
 import java.io.IOException;
 import java.util.Optional;
 

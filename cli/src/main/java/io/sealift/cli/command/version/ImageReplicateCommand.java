@@ -24,7 +24,7 @@ import io.sealift.protocol.api.VersionApi.RuleTarget;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.api.VersionJson.VersionCopy;
 import io.sealift.protocol.message.TransferMode;
-import io.sealift.security.publisher.PublisherKey;
+import io.sealift.protocol.publisher.PublisherKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

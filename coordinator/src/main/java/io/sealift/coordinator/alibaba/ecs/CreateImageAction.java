@@ -7,7 +7,7 @@ import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.command.CatalogCommand.CreateImage;
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
-import io.sealift.coordinator.rules.CreateImageValidator;
+import io.sealift.coordinator.policy.catalog.CreateImageValidator;
 import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import java.util.ArrayList;
 import java.util.Collections;

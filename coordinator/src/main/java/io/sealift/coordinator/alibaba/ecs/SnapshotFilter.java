@@ -4,7 +4,7 @@ import static io.sealift.coordinator.alibaba.ecs.SearchConditions.notFound;
 
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
-import io.sealift.coordinator.rules.DiskIds;
+import io.sealift.coordinator.policy.copy.DiskIds;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotAttributes;

@@ -9,7 +9,7 @@ import io.sealift.coordinator.command.RosStackCommand.StackRequest;
 import io.sealift.coordinator.command.RosStackCommand.UpdateStack;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.CopyTargetRequest;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

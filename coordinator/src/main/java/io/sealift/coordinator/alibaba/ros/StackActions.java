@@ -14,7 +14,7 @@ import io.sealift.coordinator.command.CatalogCommand.ResourceType;
 import io.sealift.coordinator.command.RosStackCommand.CreateStack;
 import io.sealift.coordinator.command.RosStackCommand.DeleteStack;
 import io.sealift.coordinator.command.RosStackCommand.KeptImages;
-import io.sealift.coordinator.rules.RosStackValidator;
+import io.sealift.coordinator.policy.catalog.RosStackValidator;
 import io.sealift.coordinator.state.RosStack;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;

@@ -2,7 +2,7 @@ package io.sealift.coordinator.alibaba.rpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Base64;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.alibaba.rpc;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

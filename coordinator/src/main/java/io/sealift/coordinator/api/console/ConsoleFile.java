@@ -1,6 +1,6 @@
 package io.sealift.coordinator.api.console;
 
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.decision.batch;
 
-import io.sealift.coordinator.rules.ProbeTable;
-import io.sealift.coordinator.rules.Reachability;
+import io.sealift.coordinator.policy.routing.ProbeTable;
+import io.sealift.coordinator.policy.routing.Reachability;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.index.TimestampedId;
 import io.sealift.model.AgentId;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.decision.batch;
 
 import io.sealift.model.IdSource;
-import io.sealift.security.ticket.TextVerifier;
+import io.sealift.security.signature.TextVerifier;
 import java.time.Instant;
 
 /**

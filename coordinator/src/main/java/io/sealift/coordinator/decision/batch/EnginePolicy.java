@@ -1,6 +1,6 @@
 package io.sealift.coordinator.decision.batch;
 
-import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.policy.CatalogPolicy;
 import io.sealift.coordinator.state.Region;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.TunnelAccess;

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.decision.key;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.rules.KeyChangeValidator;
-import io.sealift.coordinator.rules.KeyDisplayNames;
-import io.sealift.coordinator.rules.KeyRingQuota;
-import io.sealift.coordinator.rules.RequestFieldValidator;
+import io.sealift.coordinator.policy.KeyDisplayNames;
+import io.sealift.coordinator.policy.RequestFieldValidator;
+import io.sealift.coordinator.policy.catalog.KeyChangeValidator;
+import io.sealift.coordinator.policy.catalog.KeyRingQuota;
 import io.sealift.coordinator.state.KeyAttributes;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation.KeyChange;

@@ -2,7 +2,7 @@ package io.sealift.coordinator.decision.key;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.rules.KeyDisplayNames;
+import io.sealift.coordinator.policy.KeyDisplayNames;
 import io.sealift.coordinator.state.KeyAttributes;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.decision.key;
 
 import io.sealift.coordinator.decision.batch.BatchChanges;
-import io.sealift.coordinator.rules.KeyDisplayNames;
+import io.sealift.coordinator.policy.KeyDisplayNames;
 import io.sealift.coordinator.state.RebuildProgress;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.model.ReadableTime;

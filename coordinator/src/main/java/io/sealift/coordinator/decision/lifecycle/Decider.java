@@ -6,7 +6,7 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.batch.JobEventFactory;
 import io.sealift.coordinator.decision.batch.TaskLiveness;
-import io.sealift.coordinator.rules.CatalogChange;
+import io.sealift.coordinator.policy.CatalogChange;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.IdSource;

@@ -2,8 +2,8 @@ package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.rules.AccountScopedLookup;
-import io.sealift.coordinator.rules.HoldValidator;
+import io.sealift.coordinator.policy.AccountScopedLookup;
+import io.sealift.coordinator.policy.retention.HoldValidator;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.cluster.ImageVersions;

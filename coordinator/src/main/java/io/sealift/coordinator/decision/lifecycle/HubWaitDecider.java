@@ -1,7 +1,7 @@
 package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.rules.HubRouting;
+import io.sealift.coordinator.policy.routing.HubRouting;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;

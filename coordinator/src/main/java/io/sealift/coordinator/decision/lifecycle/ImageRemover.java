@@ -2,7 +2,7 @@ package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.rules.DeletionValidator;
+import io.sealift.coordinator.policy.retention.DeletionValidator;
 import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;

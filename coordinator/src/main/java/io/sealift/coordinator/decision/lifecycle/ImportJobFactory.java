@@ -2,11 +2,11 @@ package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.rules.CopyRequestValidator;
-import io.sealift.coordinator.rules.DeletionValidator;
-import io.sealift.coordinator.rules.DeltaBaseSelector;
-import io.sealift.coordinator.rules.ImportPlan;
-import io.sealift.coordinator.rules.SeedImport;
+import io.sealift.coordinator.policy.copy.CopyRequestValidator;
+import io.sealift.coordinator.policy.copy.DeltaBaseSelector;
+import io.sealift.coordinator.policy.imports.ImportPlan;
+import io.sealift.coordinator.policy.imports.SeedImport;
+import io.sealift.coordinator.policy.retention.DeletionValidator;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;

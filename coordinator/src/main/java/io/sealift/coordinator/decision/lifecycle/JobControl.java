@@ -2,11 +2,11 @@ package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.rules.AccountScopedLookup;
-import io.sealift.coordinator.rules.HoldValidator;
-import io.sealift.coordinator.rules.HubRouting;
-import io.sealift.coordinator.rules.QuotaValidator;
-import io.sealift.coordinator.rules.ReplicationRetryPolicy;
+import io.sealift.coordinator.policy.AccountScopedLookup;
+import io.sealift.coordinator.policy.QuotaValidator;
+import io.sealift.coordinator.policy.replication.ReplicationRetryPolicy;
+import io.sealift.coordinator.policy.retention.HoldValidator;
+import io.sealift.coordinator.policy.routing.HubRouting;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.Image;

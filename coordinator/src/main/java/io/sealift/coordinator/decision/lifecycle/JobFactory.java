@@ -2,10 +2,10 @@ package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.rules.CopyPlan;
-import io.sealift.coordinator.rules.CopyRequestValidator;
-import io.sealift.coordinator.rules.HubRouting;
-import io.sealift.coordinator.rules.RequestFieldValidator;
+import io.sealift.coordinator.policy.CopyPlan;
+import io.sealift.coordinator.policy.RequestFieldValidator;
+import io.sealift.coordinator.policy.copy.CopyRequestValidator;
+import io.sealift.coordinator.policy.routing.HubRouting;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.ExtendedImageAttributes;

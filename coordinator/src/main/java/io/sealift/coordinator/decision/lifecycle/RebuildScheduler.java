@@ -2,8 +2,8 @@ package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.rules.AccountScopedLookup;
-import io.sealift.coordinator.rules.RequestFieldValidator;
+import io.sealift.coordinator.policy.AccountScopedLookup;
+import io.sealift.coordinator.policy.RequestFieldValidator;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildProgress;

@@ -2,8 +2,8 @@ package io.sealift.coordinator.decision.lifecycle;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import io.sealift.protocol.message.StrictJson;
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
+import io.sealift.runtime.json.StrictJson;
 
 /** Hashes a request, to detect a request token that is reused with different parameters. */
 final class RequestFingerprint {

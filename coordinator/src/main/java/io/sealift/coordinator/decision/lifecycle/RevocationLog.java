@@ -8,8 +8,8 @@ import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Revocations.Kind;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.model.digest.Hashes;
 import io.sealift.protocol.view.DecisionSequenceNumber;
-import io.sealift.security.signature.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.rules.DeltaBaseSelector;
-import io.sealift.coordinator.rules.HubRouting;
-import io.sealift.coordinator.rules.Reachability;
+import io.sealift.coordinator.policy.copy.DeltaBaseSelector;
+import io.sealift.coordinator.policy.routing.HubRouting;
+import io.sealift.coordinator.policy.routing.Reachability;
 import io.sealift.coordinator.state.CopySourceOverride;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;

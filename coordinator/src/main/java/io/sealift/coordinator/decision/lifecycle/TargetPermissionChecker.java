@@ -1,7 +1,7 @@
 package io.sealift.coordinator.decision.lifecycle;
 
-import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.rules.KeyDisplayNames;
+import io.sealift.coordinator.policy.CatalogPolicy;
+import io.sealift.coordinator.policy.KeyDisplayNames;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopySourceOverride;
@@ -27,9 +27,9 @@ import java.util.stream.Stream;
 
 /**
  * Checks whether the account of a target still has all rights that the target needs. {@link
- * io.sealift.coordinator.rules.CopyRequestValidator} checks a new copy. This class checks again
- * when a waiting target starts, when its user resumes or retries it, and for the affected targets
- * when a right is withdrawn.
+ * io.sealift.coordinator.policy.copy.CopyRequestValidator} checks a new copy. This class checks
+ * again when a waiting target starts, when its user resumes or retries it, and for the affected
+ * targets when a right is withdrawn.
  *
  * @param now the wall clock's time, against which access keys expire
  */

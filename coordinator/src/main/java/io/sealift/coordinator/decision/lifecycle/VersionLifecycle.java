@@ -5,7 +5,7 @@ import static io.sealift.coordinator.state.Webhook.EventType.VERSION_RELEASED;
 import static io.sealift.coordinator.state.Webhook.EventType.VERSION_WITHDRAWN;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.rules.PublisherSignatureValidator;
+import io.sealift.coordinator.policy.PublisherSignatureValidator;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageNameRecord;
@@ -19,7 +19,7 @@ import io.sealift.coordinator.state.cluster.CatalogEntry;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImportedFrom;
-import io.sealift.security.publisher.PublisherSignature;
+import io.sealift.protocol.publisher.PublisherSignature;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

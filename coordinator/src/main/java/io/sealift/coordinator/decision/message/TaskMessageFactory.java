@@ -1,9 +1,9 @@
 package io.sealift.coordinator.decision.message;
 
 import io.sealift.coordinator.decision.lifecycle.SnapshotCommitBatch;
-import io.sealift.coordinator.rules.AwaitedRegions;
-import io.sealift.coordinator.rules.DeltaBaseSelector;
-import io.sealift.coordinator.rules.HubRouting;
+import io.sealift.coordinator.policy.copy.DeltaBaseSelector;
+import io.sealift.coordinator.policy.routing.AwaitedRegions;
+import io.sealift.coordinator.policy.routing.HubRouting;
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Operation;
@@ -27,8 +27,8 @@ import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TransferMode;
-import io.sealift.security.ticket.TextSigner;
-import io.sealift.security.ticket.TransferTicket;
+import io.sealift.protocol.ticket.TransferTicket;
+import io.sealift.security.signature.TextSigner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

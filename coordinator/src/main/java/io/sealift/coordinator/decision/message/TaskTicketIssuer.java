@@ -2,7 +2,7 @@ package io.sealift.coordinator.decision.message;
 
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.protocol.message.SourceSnapshot;
-import io.sealift.security.ticket.TransferTicket;
+import io.sealift.protocol.ticket.TransferTicket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

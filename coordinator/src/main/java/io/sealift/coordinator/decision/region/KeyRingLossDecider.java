@@ -5,7 +5,7 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.key.KeyReportDecider;
 import io.sealift.coordinator.decision.key.MissingKeyTracker;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.rules.AccountScopedLookup;
+import io.sealift.coordinator.policy.AccountScopedLookup;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.MissingStoreKeys;
 import io.sealift.coordinator.state.Operation;

@@ -2,7 +2,7 @@ package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.rules.AccountScopedLookup;
+import io.sealift.coordinator.policy.AccountScopedLookup;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.model.AccountId;

@@ -2,8 +2,8 @@ package io.sealift.coordinator.decision.version;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.rules.ImageReference;
-import io.sealift.coordinator.rules.RequestFieldValidator;
+import io.sealift.coordinator.policy.ImageReference;
+import io.sealift.coordinator.policy.RequestFieldValidator;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.VersionId;

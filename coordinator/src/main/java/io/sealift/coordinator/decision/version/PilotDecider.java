@@ -2,9 +2,9 @@ package io.sealift.coordinator.decision.version;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.rules.PilotVersion;
-import io.sealift.coordinator.rules.ReleasableVersions;
-import io.sealift.coordinator.rules.UnsettledVersions;
+import io.sealift.coordinator.policy.replication.PilotVersion;
+import io.sealift.coordinator.policy.replication.ReleasableVersions;
+import io.sealift.coordinator.policy.retention.UnsettledVersions;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.UnconfirmedImageName;
 import io.sealift.coordinator.state.Version;

@@ -17,7 +17,7 @@ import io.sealift.model.digest.DiskDigest;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.Build;
 import io.sealift.protocol.api.ImageStatus;
-import io.sealift.security.publisher.PublisherSignature;
+import io.sealift.protocol.publisher.PublisherSignature;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;

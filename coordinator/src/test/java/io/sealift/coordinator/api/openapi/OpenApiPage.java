@@ -13,7 +13,7 @@ import com.sun.source.util.TreeScanner;
 import io.sealift.coordinator.account.AccessKeyRestrictions;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.ApiRoute;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.message.SourceSnapshot;
-import io.sealift.security.ticket.TransferTicket;
+import io.sealift.protocol.ticket.TransferTicket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

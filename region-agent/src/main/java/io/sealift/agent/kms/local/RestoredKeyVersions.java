@@ -2,8 +2,8 @@ package io.sealift.agent.kms.local;
 
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.ConditionalFileStorage;
-import io.sealift.protocol.message.ForwardCompatibleJson;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.ForwardCompatibleJson;
+import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

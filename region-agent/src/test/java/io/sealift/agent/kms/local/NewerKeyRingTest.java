@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.agent.testing.LoneKms;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.security.cipher.PasswordCipher;
 import java.io.IOException;
 import java.nio.ByteBuffer;

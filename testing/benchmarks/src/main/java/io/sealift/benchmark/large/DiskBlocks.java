@@ -1,7 +1,7 @@
 package io.sealift.benchmark.large;
 
 import io.sealift.blocks.disk.Disk;
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;

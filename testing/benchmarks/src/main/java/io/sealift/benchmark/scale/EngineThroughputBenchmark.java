@@ -3,7 +3,7 @@ package io.sealift.benchmark.scale;
 import io.sealift.benchmark.measure.ChildProcess;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
-import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.policy.CatalogPolicy;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.TargetCopy;

@@ -4,7 +4,7 @@ import io.sealift.client.ApiJson;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.ImageVersionCommand.Replicate;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
-import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.policy.CatalogPolicy;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.ImageNameId;

@@ -7,7 +7,7 @@ import io.sealift.benchmark.measure.Requirement;
 import io.sealift.benchmark.measure.ResultGroup;
 import io.sealift.benchmark.measure.Sample;
 import io.sealift.benchmark.measure.SampleSeries;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -52,7 +52,7 @@ class ArchitectureTest {
   private static final String[] PURE = {
     "io.sealift.model",
     "io.sealift.coordinator.decision..",
-    "io.sealift.coordinator.rules..",
+    "io.sealift.coordinator.policy..",
     "io.sealift.coordinator.state..",
     "io.sealift.client.layout.."
   };
@@ -61,6 +61,10 @@ class ArchitectureTest {
       Stream.of(Path.of("../../common/src/main/java/io/sealift").toFile().list())
           .map("io.sealift.%s.."::formatted)
           .toArray(String[]::new);
+
+  /** The groups of the module {@code common}, the lowest first. */
+  private static final List<String> LAYERS =
+      List.of("model", "runtime", "security", "protocol", "net", "blocks", "operations");
 
   private static final String[] TALK_TO_KAFKA = {
     "io.sealift.net.kafka..",
@@ -98,7 +102,7 @@ class ArchitectureTest {
             ALL.stream()
                 .filter(
                     type ->
-                        type.getPackageName().matches("io.sealift.coordinator.(decision.*|rules)"))
+                        type.getPackageName().matches("io.sealift.coordinator.(decision|policy).*"))
                 .flatMap(type -> type.getMethodCallsFromSelf().stream())
                 .filter(
                     call ->
@@ -226,6 +230,22 @@ class ArchitectureTest {
   }
 
   @Test
+  void theGroupsOfCommonAreLayers() {
+    List<String> layers = LAYERS.stream().map("io.sealift.%s.."::formatted).toList();
+    assertThat(layers).containsExactlyInAnyOrder(COMMON);
+
+    for (int index = 0; index < layers.size() - 1; index++) {
+      holds(
+          noClasses()
+              .that()
+              .resideInAPackage(layers.get(index))
+              .should()
+              .dependOnClassesThat()
+              .resideInAnyPackage(layers.subList(index + 1, layers.size()).toArray(String[]::new)));
+    }
+  }
+
+  @Test
   void inCommonOnlyTheLimitsOfConnectionsKnowVertx() {
     holds(
         noClasses()
@@ -259,7 +279,7 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackages(
                 "io.sealift.security.cipher..",
-                "io.sealift.security.ticket..",
+                "io.sealift.security.signature..",
                 "io.sealift.security.authority..",
                 "io.sealift.agent.envelope..",
                 "io.sealift.agent.grant..",
@@ -337,7 +357,9 @@ class ArchitectureTest {
   @Test
   void onlyTheFileStoreKnowsThePathsOfAStore() {
     // The agent's own package chooses the store.
-    String[] users = {"io.sealift.agent", "io.sealift.agent.store.file.."};
+    String[] users = {
+      "io.sealift.agent", "io.sealift.agent.config", "io.sealift.agent.store.file.."
+    };
     holds(
         noClasses()
             .that()

@@ -1,8 +1,8 @@
 package io.sealift.system.attack;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.agent.AgentNetwork;
 import io.sealift.agent.certificate.ClientCertificates;
+import io.sealift.agent.environment.AgentNetwork;
 import io.sealift.agent.grant.GrantKeyPair;
 import io.sealift.agent.grant.SourceControlPortClient;
 import io.sealift.agent.intake.KafkaReporter;
@@ -30,9 +30,9 @@ import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.ticket.TicketVerifier;
 import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.TraceParentFactory;
-import io.sealift.security.ticket.TicketVerifier;
 import io.sealift.security.tls.TlsCertificate;
 import java.nio.ByteBuffer;
 import java.time.Clock;

@@ -11,7 +11,7 @@ import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.security.cipher.BlockHash;
-import io.sealift.security.ticket.Ed25519;
+import io.sealift.security.signature.Ed25519;
 import io.sealift.system.cluster.TransferFrames;
 import java.io.IOException;
 import java.net.URI;

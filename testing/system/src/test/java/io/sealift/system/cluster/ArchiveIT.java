@@ -15,7 +15,7 @@ import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.ListFilter;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.system.harness.JvmCluster;
 import io.sealift.system.harness.Role;
 import java.io.IOException;

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.net.kafka.Principals;
 import io.sealift.net.kafka.Topics;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.KafkaRecordSignature;
 import io.sealift.system.cluster.SignedCaller.Answer;

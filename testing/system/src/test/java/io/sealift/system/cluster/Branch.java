@@ -2,7 +2,7 @@ package io.sealift.system.cluster;
 
 import static io.sealift.system.harness.JvmCluster.SOUTH;
 
-import io.sealift.agent.RegionAgentSettings;
+import io.sealift.agent.config.RegionAgentSettings;
 import io.sealift.app.broker.FreePortFinder;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;

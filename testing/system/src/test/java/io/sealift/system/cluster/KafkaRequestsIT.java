@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.net.kafka.Principals;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.JobEventMessage;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.system.installation.PageCommands;
 import io.sealift.system.kafka.AsyncApi;
 import io.sealift.system.process.Terminal;

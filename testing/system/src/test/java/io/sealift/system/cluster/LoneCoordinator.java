@@ -3,7 +3,7 @@ package io.sealift.system.cluster;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.MetricsAddress;
 import io.sealift.coordinator.account.LegacySignaturePolicy;
-import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.policy.CatalogPolicy;
 import io.sealift.coordinator.tunnel.LocalTargets;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;

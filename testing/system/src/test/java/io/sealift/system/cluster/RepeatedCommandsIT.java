@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
 import io.sealift.system.process.DiskImages;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;

@@ -10,7 +10,7 @@ import com.aliyuncs.IAcsClient;
 import com.aliyuncs.http.MethodType;
 import com.aliyuncs.http.ProtocolType;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.net.URI;
 import java.util.Map;
 import java.util.TreeMap;

@@ -2,7 +2,7 @@ package io.sealift.system.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.system.harness.Unchecked;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -11,7 +11,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.KafkaRecordSignature;

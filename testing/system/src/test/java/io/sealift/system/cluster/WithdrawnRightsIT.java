@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.RestFailure;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.ByteArrayOutputStream;

@@ -3,7 +3,7 @@ package io.sealift.system.compatibility;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.util.stream.Stream;
 
 /** Describes the JSON of Java types by the paths of its fields, so that classes may be renamed. */

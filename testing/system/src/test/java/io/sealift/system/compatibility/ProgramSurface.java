@@ -1,6 +1,6 @@
 package io.sealift.system.compatibility;
 
-import io.sealift.agent.RegionAgentConfig;
+import io.sealift.agent.config.RegionAgentConfig;
 import io.sealift.agent.grant.SealedGrant;
 import io.sealift.app.Sealift;
 import io.sealift.app.broker.BrokerConfig;
@@ -11,11 +11,11 @@ import io.sealift.coordinator.state.cluster.ArchivedJobOrOperation;
 import io.sealift.coordinator.state.cluster.CatalogEntry;
 import io.sealift.protocol.message.KeyTestRequest;
 import io.sealift.protocol.message.SegmentTransferHandshake;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.ticket.TransferTicket;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.runtime.config.ConfigKey;
-import io.sealift.security.ticket.TransferTicket;
+import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.sealift.system.compatibility;
 
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
 import io.sealift.system.process.Shell;
 import java.io.IOException;
 import java.nio.file.Files;

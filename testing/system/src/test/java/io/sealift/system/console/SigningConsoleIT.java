@@ -5,7 +5,7 @@ import static io.sealift.system.harness.JvmCluster.NORTH;
 import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.security.publisher.PublisherKey;
+import io.sealift.protocol.publisher.PublisherKey;
 import io.sealift.system.cluster.OnSharedCluster;
 import io.sealift.system.cluster.SharedCluster;
 import io.sealift.system.cluster.TestDisk;

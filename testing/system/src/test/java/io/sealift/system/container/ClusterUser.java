@@ -7,7 +7,7 @@ import io.sealift.protocol.api.ListFilter;
 import io.sealift.protocol.api.RegionApi;
 import io.sealift.protocol.api.RegionJson;
 import io.sealift.protocol.message.CopyRequest;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.harness.ComposeCluster;
 import io.sealift.system.harness.Unchecked;

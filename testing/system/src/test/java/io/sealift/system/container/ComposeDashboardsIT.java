@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.protocol.api.HostReportApi;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.harness.ComposeCluster;
 import io.sealift.system.observability.ObservabilityFiles;

@@ -4,8 +4,8 @@ import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.sealift.protocol.message.StrictJson;
-import io.sealift.security.signature.Hashes;
+import io.sealift.model.digest.Hashes;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.system.harness.ComposeCluster;
 import io.sealift.system.process.DiskImages;
 import io.sealift.system.process.Terminal;

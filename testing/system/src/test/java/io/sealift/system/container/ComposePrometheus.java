@@ -3,7 +3,7 @@ package io.sealift.system.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.system.harness.ComposeCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package io.sealift.system.documentation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.agent.RegionAgentConfig;
+import io.sealift.agent.config.RegionAgentConfig;
 import io.sealift.app.broker.BrokerConfig;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.alibaba.rpc.CompatibilityPage;

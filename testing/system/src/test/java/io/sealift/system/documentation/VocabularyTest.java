@@ -25,7 +25,7 @@ class VocabularyTest {
           "cli/src/main/java",
           "app/src/main/java",
           "coordinator/src/main/java/io/sealift/coordinator/problem",
-          "coordinator/src/main/java/io/sealift/coordinator/rules",
+          "coordinator/src/main/java/io/sealift/coordinator/policy",
           "coordinator/src/main/java/io/sealift/coordinator/query");
 
   private static final Pattern TERMS = Pattern.compile("(?m)^\\| (?!term )([^|]+) \\|");

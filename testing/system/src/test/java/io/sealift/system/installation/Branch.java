@@ -3,7 +3,7 @@ package io.sealift.system.installation;
 import static io.sealift.system.installation.Machine.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.system.fault.WallClocks;
 import io.sealift.system.process.Guest;
 import io.sealift.system.process.Shell;

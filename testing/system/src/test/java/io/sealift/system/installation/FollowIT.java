@@ -2,7 +2,7 @@ package io.sealift.system.installation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.system.harness.Role;
 import io.sealift.system.process.Shell;
 import java.io.IOException;

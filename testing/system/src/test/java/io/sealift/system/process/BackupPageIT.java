@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.report.ShellQuoting;
-import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.security.recovery.RecoveryKey;
 import io.sealift.system.installation.PageCommands;
 import java.io.IOException;
 import java.nio.file.Files;

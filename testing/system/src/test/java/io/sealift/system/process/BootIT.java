@@ -3,7 +3,7 @@ package io.sealift.system.process;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.system.harness.TrialCluster;
 import io.sealift.system.installation.Debian;
 import io.sealift.system.installation.PageCommands;

@@ -3,10 +3,10 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.client.ClientSettings;
+import io.sealift.net.dial.ServerCertificateProbe;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.tls.Pem;
-import io.sealift.security.tls.ServerCertificateProbe;
 import io.sealift.security.tls.TlsCertificate;
 import io.sealift.system.harness.JoinedSites;
 import io.sealift.system.harness.Role;

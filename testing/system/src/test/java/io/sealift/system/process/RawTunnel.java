@@ -6,7 +6,7 @@ import io.sealift.net.http.ClientWebSocket;
 import io.sealift.net.tunnel.TunnelCredentials;
 import io.sealift.net.tunnel.TunnelRequest;
 import io.sealift.net.tunnel.TunnelTarget;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;

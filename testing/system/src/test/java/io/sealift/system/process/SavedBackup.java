@@ -1,7 +1,7 @@
 package io.sealift.system.process;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.security.recovery.RecoveryKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

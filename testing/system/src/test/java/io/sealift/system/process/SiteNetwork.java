@@ -3,7 +3,7 @@ package io.sealift.system.process;
 import static io.sealift.testing.Prerequisites.assumeMachine;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.system.harness.JoinedSites;
 import io.sealift.system.harness.Role;
 import io.sealift.system.harness.Unchecked;

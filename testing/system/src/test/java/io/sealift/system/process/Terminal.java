@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.app.Sealift;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.system.cluster.ClusterClient;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

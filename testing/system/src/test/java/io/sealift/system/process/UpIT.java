@@ -3,8 +3,8 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.protocol.message.StrictJson;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.system.harness.Role;
 import io.sealift.system.harness.TrialCluster;
 import java.io.IOException;

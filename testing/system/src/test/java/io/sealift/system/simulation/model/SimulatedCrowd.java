@@ -6,7 +6,7 @@ import io.sealift.coordinator.command.CatalogCommand.CreateImage;
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
-import io.sealift.coordinator.rules.CreateImageValidator;
+import io.sealift.coordinator.policy.catalog.CreateImageValidator;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.coordinator.state.Image;

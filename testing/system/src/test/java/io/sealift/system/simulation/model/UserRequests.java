@@ -11,7 +11,7 @@ import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.JobEventMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.KafkaRecordSignature;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.sealift.system.simulation.network;
 
-import io.sealift.agent.AgentHardware;
-import io.sealift.agent.AgentNetwork;
 import io.sealift.agent.envelope.CipherSelfTest;
+import io.sealift.agent.environment.AgentHardware;
+import io.sealift.agent.environment.AgentNetwork;
 import io.sealift.agent.grant.SourceControlPortClient;
 import io.sealift.agent.transfer.BlockPortUrlPath;
 import io.sealift.blocks.patch.PatchBuffers;

@@ -1,10 +1,10 @@
 package io.sealift.system.simulation.runtime;
 
 import io.sealift.model.IdSource;
+import io.sealift.model.digest.Hashes;
 import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Time;
 import io.sealift.runtime.schedule.Worker;
-import io.sealift.security.signature.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

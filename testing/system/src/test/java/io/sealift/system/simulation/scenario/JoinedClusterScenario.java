@@ -9,7 +9,7 @@ import io.sealift.model.KeyId;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.KeyApi;
 import io.sealift.protocol.api.VersionApi;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.system.simulation.SimulatedCluster;
 import io.sealift.system.simulation.SimulatedImages;
 import io.sealift.system.simulation.office.SimulatedHeadOffice;

@@ -7,7 +7,7 @@ import io.sealift.model.ImageId;
 import io.sealift.protocol.api.ImageHoldApi;
 import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.api.VersionApi;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.security.signature.AccessKey;
 import java.time.Duration;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.sealift.protocol.api.RecoveryApi;
 import io.sealift.protocol.api.RegionApi;
 import io.sealift.protocol.api.RestoreJson;
 import io.sealift.protocol.api.VersionApi;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.system.simulation.SimulatedImages;
 import io.sealift.system.simulation.site.SimulatedSite;

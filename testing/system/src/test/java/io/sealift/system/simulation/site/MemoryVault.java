@@ -3,8 +3,8 @@ package io.sealift.system.simulation.site;
 import io.sealift.agent.kms.ExternalMasterKey;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.model.FailureCode;
+import io.sealift.model.digest.Hashes;
 import io.sealift.protocol.message.WrappedKey;
-import io.sealift.security.signature.Hashes;
 import java.util.Base64;
 import java.util.Optional;
 

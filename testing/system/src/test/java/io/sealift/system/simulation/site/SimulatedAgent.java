@@ -2,7 +2,7 @@ package io.sealift.system.simulation.site;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.RegionAgent;
-import io.sealift.agent.RegionAgentSettings;
+import io.sealift.agent.config.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.store.StoreException;

@@ -1,8 +1,8 @@
 package io.sealift.system.simulation.site;
 
-import io.sealift.agent.AgentEnvironment;
-import io.sealift.agent.RegionAgentConfig;
-import io.sealift.agent.RegionAgentSettings;
+import io.sealift.agent.config.RegionAgentConfig;
+import io.sealift.agent.config.RegionAgentSettings;
+import io.sealift.agent.environment.AgentEnvironment;
 import io.sealift.agent.kms.ExternalMasterKey;
 import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.model.AgentId;

@@ -1,7 +1,7 @@
 package io.sealift.system.simulation.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.sealift.coordinator.state.Version.Status;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.NameJson;
 import io.sealift.protocol.api.VersionApi;
-import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.system.simulation.runtime.Simulation;
 import io.sealift.system.simulation.workload.VersionList.Row;
 import java.util.ArrayList;
