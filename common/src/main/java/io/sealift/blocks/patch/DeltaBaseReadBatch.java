@@ -28,7 +28,7 @@ final class DeltaBaseReadBatch {
 
   /**
    * Queues the reads of the old bytes that form a patch window's zstd dictionary. Returns the array
-   * that {@link #instruction} will fill with them, after {@link #DICTIONARY_START} zeros.
+   * that {@link #run} will fill with them, after {@link #DICTIONARY_START} zeros.
    */
   byte[] addDictionary(PatchWindowHeader header, PatchBuffers buffers) {
     byte[] dictionary = buffers.dictionary.zeros(DICTIONARY_START + header.dictionaryBytes());

@@ -2,6 +2,7 @@ package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.decision.lifecycle.RevocationLog;
 import io.sealift.coordinator.policy.AccountScopedLookup;
 import io.sealift.coordinator.policy.VersionNumbering;
 import io.sealift.coordinator.state.Account;
@@ -269,8 +270,11 @@ record CatalogEntryRestorer(
                   image.imageId(), ExtendedImageAttributes.Status.CURRENT, details.traits()));
     }
     if (wasDeleted || (isNewVersion && isRenumbered)) {
-      // Withdraw a deleted or renumbered version, so that it cannot become the latest.
+      // Withdraw a deleted or renumbered version, so that it cannot become the latest. The sites
+      // keep
+      // that withdrawal like a user's, so that another restore does not forget it.
       versionLifecycle().changeStatus(Version.of(state(), version), Version.Status.WITHDRAWN);
+      new RevocationLog(context).recordVersion(version, true);
     } else if (isNewVersion) {
       // Withdraw the version if its build was withdrawn under another version number.
       versionLifecycle().withdrawIfBuildWithdrawn(version);
