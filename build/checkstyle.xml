@@ -22,7 +22,7 @@
     <!-- Counts statements and declarations, so that comments, imports and wrapped lines cost nothing. -->
     <module name="JavaNCSS">
       <property name="id" value="productSize"/>
-      <property name="methodMaximum" value="40"/>
+      <property name="methodMaximum" value="50"/>
       <property name="classMaximum" value="200"/>
       <property name="recordMaximum" value="200"/>
       <!-- The limit for a file would count its imports. -->

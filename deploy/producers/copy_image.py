@@ -18,7 +18,6 @@ except ImportError:
     sys.exit(f"{sys.executable} lacks confluent-kafka: install it with pip, "
              "or install python3-confluent-kafka with apt and use /usr/bin/python3")
 
-REQUESTS = "sealift.copy-requests"
 JOB_ENDS = ("job.succeeded", "job.partially-succeeded", "job.failed", "job.cancelled")
 TIMEOUT_SECONDS = 30
 
@@ -30,13 +29,14 @@ def read_settings(name):
 
 def send(producer, key, request):
     """Signs and sends a request. Returns its offset, which the answer repeats."""
+    topic = key.get("REQUEST_TOPIC", "sealift.copy-requests")
     value = json.dumps({"version": 1, **request}).encode()
     key_id, date = key["SEALIFT_ACCESS_KEY_ID"], time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
-    text = "\n".join(["SEALIFT-RECORD-V1", REQUESTS, key_id, date, hashlib.sha256(value).hexdigest()])
+    text = "\n".join(["SEALIFT-RECORD-V1", topic, key_id, date, hashlib.sha256(value).hexdigest()])
     signature = hmac.new(key["SEALIFT_ACCESS_KEY_SECRET"].encode(), text.encode(), "sha256").hexdigest()
     headers = {"sealift-access-key-id": key_id, "sealift-date": date, "sealift-signature": signature}
     results = []
-    producer.produce(REQUESTS, value, headers=headers, on_delivery=lambda *result: results.append(result))
+    producer.produce(topic, value, headers=headers, on_delivery=lambda *result: results.append(result))
     producer.flush()
     error, record = results[0]
     if error:

@@ -29,7 +29,6 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * jackson-databind. docs/guides/producers.md explains the steps.
  */
 public final class CopyImage {
-  private static final String REQUESTS = "sealift.copy-requests";
   private static final ObjectMapper JSON = new ObjectMapper();
 
   public static void main(String[] args) throws Exception {
@@ -65,18 +64,19 @@ public final class CopyImage {
 
   private static ProducerRecord<String, String> signed(String value, Properties key)
       throws GeneralSecurityException {
+    String topic = key.getProperty("REQUEST_TOPIC", "sealift.copy-requests");
     String id = key.getProperty("SEALIFT_ACCESS_KEY_ID");
     String date = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     byte[] hash = MessageDigest.getInstance("SHA-256").digest(value.getBytes(UTF_8));
     String text =
-        String.join("\n", "SEALIFT-RECORD-V1", REQUESTS, id, date, HexFormat.of().formatHex(hash));
+        String.join("\n", "SEALIFT-RECORD-V1", topic, id, date, HexFormat.of().formatHex(hash));
     Mac mac = Mac.getInstance("HmacSHA256");
     mac.init(
         new SecretKeySpec(
             key.getProperty("SEALIFT_ACCESS_KEY_SECRET").getBytes(UTF_8), "HmacSHA256"));
     String signature = HexFormat.of().formatHex(mac.doFinal(text.getBytes(UTF_8)));
 
-    var record = new ProducerRecord<String, String>(REQUESTS, value);
+    var record = new ProducerRecord<String, String>(topic, value);
     record.headers().add("sealift-access-key-id", id.getBytes(UTF_8));
     record.headers().add("sealift-date", date.getBytes(UTF_8));
     record.headers().add("sealift-signature", signature.getBytes(UTF_8));

@@ -155,7 +155,11 @@ public final class Coordinator implements AutoCloseable {
         settings.authority().flatMap(CertificateAuthoritySettings::joinKafka).orElse(servers);
     this.certificates =
         registerCloseable(
-            new ClusterCertificates(settings.authority(), siteBootstrapServers, replica, runtime));
+            new ClusterCertificates(
+                settings.authority(),
+                settings.kafka().withBootstrapServers(siteBootstrapServers),
+                replica,
+                runtime));
     var journal = new JournalTopicClient(environment.kafka(), runtime);
     var backupSource = new HeadOfficeBackupSource(dataDirectory, journal, machineFiles);
     this.backups =
@@ -198,7 +202,8 @@ public final class Coordinator implements AutoCloseable {
     listener.withObserver(
         (message, receivedAt) ->
             messenger.respondToIdClaim(message, receivedAt, agents, runtime.instant()));
-    Supplier<List<String>> topics = () -> regions.get().stream().map(Topics::agents).toList();
+    Supplier<List<String>> topics =
+        () -> regions.get().stream().map(kafka.topics()::agents).toList();
     registerCloseable(kafka.read(topics, Optional.empty(), listener));
     registerCloseable(
         new ProgressReportConsumer(progress, replica::visit, runtime).start(kafka, regions));
@@ -331,13 +336,14 @@ public final class Coordinator implements AutoCloseable {
 
   private DecisionEngine startEngine(
       TicketSigner ticketSigner, KafkaHealth health, JournalFollower follower) {
-    UserEventRouter events = new UserEventRouter(progress::of, ids, kafkaAccess.servesProducers());
+    Topics topics = settings.kafka().topics();
+    UserEventRouter events = new UserEventRouter(topics, progress::of, ids);
     return DecisionEngine.start(
         environment.kafka(),
         new DecisionEngine.Member(coordinatorId, CoordinatorSettings.SESSION_TIMEOUT),
         () -> new EngineDecider(policy, ids, sealer.signer().verifier()),
-        new KafkaRecordAuthenticator(sealer, Topics.COPY_REQUESTS, keyUses),
-        new OutboxMessageFactory(events, ticketSigner, sealer.signer(), administrator),
+        new KafkaRecordAuthenticator(sealer, topics.copyRequests(), keyUses),
+        new OutboxMessageFactory(topics, events, ticketSigner, sealer.signer(), administrator),
         new EngineEnvironment(
             runtime, environment.meters(), follower, highWaterMark, health, auditLogger));
   }

@@ -9,6 +9,7 @@ import io.sealift.coordinator.policy.TransferModeSetting;
 import io.sealift.coordinator.tunnel.LocalTargets;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.Topics;
 import io.sealift.operations.audit.AuditSettings;
 import io.sealift.runtime.config.ByteSize;
 import io.sealift.runtime.config.ConfigCheck;
@@ -223,6 +224,7 @@ public record CoordinatorSettings(
           ID,
           REGIONS,
           BOOTSTRAP_SERVERS,
+          Topics.PREFIX,
           KafkaSettings.CLEAR_TEXT,
           REPLICATION_FACTOR,
           DISK_RESERVE,
@@ -358,7 +360,8 @@ public record CoordinatorSettings(
     return new CoordinatorSettings(
         values.find(ID),
         Set.copyOf(values.get(REGIONS)),
-        new KafkaSettings(values.get(BOOTSTRAP_SERVERS), values.passThrough()),
+        new KafkaSettings(values.get(BOOTSTRAP_SERVERS), values.passThrough())
+            .withTopics(values.get(Topics.PREFIX)),
         values.get(DATA_DIRECTORY),
         values.find(BACKUP_DIRECTORY),
         values.get(BIND_HOST),

@@ -11,10 +11,10 @@ import io.sealift.net.kafka.BrokerDiskMonitor;
 import io.sealift.net.kafka.ClusterProvisioner;
 import io.sealift.net.kafka.KafkaAdministration;
 import io.sealift.net.kafka.KafkaHealth;
+import io.sealift.net.kafka.KafkaRole;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.KafkaStartupWait;
 import io.sealift.net.kafka.KafkaTopicClients;
-import io.sealift.net.kafka.Principals;
 import io.sealift.net.kafka.RecordHandler;
 import io.sealift.net.kafka.TopicClients;
 import io.sealift.net.kafka.TopicMonitor;
@@ -73,7 +73,7 @@ record SystemEnvironment(
       throws InterruptedException {
     KafkaSettings kafka = settings.kafka();
     var topicMonitor =
-        TopicMonitor.start(kafka, health, Principals.COORDINATOR, regions, onTopicRecreated);
+        TopicMonitor.start(kafka, health, KafkaRole.COORDINATOR, regions, onTopicRecreated);
     registerResource.accept(topicMonitor);
     meters().gauge(MetricNames.KAFKA_UNDERREPLICATED, topicMonitor, TopicMonitor::underreplicated);
     registerResource.accept(TaskLagMonitor.start(kafka, regions, meters()));
@@ -90,6 +90,6 @@ record SystemEnvironment(
 
   @Override
   public Optional<KafkaAdministration> kafkaAdmin(CertificateAuthoritySettings authority) {
-    return authority.kafkaAdmin(settings.kafka().bootstrapServers()).map(ClusterProvisioner::new);
+    return authority.kafkaAdmin(settings.kafka()).map(ClusterProvisioner::new);
   }
 }

@@ -379,7 +379,8 @@ final class AgentServices implements AutoCloseable {
         Optional.of(true),
         Optional.of(true),
         settings.headOffice().map(tunnelClient -> new TunnelAccess(settings.atHeadOffice())),
-        Optional.of(runner.fencedEpoch()));
+        Optional.of(runner.fencedEpoch()),
+        Optional.empty());
   }
 
   /** Dials back if a coordinator calls this run of the agent. Ignores other messages. */

@@ -29,11 +29,11 @@ import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.RecordHandler;
 import io.sealift.net.kafka.TopicSubscription;
-import io.sealift.net.kafka.Topics;
 import io.sealift.operations.backup.PinnedRecoveryKey;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.SnapshotVerificationRange;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.ticket.CoordinatorTimeEstimator;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.schedule.Backoff;
@@ -154,7 +154,10 @@ final class ClusterSession {
             name,
             reporter,
             services.runner().running(),
-            () -> registration().withSeen(local.siteViews().seenPosition()),
+            () ->
+                registration()
+                    .withSeen(local.siteViews().seenPosition())
+                    .withKafkaProblem(health.lastingProblem().map(UntrustedText::new)),
             runtime);
     String machineId =
         AgentIdLock.machineId(runtime, settings.storeDirectory(), settings.agentId());
@@ -214,7 +217,7 @@ final class ClusterSession {
     local.registration().awaitAcceptance(services.acceptance(), status::reportWaiting);
     // Read views first: a clone with a duplicate agent id blocks in awaitId, but needs revocations.
     subscribeAndCatchUp(
-        Topics.views(region),
+        settings.kafka().topics().views(region),
         local.siteViews().listener(peerListener.andThen(this::onViewMessage)));
     membership.awaitId(
         runtime, services.endpoints()::localControl, reporter::claim, status::reportWaiting);
@@ -243,7 +246,7 @@ final class ClusterSession {
 
   private void onTopicRecreated(String topic) {
     subscriptions.forEach(subscription -> subscription.onTopicRecreated(topic));
-    if (topic.equals(Topics.copyTasks(settings.region()))) {
+    if (topic.equals(settings.kafka().topics().copyTasks(settings.region()))) {
       taskConsumer.onTopicRecreated();
     }
     reporter.idleState().wake();
@@ -288,7 +291,7 @@ final class ClusterSession {
         AgentRegistryUpdater.REFRESH_INTERVAL,
         AgentRegistryUpdater.REFRESH_INTERVAL,
         registryUpdater::refresh);
-    subscribeAndCatchUp(Topics.DIRECTIVES, registryUpdater);
+    subscribeAndCatchUp(settings.kafka().topics().directives(), registryUpdater);
     return registryUpdater;
   }
 

@@ -32,8 +32,8 @@ public final class KafkaAdminOptions {
       names = "--admin-config",
       paramLabel = "FILE",
       description = {
-        "The rights of a Kafka super user: the directory 'admin' of 'init certificates', or a file"
-            + " with client properties (security.protocol, ssl.*)."
+        "A Kafka user that may create topics: the directory 'admin' of 'init certificates', or a"
+            + " file with client properties (security.protocol, ssl.*, sasl.*)."
       },
       converter = PathConverter.Unrestricted.class)
   private @Nullable Path config;
@@ -56,7 +56,7 @@ public final class KafkaAdminOptions {
             : servers;
     return merged.config == null
         ? roleSettings.withBootstrapServers(merged.servers)
-        : merged.kafka();
+        : merged.kafka().withTopics(roleSettings.topics());
   }
 
   /**
@@ -80,6 +80,11 @@ public final class KafkaAdminOptions {
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /** Whether these options name a Kafka cluster at all. */
+  public boolean isGiven() {
+    return servers != null || config != null;
   }
 
   private Map<String, String> properties() throws IOException {

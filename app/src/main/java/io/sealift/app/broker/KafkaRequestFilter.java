@@ -1,13 +1,22 @@
 package io.sealift.app.broker;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.stream.StreamSupport;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.BaseRecords;
@@ -46,6 +55,15 @@ final class KafkaRequestFilter {
    */
   private static final int MAX_WAIT_MILLIS = 120_000;
 
+  /**
+   * How many consumer groups one user may use within a day. Kafka keeps each group in memory for a
+   * week, and a producer may choose the names of its groups.
+   */
+  static final int MAX_GROUPS = 256;
+
+  private static final long GROUP_PERIOD_NANOS = Duration.ofDays(1).toNanos();
+
+  private final Map<String, Long> lastUseNanosByGroup = new HashMap<>();
   private final Set<Object> partitions = new HashSet<>();
   private final Map<Object, String> memberByConnection = new WeakHashMap<>();
 
@@ -103,6 +121,33 @@ final class KafkaRequestFilter {
       FetchRequest fetch = FetchRequest.parse(body, version);
       return allowsFetch(fetch.fetchData(Map.of()).keySet(), fetch.maxWait());
     }
+    return groupOf(header.apiKey(), body, version).map(this::allowsGroup).orElse(true);
+  }
+
+  /** Returns the consumer group that a request would create if it did not exist. */
+  private static Optional<String> groupOf(ApiKeys api, ByteBufferAccessor body, short version) {
+    return Optional.ofNullable(
+        switch (api) {
+          case JOIN_GROUP -> new JoinGroupRequestData(body, version).groupId();
+          case OFFSET_COMMIT -> new OffsetCommitRequestData(body, version).groupId();
+          case CONSUMER_GROUP_HEARTBEAT ->
+              new ConsumerGroupHeartbeatRequestData(body, version).groupId();
+          case SHARE_GROUP_HEARTBEAT -> new ShareGroupHeartbeatRequestData(body, version).groupId();
+          case STREAMS_GROUP_HEARTBEAT ->
+              new StreamsGroupHeartbeatRequestData(body, version).groupId();
+          case ALTER_SHARE_GROUP_OFFSETS ->
+              new AlterShareGroupOffsetsRequestData(body, version).groupId();
+          default -> null;
+        });
+  }
+
+  private boolean allowsGroup(String group) {
+    long now = System.nanoTime();
+    lastUseNanosByGroup.values().removeIf(lastUse -> now - lastUse > GROUP_PERIOD_NANOS);
+    if (lastUseNanosByGroup.size() >= MAX_GROUPS && !lastUseNanosByGroup.containsKey(group)) {
+      return false;
+    }
+    lastUseNanosByGroup.put(group, now);
     return true;
   }
 

@@ -10,11 +10,14 @@ import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
 import io.sealift.app.layout.TrialClusterLayout;
 import io.sealift.coordinator.CoordinatorSettings;
+import io.sealift.coordinator.access.RegionRemovalMarkers;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.model.RegionId;
 import io.sealift.net.dial.NetworkPathProbe;
 import io.sealift.net.dial.PortKind;
 import io.sealift.net.dial.Urls;
+import io.sealift.net.kafka.KafkaRole;
 import io.sealift.operations.doctor.CheckRunner;
 import io.sealift.operations.doctor.MachineChecks;
 import io.sealift.operations.doctor.NetworkChecks;
@@ -41,6 +44,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -221,7 +226,15 @@ final class RoleChecks {
                         settings.bindHost(), settings.port(), PortKind.API, hasTls)
                     .toList()),
             Optional.empty());
-    runner.startAll("port", "Kafka", () -> NetworkChecks.checkKafka(settings.kafka()));
+    runner.startAll(
+        "port",
+        "Kafka",
+        () ->
+            NetworkChecks.checkKafka(
+                settings.kafka(),
+                KafkaRole.COORDINATOR,
+                configuredRegions(settings),
+                (short) settings.replicationFactor()));
     if (!isServerDown && settings.port() != 0) {
       settings
           .authority()
@@ -239,6 +252,16 @@ final class RoleChecks {
                   : CheckResult.failed(
                       "ready", "the coordinator takes no requests", "to see why: sealift status"));
     }
+  }
+
+  /** Returns the regions in the coordinator's settings that have not been removed. */
+  private static Set<RegionId> configuredRegions(CoordinatorSettings settings) throws IOException {
+    Set<RegionId> regions = new TreeSet<>(settings.regions());
+    new RegionRemovalMarkers(
+            new CoordinatorDataDirectory(settings.dataDirectory()).removedRegions())
+        .read()
+        .forEach(removed -> regions.remove(removed.region()));
+    return regions;
   }
 
   private void checkAgent(Optional<Path> file, RegionAgentSettings settings) {

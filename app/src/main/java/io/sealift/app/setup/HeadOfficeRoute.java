@@ -11,6 +11,7 @@ import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.dial.ServerCertificateProbe;
 import io.sealift.net.dial.Urls;
 import io.sealift.net.kafka.KafkaReachability;
+import io.sealift.net.kafka.Topics;
 import io.sealift.net.tunnel.TunnelClient;
 import io.sealift.net.tunnel.TunnelCredentials;
 import io.sealift.net.tunnel.TunnelPath;
@@ -103,6 +104,7 @@ record HeadOfficeRoute(
             .map(port -> new Endpoint("localhost", port))
             .toList();
     String brokers = forwarded.stream().map(Endpoint::toString).collect(Collectors.joining(","));
+    cluster.kafkaPrefix().ifPresent(prefix -> agent.set(Topics.PREFIX.name(), prefix));
     if (!overrides.has(SettingsFile.KAFKA)) {
       agent.set(SettingsFile.KAFKA, forwarded.isEmpty() ? cluster.kafka() : brokers);
     }

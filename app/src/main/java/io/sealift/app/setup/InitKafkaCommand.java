@@ -4,10 +4,15 @@ import io.sealift.app.broker.KafkaAdminOptions;
 import io.sealift.cli.argument.RegionNameParser;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.ClusterProvisioner;
-import io.sealift.net.kafka.KafkaVersionCheck;
-import io.sealift.net.kafka.Principals;
+import io.sealift.net.kafka.KafkaFeatureCheck;
+import io.sealift.net.kafka.KafkaRequirements;
+import io.sealift.net.kafka.KafkaRole;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.KafkaUser;
+import io.sealift.net.kafka.Topics;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,11 +41,28 @@ public final class InitKafkaCommand extends Subcommand {
 
   @Option(
       names = "--user",
-      paramLabel = "NAME",
+      paramLabel = "ROLE=NAME",
       description =
-          "Kafka user of a region that was removed before, as 'region add' names it. Its earlier"
-              + " users lose their access.")
+          "The Kafka user of a role: coordinator, agent-REGION, producer:ACCOUNT, producer (all"
+              + " accounts) or monitor. Repeat it for each role. A region's earlier users lose"
+              + " their access.")
   private List<String> users = List.of();
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "PREFIX",
+      defaultValue = Topics.DEFAULT_PREFIX,
+      description =
+          "Prefix of all topics and groups, as in the setting kafka.prefix; by default"
+              + " ${DEFAULT-VALUE}")
+  private String prefix = Topics.DEFAULT_PREFIX;
+
+  @Option(
+      names = "--dry-run",
+      description =
+          "Change nothing. Print the topics, ACLs and quotas as commands of Kafka's tools, or with"
+              + " --json as JSON.")
+  private boolean isDryRun;
 
   @Option(
       names = "--replication-factor",
@@ -62,48 +84,85 @@ public final class InitKafkaCommand extends Subcommand {
     CountOptionValidator.requireUpTo(MAX_REPLICAS, "--replication-factor", replicas);
     List<RegionId> activeRegions = RegionNameParser.parse("--regions", regions);
     List<RegionId> deletedRegions = RegionNameParser.parse("--remove", regionsToRemove);
-    if (activeRegions.isEmpty() && deletedRegions.isEmpty()) {
+    List<KafkaUser> namedUsers = parseUsers(activeRegions);
+    if (activeRegions.isEmpty() && deletedRegions.isEmpty() && namedUsers.isEmpty()) {
       throw CommandFailure.usage("give --regions, --remove or both");
-    }
-    Map<RegionId, String> userByRegion = Principals.agents(activeRegions);
-    for (String user : users) {
-      userByRegion.put(
-          activeRegions.stream()
-              .filter(region -> Principals.isAgent(user, region))
-              .findFirst()
-              .orElseThrow(
-                  () ->
-                      CommandFailure.usage(
-                          "--user: %s belongs to none of the regions".formatted(user))),
-          user);
     }
     if (!Collections.disjoint(activeRegions, deletedRegions)) {
       throw CommandFailure.usage("--remove and --regions must not name the same region");
     }
-    KafkaVersionCheck.require(options.kafka());
-    ClusterProvisioner provisioner = new ClusterProvisioner(options.kafka());
-    for (RegionId region : activeRegions) {
-      if (users.contains(userByRegion.get(region))) {
-        provisioner.revoke(
-            principal -> Principals.isAgent(principal, region) && !users.contains(principal));
-      }
+    if (isDryRun && !deletedRegions.isEmpty()) {
+      throw CommandFailure.usage("--dry-run and --remove: use only one of them");
     }
-    ClusterProvisioner.Removed deletion = provisioner.remove(deletedRegions);
+    Topics topics = parsePrefix();
+    if (isDryRun) {
+      boolean isDedicated = options.isGiven() && options.kafka().isDedicated();
+      KafkaRequirements required =
+          new KafkaRequirements(topics, activeRegions, namedUsers, (short) replicas, isDedicated)
+              .withDefaultUsers(activeRegions, role -> List.of());
+      KafkaRequirementsPrinter printer = new KafkaRequirementsPrinter(required);
+      commandOutput.result(printer.json());
+      printer.commands().forEach(commandOutput::line);
+      return;
+    }
+    KafkaSettings kafka = options.kafka().withTopics(topics);
+    KafkaFeatureCheck.require(kafka);
+    ClusterProvisioner provisioner = new ClusterProvisioner(kafka);
+    // Create first, so that a refused topic leaves the earlier users and regions as they were.
     ClusterProvisioner.Outcome outcome =
-        activeRegions.isEmpty()
-            ? new ClusterProvisioner.Outcome(List.of(), List.of(), List.of(), List.of())
-            : provisioner.provision(activeRegions, userByRegion, (short) replicas);
+        activeRegions.isEmpty() && namedUsers.isEmpty()
+            ? ClusterProvisioner.Outcome.NONE
+            : provisioner.provision(
+                provisioner.requirements(activeRegions, namedUsers, (short) replicas),
+                activeRegions);
+    print(outcome, provisioner.remove(deletedRegions, namedUsers));
+  }
+
+  private Topics parsePrefix() throws CommandFailure {
+    try {
+      return new Topics(prefix);
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(ExitCode.USAGE, "--prefix: " + e.getMessage(), e);
+    }
+  }
+
+  private List<KafkaUser> parseUsers(List<RegionId> activeRegions) throws CommandFailure {
+    List<KafkaUser> parsed = new ArrayList<>();
+    for (String text : users) {
+      KafkaUser user;
+      try {
+        user = KafkaUser.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw new CommandFailure(
+            ExitCode.USAGE, "--user %s: %s".formatted(text, e.getMessage()), e);
+      }
+      if (user.role() instanceof KafkaRole.Agent agent && !activeRegions.contains(agent.region())) {
+        throw CommandFailure.usage("--user: %s belongs to none of the regions".formatted(text));
+      }
+      parsed.add(user);
+    }
+    return parsed;
+  }
+
+  private void print(ClusterProvisioner.Outcome outcome, ClusterProvisioner.Outcome deletion) {
     Map<String, List<String>> result = new LinkedHashMap<>();
     List<String> lines = new ArrayList<>();
+    List<String> warnings = new ArrayList<>(outcome.warnings());
+    warnings.addAll(deletion.warnings());
     report("topics", "created topic ", outcome.topics(), result, lines);
     report("rules", "created rule: ", outcome.acls(), result, lines);
     report("deletedTopics", "deleted topic ", deletion.topics(), result, lines);
     report("deletedRules", "deleted rule: ", deletion.acls(), result, lines);
     if (lines.isEmpty()) {
-      lines.add("nothing to do: all topics and access rules exist");
+      lines.add(
+          warnings.isEmpty()
+              ? "nothing to do: all topics and access rules exist"
+              : "nothing was changed");
     }
-    report("others", "kept a rule that is not needed: ", outcome.unneededAcls(), result, lines);
-    report("warnings", "warning: ", outcome.warnings(), result, lines);
+    List<String> kept = new ArrayList<>(outcome.unneededAcls());
+    kept.removeAll(deletion.acls());
+    report("others", "kept a rule that is not needed: ", kept, result, lines);
+    report("warnings", "warning: ", warnings, result, lines);
     commandOutput.result(result);
     lines.forEach(commandOutput::line);
   }

@@ -11,9 +11,9 @@ import io.sealift.cli.command.Subcommand;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
+import io.sealift.net.kafka.KafkaFeatureCheck;
 import io.sealift.net.kafka.KafkaReachability;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.KafkaVersionCheck;
 import io.sealift.runtime.config.ByteSize;
 import io.sealift.security.recovery.RecoveryKey;
 import java.io.IOException;
@@ -61,7 +61,7 @@ public final class UpCommand extends Subcommand {
       paramLabel = "HOST:PORT",
       description =
           "Use this Kafka, "
-              + KafkaVersionCheck.MIN_VERSION
+              + KafkaFeatureCheck.MIN_VERSION
               + " or newer; by default the cluster starts its own.")
   private @Nullable String kafka;
 
@@ -122,7 +122,7 @@ public final class UpCommand extends Subcommand {
       // Check Kafka's version only for a new cluster. An existing cluster may need credentials from
       // its settings to reach Kafka, so leave the check to its coordinator.
       if (layout.headOfficeRegion().isEmpty()) {
-        KafkaVersionCheck.require(KafkaSettings.of(kafka));
+        KafkaFeatureCheck.require(KafkaSettings.of(kafka));
       }
     }
 

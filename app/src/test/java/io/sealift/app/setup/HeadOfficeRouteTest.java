@@ -122,7 +122,11 @@ class HeadOfficeRouteTest {
         HeadOfficeRoute.of(layout, agent, URI.create(url), overrides, environment)
             .configure(
                 new SiteApi.AuthorityJson(
-                    Pem.of(authority.chain()), direct(), Optional.empty(), tunnel),
+                    Pem.of(authority.chain()),
+                    direct(),
+                    Optional.empty(),
+                    tunnel,
+                    Optional.empty()),
                 notes::add);
     notes.add(choice.portsMessage());
     agent.save();

@@ -12,6 +12,7 @@ import io.sealift.protocol.api.RegionApi;
 import io.sealift.protocol.api.SitesJson;
 import io.sealift.protocol.api.SitesJson.SiteAgentJson;
 import io.sealift.protocol.api.SitesJson.SiteJson;
+import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
@@ -97,6 +98,7 @@ public final class KnownSitesCache {
             context.getOrDefault(ClientSettings.ACCESS_KEY_ID, ""));
     if (file.isPresent()) {
       Files.deleteIfExists(file.get());
+      Files.deleteIfExists(accountFile(file.get()));
     }
   }
 
@@ -179,17 +181,55 @@ public final class KnownSitesCache {
    */
   private void requireSameAccount(Optional<CachedSites> saved, AccountId claimedAccount)
       throws IOException {
+    Optional<AccountId> accountInSecret = client.accessKey().account();
     AccountId expectedAccount =
-        client
-            .accessKey()
-            .account()
-            .or(() -> saved.map(sites -> sites.session().accountId()))
-            .orElse(claimedAccount);
+        accountInSecret.isPresent()
+            ? accountInSecret.get()
+            : pinnedAccount(
+                saved
+                    .or(() -> cached.filter(sites -> file.isEmpty()))
+                    .map(sites -> sites.session().accountId())
+                    .orElse(claimedAccount));
     if (!expectedAccount.equals(claimedAccount)) {
       throw new UntrustedImageException(
           "the cluster says that access key %s belongs to account %s, but it belongs to %s; tell your administrator, because the head office may be compromised"
               .formatted(client.accessKey().id(), claimedAccount, expectedAccount));
     }
+  }
+
+  /**
+   * Returns the account that this host has first seen for the access key, and saves it if this is
+   * the first time. It has a file of its own that is never rewritten, because a hostile head office
+   * can make the cache file unreadable.
+   *
+   * @throws IOException if that file exists, but cannot be read
+   */
+  private AccountId pinnedAccount(AccountId firstAccount) throws IOException {
+    Optional<Path> accountFile = file.map(KnownSitesCache::accountFile);
+    if (accountFile.isEmpty()) {
+      return firstAccount;
+    }
+    if (Files.exists(accountFile.get())) {
+      try {
+        return new AccountId(Files.readString(accountFile.get()).strip());
+      } catch (IllegalArgumentException e) {
+        throw new IOException(
+            accountFile.get() + " is damaged; write the name of this login's account into it", e);
+      }
+    }
+    try {
+      Directories.createPrivate(Directories.parentOf(accountFile.get()));
+      AtomicFile.createPrivate(accountFile.get(), firstAccount + "\n");
+    } catch (IOException e) {
+      isWritten = false; // As for the cache, a host without a writable directory remembers nothing.
+    }
+    return firstAccount;
+  }
+
+  private static Path accountFile(Path cacheFile) {
+    return Directories.parentOf(cacheFile)
+        .resolveSibling("accounts")
+        .resolve(String.valueOf(cacheFile.getFileName()).replaceFirst("json$", "txt"));
   }
 
   /** Whether the last fetched list of sites was written to the cache file. */

@@ -1,54 +1,45 @@
 package io.sealift.net.kafka;
 
-import io.sealift.model.AccountId;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The accounts and principals that may send copy requests directly through Kafka.
+ * The accounts and users that may send copy requests directly through Kafka. Immutable.
  *
- * @param accounts the accounts that have a topic for their events
- * @param users maps each Kafka principal that has access now to its account
- * @param dedicatedTopics maps each principal that must not read its account's topic to its own one,
- *     also while the principal has no access
+ * @param producers the producers that have a topic for their events, also while they have no access
+ * @param users the Kafka users of Sealift's own certificates that have access now
  */
-public record AccountKafkaAccess(
-    Set<AccountId> accounts, Map<String, AccountId> users, Map<String, String> dedicatedTopics) {
+public record AccountKafkaAccess(Set<KafkaRole.AccountProducer> producers, Set<KafkaUser> users) {
   public AccountKafkaAccess {
-    accounts = Set.copyOf(accounts);
-    users = Map.copyOf(users);
-    dedicatedTopics = Map.copyOf(dedicatedTopics);
+    producers = Set.copyOf(producers);
+    users = Set.copyOf(users);
   }
 
-  /** Returns the same topics without any principal that has access. */
+  /** Returns the same topics without any user that has access. */
   public AccountKafkaAccess withoutUsers() {
-    return new AccountKafkaAccess(accounts, Map.of(), dedicatedTopics);
-  }
-
-  /** Returns the topic from which a principal of the account reads its events. */
-  public String eventTopic(String principal, AccountId account) {
-    return dedicatedTopics.getOrDefault(principal, Topics.jobEvents(account));
+    return new AccountKafkaAccess(producers, Set.of());
   }
 
   /**
-   * Returns the topics from which the accounts' Kafka clients read responses and events. Empty if
-   * there are no accounts.
+   * Returns the topics from which the producers read responses and events. Empty without producers.
    */
-  List<String> topics() {
-    return accounts.isEmpty()
-        ? List.of()
-        : Stream.of(
-                Stream.of(Topics.UNAUTHENTICATED),
-                accounts.stream().map(Topics::jobEvents),
-                dedicatedTopics.values().stream())
-            .flatMap(topics -> topics)
-            .toList();
+  public List<String> topics(Topics topics) {
+    return producers.stream()
+        .flatMap(
+            producer ->
+                Stream.of(
+                    topics.unauthenticated(),
+                    topics.jobEvents(producer.account()),
+                    producer.eventTopic(topics)))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
-  /** Whether the principal belongs to an access key that currently has no right to use Kafka. */
-  public boolean excludes(String principal) {
-    return Principals.belongsToAccessKey(principal) && !users.containsKey(principal);
+  /** Whether the user belongs to an access key that currently has no right to use Kafka. */
+  public boolean excludes(String userName) {
+    return Principals.belongsToAccessKey(userName)
+        && users.stream().noneMatch(user -> user.name().equals(userName));
   }
 }

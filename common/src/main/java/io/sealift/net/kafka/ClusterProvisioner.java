@@ -1,51 +1,54 @@
 package io.sealift.net.kafka;
 
 import io.sealift.model.RegionId;
-import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.RetryLoop;
-import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
-import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the Kafka topics and ACLs that a cluster needs before it starts. Idempotent. Deletes only
- * the topics and ACLs of removed regions. Other unneeded ACLs may belong to an operator, so they
- * are only reported.
+ * Creates the Kafka topics, ACLs and quotas that an installation needs before it starts.
+ * Idempotent. Deletes only the topics and ACLs of removed regions and replaced users, and never
+ * anything outside the installation's own topics and groups. Other unneeded ACLs may belong to an
+ * operator, so they are only reported.
+ *
+ * <p>A tenant with rights only on the installation's prefix cannot manage ACLs or quotas. It gets
+ * the topics and a warning.
  */
 public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministration {
   private static final Logger LOGGER = LoggerFactory.getLogger(ClusterProvisioner.class);
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final String ACLS_CHANGED = "the access rules were changed";
 
   /**
-   * The result of {@link #provision}.
+   * What a call has created or deleted.
    *
-   * @param topics names of the created topics
-   * @param acls descriptions of the created ACLs and write quotas
+   * @param topics names of the topics
+   * @param acls descriptions of the ACLs and write quotas
    * @param unneededAcls unneeded ACLs that exist for Sealift's principals
-   * @param warnings broker settings that will keep agents from working
+   * @param warnings what Kafka lacks or has refused, each with its consequence
    */
   public record Outcome(
       List<String> topics, List<String> acls, List<String> unneededAcls, List<String> warnings) {
+    /** The outcome of a call that had nothing to do. */
+    public static final Outcome NONE = new Outcome(List.of(), List.of(), List.of(), List.of());
+
     public Outcome {
       topics = List.copyOf(topics);
       acls = List.copyOf(acls);
@@ -54,21 +57,57 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
     }
   }
 
+  /** Returns the requirements of these regions and users on this Kafka. */
+  public KafkaRequirements requirements(
+      Collection<RegionId> regions, List<KafkaUser> users, short replicationFactor) {
+    return new KafkaRequirements(
+        kafka.topics(), List.copyOf(regions), users, replicationFactor, kafka.isDedicated());
+  }
+
   @Override
   public Outcome provision(
       Collection<RegionId> regions, Map<RegionId, String> agentPrincipals, short replicationFactor)
       throws IOException, InterruptedException {
-    try {
-      List<String> topics =
-          new TopicProvisioner(kafka.admin()).provision(regions, replicationFactor);
-      try (Admin admin = Admin.create(kafka.admin())) {
-        return provisionAcls(
-            admin,
-            topics,
-            regions,
-            agentPrincipals,
-            ShareGroupLimits.problems(admin, regions.size()));
+    List<KafkaUser> agents =
+        agentPrincipals.entrySet().stream()
+            .map(agent -> new KafkaUser(new KafkaRole.Agent(agent.getKey()), agent.getValue()))
+            .toList();
+    return provision(requirements(regions, agents, replicationFactor), List.of());
+  }
+
+  /**
+   * Creates what is missing, and waits until it has reached the brokers.
+   *
+   * @param named the requirements with the users that the caller has chosen; see {@link
+   *     KafkaRequirements#withDefaultUsers} for the others
+   * @param agentRegions the regions whose agents get access even if no user is named for them
+   * @throws IOException if Kafka lacks a feature, refuses or does not answer, or if an existing
+   *     topic is not as required
+   */
+  public Outcome provision(KafkaRequirements named, Collection<RegionId> agentRegions)
+      throws IOException, InterruptedException {
+    try (Admin admin = Admin.create(kafka.admin())) {
+      TopicProvisioner.Result topics = TopicProvisioner.provision(admin, named);
+      List<String> warnings = new ArrayList<>(topics.warnings());
+      warnings.addAll(ShareGroupLimits.problems(admin, named.regions().size()));
+      List<String> created = new ArrayList<>();
+      List<String> unneeded = List.of();
+      try {
+        AclClient acls = new AclClient(admin, kafka.topics());
+        ExistingAcls existing = acls.read();
+        KafkaRequirements required = withOwnUsers(named, agentRegions, existing, warnings);
+        warnings.addAll(required.warnings());
+        created.addAll(acls.createMissing(required.acls(), existing));
+        unneeded = unneededAcls(admin, required, existing);
+        created.addAll(createQuotas(admin, required, existing, warnings));
+      } catch (ClusterAuthorizationException e) {
+        warnings.add(
+            tenantWarning(
+                e,
+                "it has created none. Unless all roles log in as this user, give the output of"
+                    + " --dry-run to the team that runs Kafka"));
       }
+      return new Outcome(topics.created(), created, unneeded, warnings);
     } catch (KafkaException | TopicMismatchException e) {
       throw provisioningFailure(e);
     }
@@ -77,79 +116,172 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
   @Override
   public void provision(AccountKafkaAccess access, short replicationFactor)
       throws IOException, InterruptedException {
-    if (access.accounts().isEmpty()) {
+    if (access.producers().isEmpty()) {
       return;
     }
-    List<TopicDescription> topics =
-        access.topics().stream()
-            .map(name -> TopicDescription.ofProducers(name, replicationFactor))
-            .toList();
     try (Admin admin = Admin.create(kafka.admin())) {
-      TopicProvisioner.createMissing(admin, topics, replicationFactor);
-      WriteQuotas.provision(admin, access.users().keySet());
-      createMissingAcls(admin, KafkaAcls.of(access), listAcls(admin));
+      TopicProvisioner.createEventTopics(admin, kafka.topics(), access, replicationFactor);
+      Map<String, Double> quotas = new TreeMap<>();
+      access.users().forEach(user -> quotas.put(user.name(), WriteQuotas.DEFAULT_BYTES_PER_SECOND));
+      WriteQuotas.provision(admin, quotas);
+      AclClient acls = new AclClient(admin, kafka.topics());
+      acls.createMissing(
+          requirements(List.of(), List.copyOf(access.users()), replicationFactor).acls(),
+          acls.read());
     } catch (KafkaException | TopicMismatchException e) {
       throw provisioningFailure(e);
     }
   }
 
-  static IOException provisioningFailure(RuntimeException cause) {
-    return new IOException("cannot prepare Kafka: " + cause.getMessage(), cause);
+  /** Adds the default users, except for optional ones whose name belongs to another team. */
+  private static KafkaRequirements withOwnUsers(
+      KafkaRequirements named,
+      Collection<RegionId> agentRegions,
+      ExistingAcls existing,
+      List<String> warnings) {
+    List<KafkaUser> users =
+        new ArrayList<>(named.withDefaultUsers(agentRegions, existing::usersOf).users());
+    users.removeIf(
+        user ->
+            !named.users().contains(user)
+                && Set.of(KafkaRole.SHARED_PRODUCER, KafkaRole.MONITOR).contains(user.role())
+                && existing.hasOtherRights(user.name()));
+    users.stream()
+        .filter(
+            user ->
+                user.role().equals(KafkaRole.COORDINATOR) && existing.hasOtherRights(user.name()))
+        .forEach(
+            user ->
+                warnings.add(
+                    "%s also has rights outside %s; if another installation uses it, choose another with --user coordinator=NAME"
+                        .formatted(user.principal(), named.topics())));
+    return named.withUsers(users);
   }
 
-  /**
-   * The result of {@link #remove}.
-   *
-   * @param topics names of the deleted topics
-   * @param acls descriptions of the deleted ACLs
-   */
-  public record Removed(List<String> topics, List<String> acls) {
-    public Removed {
-      topics = List.copyOf(topics);
-      acls = List.copyOf(acls);
+  private static List<String> createQuotas(
+      Admin admin, KafkaRequirements required, ExistingAcls existing, List<String> warnings)
+      throws InterruptedException {
+    Map<String, Double> quotas = new TreeMap<>(required.writeQuotas());
+    quotas.keySet().removeIf(existing::hasOtherRights);
+    try {
+      return WriteQuotas.provision(admin, quotas);
+    } catch (ClusterAuthorizationException | PolicyViolationException | InvalidRequestException e) {
+      if (required.isDedicated()) {
+        throw e;
+      }
+      warnings.add(
+          "Kafka refuses to set write quotas, so a faulty site can write as fast as its link"
+              + " allows");
+      return List.of();
     }
   }
 
+  private static List<String> unneededAcls(
+      Admin admin, KafkaRequirements required, ExistingAcls existing) throws InterruptedException {
+    Topics topics = required.topics();
+    // Do not report the coordinators' ACLs for other existing regions as unneeded.
+    Set<AclBinding> needed =
+        new KafkaRequirements(
+                topics,
+                TopicProvisioner.existingRegions(admin, topics),
+                required.users(),
+                required.replicationFactor(),
+                true)
+            .acls();
+    Set<String> users = required.users().stream().map(KafkaUser::name).collect(Collectors.toSet());
+    return AclClient.describe(
+        existing.all().stream()
+            .filter(acl -> users.contains(KafkaAcls.userOf(acl)) && !needed.contains(acl))
+            .filter(acl -> !KafkaAcls.isForProducerTopics(topics, acl))
+            .toList());
+  }
+
   /**
-   * Deletes the topics and share groups of removed regions, and the access rules that only these
-   * regions needed. Call it only after all running coordinators have dropped these regions, or they
-   * will create the topics again.
+   * Returns the warning for a user that may not manage ACLs. On a dedicated Kafka, that is an
+   * error.
+   */
+  private String tenantWarning(ClusterAuthorizationException refusal, String consequence) {
+    if (kafka.isDedicated()) {
+      throw refusal;
+    }
+    return "this Kafka user may not manage ACLs, so " + consequence;
+  }
+
+  static IOException provisioningFailure(RuntimeException cause) {
+    String reason =
+        cause instanceof ClusterAuthorizationException
+            ? "this user may not manage ACLs and quotas; name a super user with --admin-config"
+            : AdminFutures.reasonOf(cause);
+    return new IOException("cannot prepare Kafka: " + reason, cause);
+  }
+
+  /**
+   * Deletes the topics and share groups of removed regions, and the ACLs that only these regions
+   * needed. Call it only after all running coordinators have dropped these regions, or they will
+   * create the topics again.
    *
+   * @param newUsers the agents among them replace the other users of their regions
    * @throws IOException if Kafka refuses or does not answer
    */
-  public Removed remove(Collection<RegionId> removedRegions)
+  public Outcome remove(Collection<RegionId> removedRegions, List<KafkaUser> newUsers)
       throws IOException, InterruptedException {
-    Set<AclBinding> coordinatorAcls = new HashSet<>(KafkaAcls.of(removedRegions, Map.of()));
-    coordinatorAcls.removeAll(KafkaAcls.of(List.of()));
-    List<String> acls =
-        new ArrayList<>(
-            revoke(
-                user ->
-                    removedRegions.stream().anyMatch(region -> Principals.isAgent(user, region))));
-    acls.addAll(describeAcls(deleteAcls(coordinatorAcls::contains)));
-    return new Removed(deleteTopics(removedRegions), acls);
+    List<String> deleted = new ArrayList<>();
+    List<String> warnings = new ArrayList<>();
+    try (Admin admin = Admin.create(kafka.admin())) {
+      AclClient acls = new AclClient(admin, kafka.topics());
+      try {
+        for (KafkaUser user : newUsers) {
+          if (user.role() instanceof KafkaRole.Agent agent) {
+            ExistingAcls existing = acls.read();
+            deleted.addAll(
+                acls.delete(
+                    existing.ofRegions(
+                        List.of(agent.region()),
+                        name ->
+                            existing.usersOf(agent).contains(name)
+                                && !newUsers.contains(new KafkaUser(agent, name))
+                                && !existing.usersOf(KafkaRole.COORDINATOR).contains(name))));
+          }
+        }
+        if (!removedRegions.isEmpty()) {
+          deleted.addAll(acls.delete(acls.read().ofRegions(removedRegions, name -> true)));
+        }
+      } catch (ClusterAuthorizationException e) {
+        warnings.add(
+            tenantWarning(
+                e,
+                "any earlier users of these regions keep their rights; ask the team that runs Kafka"
+                    + " to delete them"));
+      }
+    } catch (KafkaException e) {
+      throw provisioningFailure(e);
+    }
+    return new Outcome(
+        removedRegions.isEmpty() ? List.of() : deleteTopics(removedRegions),
+        deleted,
+        List.of(),
+        warnings);
   }
 
   @Override
   public List<String> revoke(Predicate<String> isRevoked) throws IOException, InterruptedException {
-    List<AclBinding> acls = deleteAcls(acl -> isRevoked.test(userOf(acl)));
-    if (acls.isEmpty()) {
-      return List.of();
-    }
     try (Admin admin = Admin.create(kafka.admin())) {
-      WriteQuotas.remove(admin, acls.stream().map(ClusterProvisioner::userOf).distinct().toList());
-      return describeAcls(acls);
+      AclClient acls = new AclClient(admin, kafka.topics());
+      return acls.delete(
+          acls.read().own().filter(acl -> isRevoked.test(KafkaAcls.userOf(acl))).toList());
     } catch (KafkaException e) {
-      throw new IOException("cannot delete write limits: " + e.getMessage(), e);
+      throw new IOException("cannot delete access rules: " + e.getMessage(), e);
     }
   }
 
   @Override
   public List<String> agentPrincipals() throws IOException, InterruptedException {
     try (Admin admin = Admin.create(kafka.admin())) {
-      return listAcls(admin).stream()
-          .filter(acl -> acl.pattern().name().equals(Topics.DIRECTIVES))
-          .map(ClusterProvisioner::userOf)
+      return new AclClient(admin, kafka.topics())
+          .read()
+          .own()
+          .filter(acl -> acl.pattern().name().equals(kafka.topics().directives()))
+          .map(KafkaAcls::userOf)
           .filter(user -> user.startsWith(Principals.AGENT_PREFIX))
           .toList();
     } catch (KafkaException e) {
@@ -157,27 +289,11 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
     }
   }
 
-  private static String userOf(AclBinding acl) {
-    return acl.entry().principal().replaceFirst("^" + KafkaAcls.user(""), "");
-  }
-
-  private List<AclBinding> deleteAcls(Predicate<AclBinding> shouldDelete)
-      throws IOException, InterruptedException {
-    try (Admin admin = Admin.create(kafka.admin())) {
-      List<AclBinding> acls = listAcls(admin).stream().filter(shouldDelete).toList();
-      AdminFutures.await(admin.deleteAcls(acls.stream().map(AclBinding::toFilter).toList()).all());
-      awaitBrokers(ACLS_CHANGED, () -> Collections.disjoint(listAcls(admin), acls));
-      return acls;
-    } catch (KafkaException e) {
-      throw new IOException("cannot delete access rules: " + e.getMessage(), e);
-    }
-  }
-
   @Override
   public List<String> deleteTopics(Collection<RegionId> removedRegions)
       throws IOException, InterruptedException {
-    Set<String> topics = new TreeSet<>(topics(removedRegions));
-    topics.removeAll(topics(List.of()));
+    Set<String> topics =
+        new TreeSet<>(TopicDescription.namesOfRegions(kafka.topics(), removedRegions));
     try (Admin admin = Admin.create(kafka.admin())) {
       // Delete the groups first, because a broker can refuse that just after deleting their topics.
       removeGroups(admin, removedRegions);
@@ -190,7 +306,7 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
           LOGGER.atDebug().addKeyValue("reason", e.toString()).log("topic is deleted already");
         }
       }
-      awaitBrokers(
+      AdminFutures.awaitBrokers(
           "topics were deleted",
           () -> Collections.disjoint(AdminFutures.await(admin.listTopics().names()), topics));
       return List.copyOf(topics);
@@ -200,9 +316,8 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
     }
   }
 
-  private static void removeGroups(Admin admin, Collection<RegionId> regions)
-      throws InterruptedException {
-    List<String> groups = regions.stream().map(Topics::agentGroup).toList();
+  private void removeGroups(Admin admin, Collection<RegionId> regions) throws InterruptedException {
+    List<String> groups = regions.stream().map(kafka.topics()::agentGroup).toList();
     for (var deletion : admin.deleteShareGroups(groups).deletedGroups().values()) {
       try {
         AdminFutures.await(deletion);
@@ -220,110 +335,22 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
    * #provision} creates an empty journal. All coordinators must be stopped first.
    *
    * @return the names of the deleted topics
-   * @throws IOException if Kafka refuses or does not answer
+   * @throws IOException if Kafka lacks a feature, refuses or does not answer
    */
   public List<String> deleteJournal() throws IOException, InterruptedException {
+    String journal = kafka.topics().journal();
     try (Admin admin = Admin.create(kafka.admin())) {
-      if (!AdminFutures.await(admin.listTopics().names()).contains(Topics.JOURNAL)) {
+      KafkaFeatureCheck.require(admin);
+      if (!AdminFutures.await(admin.listTopics().names()).contains(journal)) {
         return List.of();
       }
-      AdminFutures.await(admin.deleteTopics(List.of(Topics.JOURNAL)).all());
-      awaitBrokers(
+      AdminFutures.await(admin.deleteTopics(List.of(journal)).all());
+      AdminFutures.awaitBrokers(
           "the journal was deleted",
-          () -> !AdminFutures.await(admin.listTopics().names()).contains(Topics.JOURNAL));
-      return List.of(Topics.JOURNAL);
+          () -> !AdminFutures.await(admin.listTopics().names()).contains(journal));
+      return List.of(journal);
     } catch (KafkaException e) {
       throw new IOException("cannot delete the journal: " + e.getMessage(), e);
     }
-  }
-
-  private static List<String> topics(Collection<RegionId> regions) {
-    return TopicDescription.all(regions, (short) 1).stream().map(TopicDescription::name).toList();
-  }
-
-  private static Outcome provisionAcls(
-      Admin admin,
-      List<String> topics,
-      Collection<RegionId> regions,
-      Map<RegionId, String> agentPrincipals,
-      List<String> warnings)
-      throws InterruptedException, IOException {
-    Set<AclBinding> requiredAcls = KafkaAcls.of(regions, agentPrincipals);
-    Collection<AclBinding> existingAcls = listAcls(admin);
-    List<AclBinding> missingAcls = createMissingAcls(admin, requiredAcls, existingAcls);
-    Set<String> users = new HashSet<>();
-    requiredAcls.forEach(acl -> users.add(acl.entry().principal()));
-    List<AclBinding> unneededAcls = new ArrayList<>(existingAcls);
-    // Do not report the coordinators' ACLs for other existing regions as unneeded.
-    Set<AclBinding> allRegionAcls =
-        KafkaAcls.of(
-            AdminFutures.await(admin.listTopics().names()).stream()
-                .filter(topic -> topic.startsWith(Topics.AGENTS_PREFIX))
-                .map(Topics::regionOf)
-                .toList(),
-            Map.of());
-    unneededAcls.removeIf(
-        acl ->
-            requiredAcls.contains(acl)
-                || allRegionAcls.contains(acl)
-                || KafkaAcls.allowsResponsesToProducers(acl)
-                || !users.contains(acl.entry().principal()));
-    List<String> created = new ArrayList<>(describeAcls(missingAcls));
-    created.addAll(WriteQuotas.provision(admin, agentPrincipals.values()));
-    return new Outcome(topics, created, describeAcls(unneededAcls), warnings);
-  }
-
-  /** Creates the missing ACLs, and returns them. */
-  private static List<AclBinding> createMissingAcls(
-      Admin admin, Set<AclBinding> requiredAcls, Collection<AclBinding> existingAcls)
-      throws InterruptedException, IOException {
-    List<AclBinding> missingAcls =
-        requiredAcls.stream().filter(acl -> !existingAcls.contains(acl)).toList();
-    AdminFutures.await(admin.createAcls(missingAcls).all());
-    awaitBrokers(ACLS_CHANGED, () -> listAcls(admin).containsAll(missingAcls));
-    return missingAcls;
-  }
-
-  private static Collection<AclBinding> listAcls(Admin admin)
-      throws InterruptedException, IOException {
-    try {
-      return AdminFutures.await(admin.describeAcls(AclBindingFilter.ANY).values());
-    } catch (SecurityDisabledException e) {
-      throw new IOException(
-          "cannot prepare Kafka: its brokers have no authorizer; set authorizer.class.name", e);
-    }
-  }
-
-  /** A condition that is evaluated by querying the brokers. */
-  private interface Condition {
-    boolean isTrue() throws InterruptedException, IOException;
-  }
-
-  // Waits until a change has reached the brokers, which enforce it. Kafka's controller confirms the
-  // change before that.
-  private static void awaitBrokers(String change, Condition isPropagated)
-      throws InterruptedException, IOException {
-    RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, TIMEOUT);
-    while (!isPropagated.isTrue()) {
-      if (retries.isTimedOut()) {
-        throw new IOException(
-            "%s, but the brokers do not know it after %d s".formatted(change, TIMEOUT.toSeconds()));
-      }
-      retries.pause();
-    }
-  }
-
-  private static List<String> describeAcls(Collection<AclBinding> acls) {
-    return acls.stream()
-        .map(
-            acl ->
-                "%s may %s %s %s"
-                    .formatted(
-                        acl.entry().principal(),
-                        acl.entry().operation(),
-                        acl.pattern().resourceType(),
-                        acl.pattern().name()))
-        .sorted()
-        .toList();
   }
 }

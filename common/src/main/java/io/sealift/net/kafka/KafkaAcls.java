@@ -1,6 +1,5 @@
 package io.sealift.net.kafka;
 
-import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -18,69 +17,63 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * The access rules of each role in Kafka. Each role gets only the rights that it needs. Brokers
- * refuse everything that no rule allows. The rights to read and to write include the right to
- * describe.
+ * The ACLs of each role in Kafka. Each role gets only the rights that it needs. Brokers refuse
+ * everything that no ACL allows. The rights to read and to write include the right to describe.
  */
 final class KafkaAcls {
   private static final String ANY_HOST = "*";
-  private static final String ANY_RESOURCE = ResourcePattern.WILDCARD_RESOURCE;
+  private static final String USER_TYPE = "User:";
 
+  private final Topics topics;
+  private final KafkaUser user;
   private final Set<AclBinding> bindings = new LinkedHashSet<>();
 
-  private KafkaAcls() {}
+  private KafkaAcls(Topics topics, KafkaUser user) {
+    this.topics = topics;
+    this.user = user;
+  }
 
-  static Set<AclBinding> of(Collection<RegionId> regions) {
-    return of(regions, Principals.agents(regions));
+  /** Returns the ACLs that a user needs on the installation's own topics and groups. */
+  static Set<AclBinding> of(Topics topics, Collection<RegionId> regions, KafkaUser user) {
+    KafkaAcls acls = new KafkaAcls(topics, user);
+    if (user.role() instanceof KafkaRole.Agent agent) {
+      acls.allowAgent(agent.region());
+    } else if (user.role() instanceof KafkaRole.AccountProducer producer) {
+      acls.allowProducer(producer);
+    } else if (user.role() instanceof KafkaRole.Coordinator) {
+      acls.allowCoordinator(regions);
+    } else if (user.role() instanceof KafkaRole.SharedProducer) {
+      acls.allowSharedProducer();
+    } else {
+      acls.allowMonitor();
+    }
+    return acls.bindings;
   }
 
   /**
-   * Returns the Kafka ACLs of all roles.
-   *
-   * @param users the Kafka principal of each region that gets access
+   * Returns the optional ACLs of a user on the Kafka cluster as a whole. They let coordinators read
+   * the free space on the brokers' disks and the limits for share groups, but also show the ACLs
+   * and settings of other teams.
    */
-  static Set<AclBinding> of(Collection<RegionId> regions, Map<RegionId, String> users) {
-    KafkaAcls acls = new KafkaAcls();
-    users.forEach(acls::allowAgent);
-    acls.allowCoordinator(regions);
-    acls.allowSharedProducer();
-    acls.allowMonitor();
-    return Set.copyOf(acls.bindings);
+  static List<AclBinding> onCluster(KafkaUser user) {
+    var cluster =
+        new ResourcePattern(ResourceType.CLUSTER, Resource.CLUSTER_NAME, PatternType.LITERAL);
+    return Set.of(KafkaRole.COORDINATOR, KafkaRole.MONITOR).contains(user.role())
+        ? List.of(
+            binding(user, cluster, AclOperation.DESCRIBE),
+            binding(user, cluster, AclOperation.DESCRIBE_CONFIGS))
+        : List.of();
   }
 
   /**
-   * Returns the ACLs that the accounts' Kafka clients need, plus the ACLs that let coordinators
-   * write responses to them.
+   * Returns the topics that a running role reads or writes, each with these operations. The topics
+   * of producers are left out, because they are created on demand.
    */
-  static Set<AclBinding> of(AccountKafkaAccess kafkaAccess) {
-    KafkaAcls acls = new KafkaAcls();
-    kafkaAccess
-        .users()
-        .forEach(
-            (user, account) ->
-                acls.allowProducer(user, account, kafkaAccess.eventTopic(user, account)));
-    kafkaAccess
-        .topics()
-        .forEach(topic -> acls.allowTopics(Principals.COORDINATOR, AclOperation.WRITE, topic));
-    return Set.copyOf(acls.bindings);
-  }
-
-  /** Whether this ACL lets coordinators write to a topic that accounts' Kafka clients read. */
-  static boolean allowsResponsesToProducers(AclBinding acl) {
-    String topic = acl.pattern().name();
-    return acl.entry().principal().equals(user(Principals.COORDINATOR))
-        && (topic.equals(Topics.UNAUTHENTICATED) || topic.startsWith(Topics.JOB_EVENTS + "."));
-  }
-
-  /**
-   * Returns the topics that a role's ACLs name literally (not by prefix), each with the allowed
-   * operations.
-   */
-  static Map<String, Set<AclOperation>> topicsOf(String principal, Collection<RegionId> regions) {
-    return of(regions).stream()
-        .filter(acl -> acl.entry().principal().equals(user(principal)))
+  static Map<String, Set<AclOperation>> topicsOf(
+      Topics topics, Collection<RegionId> regions, KafkaRole role) {
+    return of(topics, regions, KafkaUser.of(role)).stream()
         .filter(acl -> acl.pattern().resourceType() == ResourceType.TOPIC)
-        .filter(acl -> acl.pattern().patternType() == PatternType.LITERAL)
+        .filter(acl -> !isForProducerTopics(topics, acl))
         .filter(acl -> acl.entry().operation() != AclOperation.DESCRIBE_CONFIGS)
         .collect(
             Collectors.groupingBy(
@@ -88,107 +81,118 @@ final class KafkaAcls {
                 Collectors.mapping(acl -> acl.entry().operation(), Collectors.toSet())));
   }
 
-  /** Returns {@code User:PRINCIPAL}, the form in which Kafka's ACLs name a user. */
-  static String user(String principal) {
-    return "User:" + principal;
+  /** Whether this ACL is about topics that the accounts' Kafka clients read. */
+  static boolean isForProducerTopics(Topics topics, AclBinding acl) {
+    String name = acl.pattern().name();
+    return name.equals(topics.unauthenticated()) || name.startsWith(topics.accountEventsPrefix());
+  }
+
+  /** Returns {@code User:NAME}, the form in which Kafka's ACLs name a user. */
+  static String principal(String userName) {
+    return USER_TYPE + userName;
+  }
+
+  /** Returns the name of an ACL's user, without {@code User:}. */
+  static String userOf(AclBinding acl) {
+    return acl.entry().principal().replaceFirst("^" + USER_TYPE, "");
+  }
+
+  /** Describes the right that an ACL gives, such as {@code READ TOPIC sealift.directives}. */
+  static String describeRight(AclBinding acl) {
+    return "%s %s %s%s"
+        .formatted(
+            acl.entry().operation(),
+            acl.pattern().resourceType(),
+            acl.pattern().name(),
+            acl.pattern().patternType() == PatternType.PREFIXED ? "*" : "");
   }
 
   // Adds the ACLs of a region's agents. Only they may write the region's topics, so a record's
   // topic proves its origin. They read no topic that another region writes, so no site can flood
   // another. They may configure their share group, because its first member sets the start offset
   // and the lock duration.
-  private void allowAgent(RegionId region, String principal) {
+  private void allowAgent(RegionId region) {
     allowTopics(
-        principal,
-        AclOperation.READ,
-        Topics.copyTasks(region),
-        Topics.views(region),
-        Topics.DIRECTIVES);
-    allowTopics(principal, AclOperation.WRITE, Topics.reports(region), Topics.agents(region));
-    allow(principal, ResourceType.GROUP, Topics.agentGroup(region), AclOperation.READ);
-    allow(principal, ResourceType.GROUP, Topics.agentGroup(region), AclOperation.ALTER_CONFIGS);
+        AclOperation.READ, topics.copyTasks(region), topics.views(region), topics.directives());
+    allowTopics(AclOperation.WRITE, topics.reports(region), topics.agents(region));
+    allow(ResourceType.GROUP, topics.agentGroup(region), AclOperation.READ);
+    allow(ResourceType.GROUP, topics.agentGroup(region), AclOperation.ALTER_CONFIGS);
   }
 
   private void allowCoordinator(Collection<RegionId> regions) {
-    String coordinator = Principals.COORDINATOR;
     allowTopics(
-        coordinator,
         AclOperation.READ,
-        Topics.COPY_REQUESTS,
-        Topics.COMMANDS,
-        Topics.NONCES,
-        Topics.DIRECTIVES,
-        Topics.JOURNAL,
-        Topics.ARCHIVE);
+        topics.copyRequests(),
+        topics.commands(),
+        topics.nonces(),
+        topics.directives(),
+        topics.journal(),
+        topics.archive());
     allowTopics(
-        coordinator,
         AclOperation.WRITE,
-        Topics.DEAD_LETTERS,
-        Topics.COMMANDS,
-        Topics.NONCES,
-        Topics.DIRECTIVES,
-        Topics.JOURNAL,
-        Topics.ARCHIVE,
-        Topics.JOB_EVENTS);
-    allow(coordinator, ResourceType.GROUP, Topics.ENGINE_GROUP, AclOperation.READ);
-    allow(
-        coordinator,
-        ResourceType.TRANSACTIONAL_ID,
-        Topics.JOURNAL_TRANSACTIONAL_ID,
-        AclOperation.WRITE);
-    // Let coordinators read the free space on the brokers' disks, and their limits for share
-    // groups.
-    for (AclOperation operation : List.of(AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS)) {
-      allow(coordinator, ResourceType.CLUSTER, Resource.CLUSTER_NAME, operation);
+        topics.deadLetters(),
+        topics.commands(),
+        topics.nonces(),
+        topics.directives(),
+        topics.journal(),
+        topics.archive(),
+        topics.jobEvents());
+    allow(ResourceType.GROUP, topics.engineGroup(), AclOperation.READ);
+    allow(ResourceType.TRANSACTIONAL_ID, topics.journalTransactionalId(), AclOperation.WRITE);
+    // Let coordinators create the topics of each new producer, and write its events.
+    for (AclOperation operation :
+        List.of(AclOperation.CREATE, AclOperation.WRITE, AclOperation.DESCRIBE_CONFIGS)) {
+      allowTopics(operation, topics.unauthenticated());
+      allowPrefix(ResourceType.TOPIC, topics.accountEventsPrefix(), operation);
     }
     for (RegionId region : regions) {
-      allowTopics(coordinator, AclOperation.READ, Topics.reports(region), Topics.agents(region));
-      allowTopics(coordinator, AclOperation.WRITE, Topics.copyTasks(region), Topics.views(region));
-      allow(coordinator, ResourceType.GROUP, Topics.agentGroup(region), AclOperation.DESCRIBE);
+      allowTopics(AclOperation.READ, topics.reports(region), topics.agents(region));
+      allowTopics(AclOperation.WRITE, topics.copyTasks(region), topics.views(region));
+      allow(ResourceType.GROUP, topics.agentGroup(region), AclOperation.DESCRIBE);
     }
     // Let coordinators read the topics' configuration, which they check at each start.
-    TopicDescription.all(regions, (short) 1)
-        .forEach(topic -> allowTopics(coordinator, AclOperation.DESCRIBE_CONFIGS, topic.name()));
+    TopicDescription.names(topics, regions)
+        .forEach(topic -> allowTopics(AclOperation.DESCRIBE_CONFIGS, topic));
   }
 
   private void allowSharedProducer() {
-    allowTopics(Principals.PRODUCER, AclOperation.WRITE, Topics.COPY_REQUESTS);
-    allowTopics(Principals.PRODUCER, AclOperation.READ, Topics.JOB_EVENTS);
-    allow(
-        Principals.PRODUCER,
-        new ResourcePattern(ResourceType.GROUP, Topics.USER_GROUP_PREFIX, PatternType.PREFIXED),
-        AclOperation.READ);
+    allowTopics(AclOperation.WRITE, topics.copyRequests());
+    allowTopics(AclOperation.READ, topics.jobEvents());
+    allowPrefix(ResourceType.GROUP, topics.userGroupPrefix(), AclOperation.READ);
   }
 
-  private void allowProducer(String principal, AccountId account, String eventTopic) {
-    allowTopics(principal, AclOperation.WRITE, Topics.COPY_REQUESTS);
-    allowTopics(principal, AclOperation.READ, eventTopic, Topics.UNAUTHENTICATED);
-    Topics.accountGroups(account)
-        .forEach(group -> allow(principal, ResourceType.GROUP, group, AclOperation.READ));
+  private void allowProducer(KafkaRole.AccountProducer producer) {
+    allowTopics(AclOperation.WRITE, topics.copyRequests());
+    allowTopics(AclOperation.READ, producer.eventTopic(topics), topics.unauthenticated());
+    allowPrefix(
+        ResourceType.GROUP, topics.accountGroupPrefix(producer.account()), AclOperation.READ);
   }
 
   private void allowMonitor() {
     for (AclOperation operation : List.of(AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS)) {
-      allow(Principals.MONITOR, ResourceType.TOPIC, ANY_RESOURCE, operation);
-      allow(Principals.MONITOR, ResourceType.GROUP, ANY_RESOURCE, operation);
-      allow(Principals.MONITOR, ResourceType.CLUSTER, Resource.CLUSTER_NAME, operation);
+      allowPrefix(ResourceType.TOPIC, topics.prefix(), operation);
+      allowPrefix(ResourceType.GROUP, topics.prefix(), operation);
     }
   }
 
-  private void allowTopics(String principal, AclOperation operation, String... topics) {
-    for (String topic : topics) {
-      allow(principal, ResourceType.TOPIC, topic, operation);
+  private void allowTopics(AclOperation operation, String... names) {
+    for (String name : names) {
+      allow(ResourceType.TOPIC, name, operation);
     }
   }
 
-  private void allow(String principal, ResourceType type, String name, AclOperation operation) {
-    allow(principal, new ResourcePattern(type, name, PatternType.LITERAL), operation);
+  private void allow(ResourceType type, String name, AclOperation operation) {
+    bindings.add(binding(user, new ResourcePattern(type, name, PatternType.LITERAL), operation));
   }
 
-  private void allow(String principal, ResourcePattern resource, AclOperation operation) {
-    bindings.add(
-        new AclBinding(
-            resource,
-            new AccessControlEntry(user(principal), ANY_HOST, operation, AclPermissionType.ALLOW)));
+  private void allowPrefix(ResourceType type, String prefix, AclOperation operation) {
+    bindings.add(binding(user, new ResourcePattern(type, prefix, PatternType.PREFIXED), operation));
+  }
+
+  private static AclBinding binding(
+      KafkaUser user, ResourcePattern resource, AclOperation operation) {
+    return new AclBinding(
+        resource,
+        new AccessControlEntry(user.principal(), ANY_HOST, operation, AclPermissionType.ALLOW));
   }
 }

@@ -5,6 +5,7 @@ import io.sealift.net.dial.NetworkPathFault;
 import io.sealift.runtime.schedule.Time;
 import io.sealift.runtime.telemetry.MetricNames;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -26,6 +27,9 @@ public final class KafkaHealth {
   private Optional<NetworkPathFault> pathFault = Optional.empty();
 
   private record Problem(String reason, long reportedAtNanos, boolean isPersistent) {}
+
+  /** When each current problem was first reported. */
+  private final Map<String, Long> startedAtNanos = new HashMap<>();
 
   /** Creates the tracker, and registers a gauge for the number of current Kafka problems. */
   public KafkaHealth(MeterRegistry meters, Time time) {
@@ -55,6 +59,7 @@ public final class KafkaHealth {
   private synchronized void report(String component, Problem problem) {
     removeExpired();
     if (problems.put(component, problem) == null) {
+      startedAtNanos.put(component, problem.reportedAtNanos());
       LOGGER
           .atWarn()
           .addKeyValue("reason", component + ": " + problem.reason())
@@ -96,6 +101,25 @@ public final class KafkaHealth {
         .map(problem -> problem.getKey() + ": " + problem.getValue().reason());
   }
 
+  /**
+   * Returns a problem that has been reported again and again for some time while Kafka answers. A
+   * single failure, as during a broker's restart, does not count.
+   */
+  public synchronized Optional<String> lastingProblem() {
+    return isUnreachable()
+        ? Optional.empty()
+        : problems.entrySet().stream()
+            .filter(
+                problem ->
+                    (problem.getValue().isPersistent()
+                                ? time.nanoTime()
+                                : problem.getValue().reportedAtNanos())
+                            - startedAtNanos.getOrDefault(problem.getKey(), 0L)
+                        > PROBLEM_TTL_NANOS)
+            .findFirst()
+            .map(problem -> problem.getKey() + ": " + problem.getValue().reason());
+  }
+
   private synchronized int count() {
     removeExpired();
     return problems.size();
@@ -108,5 +132,6 @@ public final class KafkaHealth {
         .removeIf(
             problem ->
                 !problem.isPersistent() && now - problem.reportedAtNanos() > PROBLEM_TTL_NANOS);
+    startedAtNanos.keySet().retainAll(problems.keySet());
   }
 }

@@ -7,6 +7,7 @@ import io.sealift.runtime.config.ConfigKey;
 import io.sealift.runtime.config.ConfigType;
 import io.sealift.runtime.config.Loopback;
 import io.sealift.runtime.config.PassThroughKeys;
+import io.sealift.security.authority.RoleCertificateFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -21,6 +22,7 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.RoundRobinPartitioner;
+import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -28,9 +30,10 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * The address of Kafka, and the properties of all Kafka clients in Sealift. Operators can add
- * properties (security, timeouts), but cannot override those that are needed for correct results.
- * All clients use strings as record keys, and byte arrays as record values.
+ * The address of Kafka, the names of the topics, and the properties of all Kafka clients in
+ * Sealift. Operators can add properties (security, timeouts), but cannot override those that are
+ * needed for correct results. All clients use strings as record keys, and byte arrays as record
+ * values.
  */
 public final class KafkaSettings {
   /**
@@ -126,6 +129,7 @@ public final class KafkaSettings {
           ConsumerConfig.ISOLATION_LEVEL_CONFIG);
 
   private final String bootstrapServers;
+  private final Topics topics;
   private final Map<String, String> extraProperties;
   private final Optional<TunnelClient> tunnel;
 
@@ -139,12 +143,21 @@ public final class KafkaSettings {
    *     text form may have several lines and 262,144 characters
    */
   public KafkaSettings(String bootstrapServers, Map<String, String> extraProperties) {
-    this(bootstrapServers, extraProperties, Optional.empty());
+    this(bootstrapServers, Topics.DEFAULT, extraProperties, Optional.empty());
   }
 
   /** Creates settings for a local address that is forwarded through the tunnel, if there is one. */
   public KafkaSettings(
       String bootstrapServers, Map<String, String> extraProperties, Optional<TunnelClient> tunnel) {
+    this(bootstrapServers, Topics.DEFAULT, extraProperties, tunnel);
+  }
+
+  private KafkaSettings(
+      String bootstrapServers,
+      Topics topics,
+      Map<String, String> extraProperties,
+      Optional<TunnelClient> tunnel) {
+    this.topics = topics;
     this.tunnel = tunnel;
     if (bootstrapServers.isBlank() || !isSingleLine(bootstrapServers)) {
       throw new IllegalArgumentException(
@@ -157,6 +170,7 @@ public final class KafkaSettings {
           "Kafka client properties that may not be set: " + reservedProperties);
     }
     extraProperties.forEach(KafkaSettings::requireValidProperty);
+    SaslSettings.allowTokenSources(extraProperties);
     this.bootstrapServers = bootstrapServers;
     this.extraProperties = Map.copyOf(extraProperties);
   }
@@ -179,6 +193,9 @@ public final class KafkaSettings {
       return Optional.of(
           "must be https, or left out: otherwise anyone with a certificate of the cluster can"
               + " pose as a broker");
+    }
+    if (property.equals(SaslConfigs.SASL_JAAS_CONFIG) && !SaslSettings.isValidLogin(value)) {
+      return Optional.of("must be one login module, such as: " + SaslSettings.EXAMPLE_LOGIN);
     }
     return isSingleLine(value)
         ? Optional.empty()
@@ -255,6 +272,26 @@ public final class KafkaSettings {
         .map(Path::of);
   }
 
+  /**
+   * Whether the client logs in with a certificate from {@code init certificates}. Kafka's users are
+   * then Sealift's own, with fixed names. Otherwise Sealift is a tenant of somebody else's Kafka.
+   */
+  public boolean isDedicated() {
+    return !usesSasl()
+        && clientCertificate()
+            .map(Path::toAbsolutePath)
+            .map(Path::getParent)
+            .filter(directory -> new RoleCertificateFiles(directory).isPresent())
+            .isPresent();
+  }
+
+  public boolean usesSasl() {
+    return extraProperties
+        .getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "")
+        .toUpperCase(Locale.ROOT)
+        .startsWith("SASL_");
+  }
+
   public boolean hasTls() {
     return hasTls(extraProperties);
   }
@@ -284,11 +321,20 @@ public final class KafkaSettings {
     // Avoid the client's warning that the poll interval exceeds the idle timeout. Without a
     // consumer group, the interval has no other effect.
     properties.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, idleMillis);
-    return new KafkaSettings(bootstrapServers, properties, tunnel);
+    return new KafkaSettings(bootstrapServers, topics, properties, tunnel);
   }
 
   public KafkaSettings withBootstrapServers(String servers) {
-    return new KafkaSettings(servers, extraProperties);
+    return new KafkaSettings(servers, topics, extraProperties, Optional.empty());
+  }
+
+  /** Returns the same settings for the installation with these topics. */
+  public KafkaSettings withTopics(Topics installation) {
+    return new KafkaSettings(bootstrapServers, installation, extraProperties, tunnel);
+  }
+
+  public Topics topics() {
+    return topics;
   }
 
   public Optional<TunnelClient> tunnel() {

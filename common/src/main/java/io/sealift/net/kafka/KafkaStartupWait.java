@@ -8,8 +8,11 @@ import io.sealift.security.tls.ReloadingCertificate;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.security.auth.login.LoginException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthenticationException;
@@ -73,8 +76,11 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasonListe
         retries = refusalRetries;
       } catch (AuthorizationException e) {
         reason =
-            "Kafka gives no access: no coordinator has started, the region was removed, this"
-                + " machine was replaced, or a restore is not confirmed";
+            kafka.isDedicated()
+                ? "Kafka gives no access: no coordinator has started, the region was removed, this"
+                    + " machine was replaced, or a restore is not confirmed"
+                : "Kafka gives this user no access to %s*; check kafka.prefix, and run 'sealift doctor' to see the missing ACLs"
+                    .formatted(kafka.topics());
         retries = refusalRetries;
       }
       if (!reason.equals(lastLoggedReason)) {
@@ -90,11 +96,24 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasonListe
     // Connect directly first, because Kafka's client throws the same exception for an unknown host
     // as for a wrong setting.
     String unused = KafkaReachability.localAddress(kafka);
-    Admin admin = Admin.create(kafka.admin(TIMEOUT));
+    Admin admin = createClient();
     try {
       request.send(admin);
     } finally {
       admin.close(Duration.ZERO);
+    }
+  }
+
+  private Admin createClient() throws IOException {
+    try {
+      return Admin.create(kafka.admin(TIMEOUT));
+    } catch (KafkaException e) {
+      // OAUTHBEARER fetches its first token here, and the identity provider may be down.
+      if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+          .anyMatch(LoginException.class::isInstance)) {
+        throw new IOException("cannot log in to Kafka: " + AdminFutures.reasonOf(e), e);
+      }
+      throw e;
     }
   }
 

@@ -20,6 +20,11 @@ import org.apache.kafka.common.KafkaException;
 public record KafkaTopicClients(KafkaSettings settings, KafkaHealth health)
     implements TopicClients {
   @Override
+  public Topics topics() {
+    return settings.topics();
+  }
+
+  @Override
   public TopicWriter writer(Map<String, Object> overrides) {
     Map<String, Object> properties = settings.producer();
     properties.putAll(overrides);

@@ -16,6 +16,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class ShareGroupLimits {
   private static final Logger LOGGER = LoggerFactory.getLogger(ShareGroupLimits.class);
+
+  /** What is lost if agents may not configure their share group. */
+  public static final String LOSS_WITHOUT_SETTINGS =
+      "an agent can get its first task, or the task of a failed agent, some minutes later";
+
   private static final String GROUP_SIZE_CONFIG = "group.share.max.size";
   private static final String SESSIONS_CONFIG = "group.share.max.share.sessions";
 

@@ -11,6 +11,9 @@ import java.util.function.Supplier;
  * simulation. Thread-safe.
  */
 public interface TopicClients {
+  /** The names of the installation's topics. */
+  Topics topics();
+
   /**
    * Opens a writer.
    *

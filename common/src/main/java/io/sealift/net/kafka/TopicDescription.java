@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.record.TimestampType;
 
-/** The configuration of one topic. Every topic is created with one partition. */
-record TopicDescription(String name, Map<String, String> config) {
+/** The configuration of one topic. Every topic is created with one partition. Immutable. */
+public record TopicDescription(String name, Map<String, String> config) {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Duration DAY = Duration.ofDays(1);
   private static final Duration WEEK = Duration.ofDays(7);
@@ -28,44 +30,78 @@ record TopicDescription(String name, Map<String, String> config) {
    */
   private static final long MAX_BYTES = 4L << 30;
 
-  // With more partitions, these topics would lose the order of their records.
-  private static final Set<String> SINGLE_PARTITION_TOPICS =
-      Set.of(Topics.COPY_REQUESTS, Topics.COMMANDS, Topics.NONCES, Topics.JOURNAL, Topics.ARCHIVE);
+  private static final String LATE_CLEANUP =
+      "old records are deleted later, which needs more disk space and slows down starts";
 
-  TopicDescription {
+  /** The settings that Sealift works without, each with what is lost. */
+  private static final Map<String, String> OPTIONAL_SETTINGS =
+      Map.of(
+          TopicConfig.MAX_DECOMPRESSED_MESSAGE_BYTES_CONFIG,
+          "a hostile site can use compressed records to evade its write quota and to exhaust a"
+              + " coordinator's memory; Kafka 4.2.2 and 4.4 have this setting",
+          TopicConfig.COMPRESSION_TYPE_CONFIG,
+          "a hostile producer can use compressed requests to exhaust a coordinator's memory",
+          TopicConfig.RETENTION_BYTES_CONFIG,
+          "only the retention time limits how much clients can store on the brokers' disks",
+          TopicConfig.SEGMENT_BYTES_CONFIG,
+          LATE_CLEANUP,
+          TopicConfig.SEGMENT_MS_CONFIG,
+          LATE_CLEANUP,
+          TopicConfig.MIN_CLEANABLE_DIRTY_RATIO_CONFIG,
+          LATE_CLEANUP);
+
+  public TopicDescription {
     config = Map.copyOf(config);
   }
 
-  static List<TopicDescription> all(Collection<RegionId> regions, short replicationFactor) {
-    List<TopicDescription> topics = new ArrayList<>();
-    topics.add(uncompressed(withSizeLimit(withRetention(Topics.COPY_REQUESTS, WEEK))));
-    topics.add(withSizeLimit(withRetention(Topics.DEAD_LETTERS, WEEK)));
-    topics.add(withSizeLimit(withRetention(Topics.COMMANDS, WEEK)));
-    topics.add(
-        withRetention(Topics.NONCES, HOUR)
+  static List<TopicDescription> all(
+      Topics topics, Collection<RegionId> regions, short replicationFactor) {
+    List<TopicDescription> all = new ArrayList<>();
+    all.add(uncompressed(withSizeLimit(withRetention(topics.copyRequests(), WEEK))));
+    all.add(withSizeLimit(withRetention(topics.deadLetters(), WEEK)));
+    all.add(withSizeLimit(withRetention(topics.commands(), WEEK)));
+    all.add(
+        withRetention(topics.nonces(), HOUR)
             .with(TopicConfig.SEGMENT_MS_CONFIG, HOUR.dividedBy(6).toMillis()));
-    topics.add(withSizeLimit(withRetention(Topics.JOB_EVENTS, MONTH)));
-    topics.add(compacted(Topics.DIRECTIVES));
-    topics.add(
-        compacted(Topics.JOURNAL)
+    all.add(withSizeLimit(withRetention(topics.jobEvents(), MONTH)));
+    all.add(compacted(topics.directives()));
+    all.add(
+        compacted(topics.journal())
             .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
-    topics.add(
-        withRetention(Topics.ARCHIVE, CENTURY)
+    all.add(
+        withRetention(topics.archive(), CENTURY)
             .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
     for (RegionId region : regions) {
-      topics.add(
-          withRetention(Topics.copyTasks(region), DAY)
+      all.add(
+          withRetention(topics.copyTasks(region), DAY)
               .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
-      topics.add(
-          compacted(Topics.views(region))
+      all.add(
+          compacted(topics.views(region))
               .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
-      topics.add(withSiteLimits(withRetention(Topics.reports(region), DAY)));
-      topics.add(withSiteLimits(withExpiry(compacted(Topics.agents(region)))));
+      all.add(withSiteLimits(withRetention(topics.reports(region), DAY)));
+      all.add(withSiteLimits(withExpiry(compacted(topics.agents(region)))));
     }
-    return topics.stream()
+    return all.stream()
         .map(TopicDescription::withLogAppendTime)
         .map(topic -> topic.withDurability(replicationFactor))
+        .map(
+            topic ->
+                replicationFactor == 1
+                        && Set.of(topics.journal(), topics.archive()).contains(topic.name())
+                    ? topic.withFlush()
+                    : topic)
         .toList();
+  }
+
+  static List<String> names(Topics topics, Collection<RegionId> regions) {
+    return all(topics, regions, (short) 1).stream().map(TopicDescription::name).toList();
+  }
+
+  /** Returns the names of the topics that exist only for these regions. */
+  static Set<String> namesOfRegions(Topics topics, Collection<RegionId> regions) {
+    Set<String> names = new TreeSet<>(names(topics, regions));
+    names(topics, List.of()).forEach(names::remove);
+    return names;
   }
 
   /**
@@ -143,16 +179,38 @@ record TopicDescription(String name, Map<String, String> config) {
     return new TopicDescription(name, updatedConfig);
   }
 
-  // Adds the durability settings. Without replication, the journal and the archive fsync every
-  // record. With replication, the replicas protect unflushed records against a crash.
+  // With replication, the replicas protect unflushed records against a crash.
   private TopicDescription withDurability(short replicationFactor) {
-    if (replicationFactor >= 3) {
-      return with(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, 2)
-          .with(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, false);
-    }
-    return replicationFactor == 1 && Set.of(Topics.JOURNAL, Topics.ARCHIVE).contains(name)
-        ? with(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, 1)
-        : this;
+    return replicationFactor < 3
+        ? this
+        : with(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, 2)
+            .with(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, false);
+  }
+
+  // Makes the broker fsync every record, for topics that have no replica to protect them.
+  private TopicDescription withFlush() {
+    return with(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, 1);
+  }
+
+  /**
+   * Whether the topic may be created without this setting. Unclean leader election is among these,
+   * because it is off by default, and {@link #problems} checks the value in effect.
+   */
+  public static boolean isOptional(String property) {
+    return OPTIONAL_SETTINGS.containsKey(property)
+        || property.equals(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG);
+  }
+
+  /** Returns what is lost without an optional setting; empty for other settings. */
+  public static Optional<String> lossWithout(String property) {
+    return Optional.ofNullable(OPTIONAL_SETTINGS.get(property));
+  }
+
+  /** Returns the same topic with only the settings that pass the filter. */
+  public TopicDescription retaining(Predicate<String> isKept) {
+    Map<String, String> kept = new HashMap<>(config);
+    kept.keySet().removeIf(isKept.negate());
+    return new TopicDescription(name, kept);
   }
 
   NewTopic toNewTopic(short replicationFactor) {
@@ -162,9 +220,9 @@ record TopicDescription(String name, Map<String, String> config) {
   /**
    * Returns a message for each setting of the existing topic that could lose or reorder records.
    */
-  List<String> problems(int actualPartitions, Map<String, String> actualConfig) {
+  List<String> problems(Topics topics, int actualPartitions, Map<String, String> actualConfig) {
     List<String> problems = new ArrayList<>();
-    partitionProblem(name, actualPartitions)
+    partitionProblem(topics, name, actualPartitions)
         .ifPresent(problem -> problems.add("topic %s %s".formatted(name, problem)));
     config.forEach(
         (property, requiredValue) -> {
@@ -182,8 +240,15 @@ record TopicDescription(String name, Map<String, String> config) {
    * Returns an error message if this topic needs a single partition to keep its records in order,
    * but has more.
    */
-  static Optional<String> partitionProblem(String topic, int partitions) {
-    return SINGLE_PARTITION_TOPICS.contains(topic) && partitions != 1
+  static Optional<String> partitionProblem(Topics topics, String topic, int partitions) {
+    return Set.of(
+                    topics.copyRequests(),
+                    topics.commands(),
+                    topics.nonces(),
+                    topics.journal(),
+                    topics.archive())
+                .contains(topic)
+            && partitions != 1
         ? Optional.of("must have 1 partition, not " + partitions)
         : Optional.empty();
   }

@@ -48,6 +48,7 @@ public final class TopicMonitor implements AutoCloseable {
    */
   private static final int HEALTHY_PATH_INTERVALS = 20;
 
+  private final Topics names;
   private final KafkaHealth health;
   private final Supplier<Map<String, Set<AclOperation>>> requiredTopics;
   private Map<String, Set<AclOperation>> topics = Map.of();
@@ -66,6 +67,7 @@ public final class TopicMonitor implements AutoCloseable {
       KafkaHealth health,
       Supplier<Map<String, Set<AclOperation>>> requiredTopics,
       Consumer<String> recreationListener) {
+    this.names = settings.topics();
     this.health = health;
     this.requiredTopics = requiredTopics;
     this.recreationListener = recreationListener;
@@ -75,7 +77,6 @@ public final class TopicMonitor implements AutoCloseable {
   /**
    * Starts to watch the topics of a role.
    *
-   * @param principal the role, as in {@link Principals}
    * @param regions the regions of the cluster; for an agent, only its region
    * @param recreationListener receives the name of a topic that was deleted and created again; must
    *     return quickly
@@ -83,14 +84,14 @@ public final class TopicMonitor implements AutoCloseable {
   public static TopicMonitor start(
       KafkaSettings settings,
       KafkaHealth health,
-      String principal,
+      KafkaRole role,
       Supplier<Set<RegionId>> regions,
       Consumer<String> recreationListener) {
     TopicMonitor monitor =
         new TopicMonitor(
             settings,
             health,
-            () -> KafkaAcls.topicsOf(principal, regions.get()),
+            () -> KafkaAcls.topicsOf(settings.topics(), regions.get(), role),
             recreationListener);
     monitor.topicWorker.repeat(Duration.ZERO, INTERVAL, monitor::checkTopics);
     monitor.pathWorker.repeat(PATH_INTERVAL, PATH_INTERVAL, () -> monitor.checkPath(settings));
@@ -174,7 +175,7 @@ public final class TopicMonitor implements AutoCloseable {
     Set<AclOperation> missingOperations = new TreeSet<>(topics.getOrDefault(topic, Set.of()));
     missingOperations.removeAll(authorizedOperations);
     return missingOperations.isEmpty()
-        ? TopicDescription.partitionProblem(topic, partitions)
+        ? TopicDescription.partitionProblem(names, topic, partitions)
         : Optional.of("no access rule allows this role to %s it".formatted(missingOperations));
   }
 

@@ -5,21 +5,17 @@ import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.runtime.schedule.SystemRuntime;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterShareGroupOffsetsOptions;
-import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.slf4j.Logger;
@@ -34,46 +30,102 @@ public final class TopicProvisioner {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int GROUP_TIMEOUT_MILLIS = 10_000;
 
-  private final Map<String, Object> clientProperties;
+  private final KafkaSettings kafka;
+
+  /** Creates a provisioner, which opens a new connection for each call. */
+  public TopicProvisioner(KafkaSettings kafka) {
+    this.kafka = kafka;
+  }
 
   /**
-   * Creates a provisioner, which opens a new connection for each call.
+   * The result of provisioning.
    *
-   * @param clientProperties properties of an admin client, from {@link KafkaSettings#admin}
+   * @param created the names of the created topics
+   * @param warnings the optional settings that topics lack, each with what is lost
    */
-  public TopicProvisioner(Map<String, Object> clientProperties) {
-    this.clientProperties = Map.copyOf(clientProperties);
-  }
+  record Result(List<String> created, List<String> warnings) {}
 
   /**
    * Creates missing topics, and returns when all topics exist.
    *
    * @return the names of the created topics
    * @throws TopicMismatchException if an existing topic is not as required
-   * @throws KafkaException if Kafka is too old, refuses or does not answer
+   * @throws KafkaException if Kafka lacks a feature, refuses or does not answer
    */
   public List<String> provision(Collection<RegionId> regions, short replicationFactor)
       throws InterruptedException {
-    List<TopicDescription> topics = TopicDescription.all(regions, replicationFactor);
-    try (Admin admin = Admin.create(clientProperties)) {
-      KafkaVersionCheck.require(admin);
-      List<TopicDescription> missing = findMissing(admin, topics);
-      Set<String> created = create(admin, missing, replicationFactor);
-      verify(admin, topics);
-      setStartOffsets(
-          admin,
-          regions.stream().filter(region -> created.contains(Topics.copyTasks(region))).toList());
-      ShareGroupLimits.logProblems(admin, regions.size());
-      return missing.stream().map(TopicDescription::name).toList();
+    try (Admin admin = Admin.create(kafka.admin())) {
+      Result result =
+          provision(
+              admin,
+              new KafkaRequirements(
+                  kafka.topics(), List.copyOf(regions), List.of(), replicationFactor, false));
+      if (!result.created().isEmpty()) {
+        result
+            .warnings()
+            .forEach(
+                warning ->
+                    LOGGER
+                        .atWarn()
+                        .addKeyValue("reason", warning)
+                        .log("topics lack an optional setting"));
+      }
+      return result.created();
     }
   }
 
-  /** Creates those of the topics that are missing, and returns when a broker knows them. */
-  static void createMissing(Admin admin, List<TopicDescription> topics, short replicationFactor)
+  static Result provision(Admin admin, KafkaRequirements required) throws InterruptedException {
+    KafkaFeatureCheck.require(admin);
+    Topics topics = required.topics();
+    List<TopicDescription> descriptions = required.topicDescriptions();
+    List<TopicDescription> missing = findMissing(admin, descriptions);
+    Set<String> created = create(admin, missing, required.replicationFactor());
+    TopicInspection inspection = inspect(admin, topics, descriptions);
+    if (!inspection.problems().isEmpty()) {
+      throw new TopicMismatchException(inspection.problems());
+    }
+    setStartOffsets(
+        admin,
+        topics,
+        required.regions().stream()
+            .filter(region -> created.contains(topics.copyTasks(region)))
+            .toList());
+    ShareGroupLimits.logProblems(admin, required.regions().size());
+    return new Result(missing.stream().map(TopicDescription::name).toList(), inspection.warnings());
+  }
+
+  /**
+   * Creates those of the producers' topics that are missing, and returns when a broker knows them.
+   *
+   * @throws KafkaException if Kafka refuses or does not answer
+   */
+  public void createEventTopics(AccountKafkaAccess access, short replicationFactor)
       throws InterruptedException {
-    List<TopicDescription> missing = findMissing(admin, topics);
+    try (Admin admin = Admin.create(kafka.admin())) {
+      createEventTopics(admin, kafka.topics(), access, replicationFactor);
+    }
+  }
+
+  static void createEventTopics(
+      Admin admin, Topics topics, AccountKafkaAccess access, short replicationFactor)
+      throws InterruptedException {
+    List<TopicDescription> missing =
+        findMissing(
+            admin,
+            access.topics(topics).stream()
+                .map(name -> TopicDescription.ofProducers(name, replicationFactor))
+                .toList());
     create(admin, missing, replicationFactor);
-    verify(admin, missing);
+    TopicInspection unused = inspect(admin, topics, missing);
+  }
+
+  /** Returns the regions of the installation that have topics, as far as this user can see them. */
+  static List<RegionId> existingRegions(Admin admin, Topics topics) throws InterruptedException {
+    return AdminFutures.await(admin.listTopics().names()).stream()
+        .filter(topic -> Topics.isRegistrations(topic) && topics.owns(topic))
+        .map(Topics::regionOf)
+        .sorted()
+        .toList();
   }
 
   private static List<TopicDescription> findMissing(Admin admin, List<TopicDescription> topics)
@@ -93,7 +145,10 @@ public final class TopicProvisioner {
     var results =
         admin
             .createTopics(
-                missing.stream().map(topic -> topic.toNewTopic(replicationFactor)).toList())
+                new TopicValidator(admin, replicationFactor)
+                    .accepted(missing).stream()
+                        .map(topic -> topic.toNewTopic(replicationFactor))
+                        .toList())
             .values();
     for (var result : results.entrySet()) {
       try {
@@ -115,15 +170,15 @@ public final class TopicProvisioner {
    * waiting for a second heartbeat. Call this only for newly created task topics: on an older one,
    * it would redeliver all tasks.
    */
-  private static void setStartOffsets(Admin admin, List<RegionId> regions)
+  private static void setStartOffsets(Admin admin, Topics topics, List<RegionId> regions)
       throws InterruptedException {
     var options = new AlterShareGroupOffsetsOptions().timeoutMs(GROUP_TIMEOUT_MILLIS);
     Map<RegionId, KafkaFuture<Void>> futures = new HashMap<>();
     for (RegionId region : regions) {
-      var startOffsets = Map.of(new TopicPartition(Topics.copyTasks(region), 0), 0L);
+      var startOffsets = Map.of(new TopicPartition(topics.copyTasks(region), 0), 0L);
       futures.put(
           region,
-          admin.alterShareGroupOffsets(Topics.agentGroup(region), startOffsets, options).all());
+          admin.alterShareGroupOffsets(topics.agentGroup(region), startOffsets, options).all());
     }
     for (var entry : futures.entrySet()) {
       try {
@@ -140,36 +195,14 @@ public final class TopicProvisioner {
     }
   }
 
-  private static void verify(Admin admin, List<TopicDescription> topics)
-      throws InterruptedException {
-    List<String> names = topics.stream().map(TopicDescription::name).toList();
-    List<ConfigResource> resources =
-        names.stream().map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name)).toList();
-    var descriptions = awaitWithRetries(() -> admin.describeTopics(names).allTopicNames());
-    Map<ConfigResource, Config> configs =
-        awaitWithRetries(() -> admin.describeConfigs(resources).all());
-    List<String> problems = new ArrayList<>();
-    for (TopicDescription topic : topics) {
-      Config config = configs.get(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
-      var description = descriptions.get(topic.name());
-      if (config != null && description != null) {
-        problems.addAll(
-            topic.problems(description.partitions().size(), AdminFutures.settings(config)));
-      }
-    }
-    if (!problems.isEmpty()) {
-      throw new TopicMismatchException(problems);
-    }
-  }
-
   // Retries the request, because a broker may not know a topic yet that another broker has just
   // created.
-  private static <T> T awaitWithRetries(Supplier<KafkaFuture<T>> request)
-      throws InterruptedException {
+  private static TopicInspection inspect(
+      Admin admin, Topics topics, List<TopicDescription> descriptions) throws InterruptedException {
     RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, TIMEOUT);
     while (true) {
       try {
-        return AdminFutures.await(request.get());
+        return TopicInspection.of(admin, topics, descriptions);
       } catch (RetriableException e) {
         if (retries.isTimedOut()) {
           throw e;

@@ -125,7 +125,7 @@ public final class TopicReader implements TopicSubscription {
    */
   public static TopicReader ofJournal(
       KafkaSettings settings, KafkaHealth health, RecordHandler handler, InstantSource clock) {
-    Supplier<List<String>> journal = () -> List.of(Topics.JOURNAL);
+    Supplier<List<String>> journal = () -> List.of(settings.topics().journal());
     Optional<TombstoneExpiryGuard> expiryGuard =
         Optional.of(new TombstoneExpiryGuard(clock, System::nanoTime));
     return start(

@@ -3,6 +3,7 @@ package io.sealift.net.kafka;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -22,44 +23,60 @@ final class WriteQuotas {
    * The write quota of {@link Principals#PRODUCER}, the Kafka user that all accounts share, in
    * bytes per second. It allows about 1,000 copy requests a second.
    */
-  private static final double SHARED_PRODUCER_BYTES_PER_SECOND = 1 << 20;
+  static final double SHARED_PRODUCER_BYTES_PER_SECOND = 1 << 20;
 
   /**
    * The write quota in bytes per second. It applies to each account's producer, and to each
    * region's agents combined. For comparison, an idle agent writes about 0.5 KiB/s.
    */
-  private static final double DEFAULT_BYTES_PER_SECOND = 128 << 10;
+  static final double DEFAULT_BYTES_PER_SECOND = 128 << 10;
 
   private WriteQuotas() {}
 
   /**
-   * Creates the missing write quotas for these Kafka users. Quotas that an operator has changed are
-   * kept.
+   * Creates the missing write quotas. Quotas that an operator has set are kept.
    *
+   * @param bytesPerSecond the quota of each Kafka user, by user name
    * @return descriptions of the new quotas
    */
-  static List<String> provision(Admin admin, Collection<String> users) throws InterruptedException {
-    Map<ClientQuotaEntity, Map<String, Double>> existingQuotas =
-        AdminFutures.await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
-    Map<String, Double> limits =
-        new TreeMap<>(Map.of(Principals.PRODUCER, SHARED_PRODUCER_BYTES_PER_SECOND));
-    users.forEach(user -> limits.put(user, DEFAULT_BYTES_PER_SECOND));
-    limits
-        .keySet()
-        .removeIf(
-            user -> existingQuotas.getOrDefault(userEntity(user), Map.of()).containsKey(QUOTA_KEY));
+  static List<String> provision(Admin admin, Map<String, Double> bytesPerSecond)
+      throws InterruptedException {
+    if (bytesPerSecond.isEmpty()) {
+      return List.of();
+    }
+    Map<String, Double> limits = new TreeMap<>(bytesPerSecond);
+    limits.keySet().removeAll(read(admin, limits.keySet()).keySet());
     alter(admin, limits.entrySet().stream().map(e -> quotaAlteration(e.getKey(), e.getValue())));
     return limits.entrySet().stream()
         .map(
             limit ->
                 "%s may write %.0f KiB/s to each broker"
-                    .formatted(KafkaAcls.user(limit.getKey()), limit.getValue() / (1 << 10)))
+                    .formatted(KafkaAcls.principal(limit.getKey()), limit.getValue() / (1 << 10)))
         .toList();
   }
 
-  /** Removes the write quotas of {@code removedUsers}, the Kafka users of removed regions. */
+  /** Removes the write quotas that Sealift has given to these users. Other quotas are kept. */
   static void remove(Admin admin, Collection<String> removedUsers) throws InterruptedException {
-    alter(admin, removedUsers.stream().map(user -> quotaAlteration(user, null)));
+    if (removedUsers.isEmpty()) {
+      return;
+    }
+    alter(
+        admin,
+        read(admin, removedUsers).entrySet().stream()
+            .filter(quota -> quota.getValue() == DEFAULT_BYTES_PER_SECOND)
+            .map(quota -> quotaAlteration(quota.getKey(), null)));
+  }
+
+  /** Returns the write quotas of those of the users that have one. */
+  private static Map<String, Double> read(Admin admin, Collection<String> users)
+      throws InterruptedException {
+    var quotas = AdminFutures.await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
+    Map<String, Double> found = new TreeMap<>();
+    for (String user : users) {
+      Optional.ofNullable(quotas.getOrDefault(userEntity(user), Map.of()).get(QUOTA_KEY))
+          .ifPresent(quota -> found.put(user, quota));
+    }
+    return found;
   }
 
   private static void alter(Admin admin, Stream<ClientQuotaAlteration> alterations)

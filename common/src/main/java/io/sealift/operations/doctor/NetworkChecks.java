@@ -13,7 +13,10 @@ import io.sealift.net.dial.NetworkPathProbe;
 import io.sealift.net.dial.PortKind;
 import io.sealift.net.dial.ProxyException;
 import io.sealift.net.dial.ProxySettings;
+import io.sealift.net.kafka.AdminFutures;
 import io.sealift.net.kafka.KafkaPathProbe;
+import io.sealift.net.kafka.KafkaRightsCheck;
+import io.sealift.net.kafka.KafkaRole;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.tunnel.TunnelClient;
 import io.sealift.net.tunnel.TunnelException;
@@ -27,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,6 +38,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
+import org.apache.kafka.common.KafkaException;
 
 /**
  * The network checks of {@code sealift doctor}: whether a server's name resolves, its port answers,
@@ -80,7 +85,59 @@ public final class NetworkChecks {
     return LeafCertificateChecker.context(any -> {}).getSocketFactory();
   }
 
-  public static List<CheckResult> checkKafka(KafkaSettings kafka) {
+  /**
+   * Checks the path to Kafka. On a Kafka whose ACLs Sealift does not manage, also names each
+   * feature, topic and ACL that the role lacks.
+   *
+   * @param regions the regions whose topics a coordinator needs
+   */
+  public static List<CheckResult> checkKafka(
+      KafkaSettings kafka, KafkaRole role, Collection<RegionId> regions, short replicationFactor)
+      throws InterruptedException {
+    List<CheckResult> results = new ArrayList<>(checkKafkaPort(kafka));
+    if (kafka.isDedicated()
+        || kafka.tunnel().isPresent()
+        || results.stream().anyMatch(CheckResult::hasFailed)) {
+      return results;
+    }
+    try {
+      KafkaRightsCheck.Findings findings =
+          KafkaRightsCheck.run(kafka, role, regions, replicationFactor);
+      if (kafka.usesSasl()) {
+        results =
+            new ArrayList<>(
+                List.of(
+                    CheckResult.ok(
+                        "port",
+                        "Kafka at %s accepts the login".formatted(kafka.bootstrapServers()))));
+      }
+      for (String problem : findings.problems()) {
+        results.add(
+            CheckResult.failed(
+                "kafka",
+                problem,
+                "for the commands that create all topics and ACLs: sealift init kafka --dry-run"));
+      }
+      if (findings.problems().isEmpty()) {
+        results.add(
+            CheckResult.ok(
+                "kafka", "%s has the topics and ACLs that it needs".formatted(role.name())));
+      }
+      for (String warning : findings.warnings()) {
+        results.add(CheckResult.ok("kafka", "optional: " + warning));
+      }
+    } catch (KafkaException e) {
+      results.add(
+          CheckResult.failed(
+              "kafka",
+              "cannot use Kafka at %s: %s"
+                  .formatted(kafka.bootstrapServers(), AdminFutures.reasonOf(e)),
+              "check the kafka.client.* settings, and the addresses that the brokers advertise"));
+    }
+    return results;
+  }
+
+  private static List<CheckResult> checkKafkaPort(KafkaSettings kafka) {
     String servers = kafka.bootstrapServers();
     Optional<Path> invalidCertificate = kafka.clientCertificate().filter(file -> !isValid(file));
     if (invalidCertificate.isPresent()) {

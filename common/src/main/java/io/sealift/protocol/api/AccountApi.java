@@ -182,10 +182,16 @@ public final class AccountApi {
    *
    * @param eventTopics the topics that the producer may read; the first one has the events of its
    *     jobs
-   * @param consumerGroups the groups that the producer may join
-   * @param authorities the certificates to trust, in PEM
-   * @param certificate in PEM
-   * @param privateKey in PEM and PKCS#8; returned only in this response
+   * @param consumerGroups some groups that the producer may join
+   * @param authorities the certificates to trust, in PEM; empty with {@code grantCommand}
+   * @param certificate in PEM; empty with {@code grantCommand}
+   * @param privateKey in PEM and PKCS#8, returned only in this response; empty with {@code
+   *     grantCommand}
+   * @param requestTopic the topic for copy requests; absent before release 0.3.0
+   * @param consumerGroupPrefix the producer may join every group whose name starts with it; absent
+   *     before release 0.3.0
+   * @param grantCommand present if Sealift does not manage Kafka's users. The producer then logs in
+   *     as a user of that Kafka, and this command gives the user its ACLs
    */
   public record KafkaCredentials(
       String bootstrapServers,
@@ -193,7 +199,24 @@ public final class AccountApi {
       List<String> consumerGroups,
       String authorities,
       String certificate,
-      String privateKey) {
+      String privateKey,
+      Optional<String> requestTopic,
+      Optional<String> consumerGroupPrefix,
+      Optional<String> grantCommand) {
+    /** Returns a copy with this client certificate. All arguments are in PEM. */
+    public KafkaCredentials withCertificate(String trusted, String chain, String key) {
+      return new KafkaCredentials(
+          bootstrapServers,
+          eventTopics,
+          consumerGroups,
+          trusted,
+          chain,
+          key,
+          requestTopic,
+          consumerGroupPrefix,
+          grantCommand);
+    }
+
     @Override
     public String toString() {
       return "KafkaCredentials[" + bootstrapServers + "]";

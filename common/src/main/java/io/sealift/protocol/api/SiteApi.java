@@ -44,12 +44,14 @@ public final class SiteApi {
    * @param recoveryKeys the public recovery keys, for a site to encrypt its backups to; absent
    *     until the cluster has a recovery key
    * @param tunnel present if sites can reach the head office through the API's port
+   * @param kafkaPrefix the prefix of the topics; absent for the default
    */
   public record AuthorityJson(
       String certificates,
       String kafka,
       Optional<RecoveryKeys> recoveryKeys,
-      Optional<TunnelJson> tunnel) {}
+      Optional<TunnelJson> tunnel,
+      Optional<String> kafkaPrefix) {}
 
   /**
    * @param kafkaPort the port of {@code localhost} that a site forwards to Kafka; absent if sites

@@ -88,6 +88,7 @@ public sealed interface AgentMessage extends MessageFromRegion {
    * @param tunnel absent if the agent does not know the head office's port
    * @param epoch the agent does no more work for a journal with a lower {@link
    *     JournalPosition#journal}; absent before release 0.3.0
+   * @param kafkaProblem why the agent cannot take tasks from Kafka, although it can register
    */
   @RecordBuilder
   record AgentRegistered(
@@ -116,7 +117,8 @@ public sealed interface AgentMessage extends MessageFromRegion {
       Optional<Boolean> readsPeers,
       Optional<Boolean> limitsSending,
       Optional<TunnelAccess> tunnel,
-      Optional<Long> epoch)
+      Optional<Long> epoch,
+      Optional<UntrustedText> kafkaProblem)
       implements AgentMessage, AgentMessageAgentRegisteredBuilder.With {
     private static final int MAX_CHARACTERS = 200;
 

@@ -13,8 +13,12 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 
 class KafkaAclsTest {
+  private static final List<RegionId> REGIONS =
+      List.of(new RegionId("north"), new RegionId("south"));
   private static final Set<AclBinding> RULES =
-      KafkaAcls.of(List.of(new RegionId("north"), new RegionId("south")));
+      new KafkaRequirements(Topics.DEFAULT, REGIONS, List.of(), (short) 1, true)
+          .withDefaultUsers(REGIONS, role -> List.of())
+          .acls();
 
   /** What a role may do with topics and groups, as {@code READ name}. */
   private static Set<String> rightsOf(String principal) {
@@ -67,12 +71,10 @@ class KafkaAclsTest {
   }
 
   @Test
-  void onlyAMonitorHasRightsOnEverythingAndItOnlyDescribes() {
+  void nobodyHasRightsOnAllTopicsAndAMonitorOnlyDescribes() {
+    assertThat(RULES).noneMatch(rule -> rule.pattern().name().equals("*"));
     assertThat(RULES)
-        .filteredOn(
-            rule ->
-                rule.pattern().name().equals("*")
-                    || rule.pattern().resourceType() == ResourceType.CLUSTER)
+        .filteredOn(rule -> rule.pattern().resourceType() == ResourceType.CLUSTER)
         .filteredOn(rule -> !rule.entry().principal().equals("User:coordinator"))
         .isNotEmpty()
         .allSatisfy(
@@ -108,10 +110,16 @@ class KafkaAclsTest {
   }
 
   @Test
-  void nobodyMayDoMoreThanReadWhereARuleIsForSeveralNames() {
+  void onlyEventTopicsAndUsersGroupsAreUsedThroughARuleForSeveralNames() {
     assertThat(RULES)
         .filteredOn(rule -> rule.pattern().patternType() != PatternType.LITERAL)
         .extracting(rule -> rule.entry().operation() + " " + rule.pattern().name())
-        .containsOnly("READ sealift.users.");
+        .containsOnly(
+            "READ sealift.users.",
+            "CREATE sealift.job-events.",
+            "WRITE sealift.job-events.",
+            "DESCRIBE_CONFIGS sealift.job-events.",
+            "DESCRIBE sealift.",
+            "DESCRIBE_CONFIGS sealift.");
   }
 }

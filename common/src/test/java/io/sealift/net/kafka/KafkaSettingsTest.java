@@ -103,11 +103,11 @@ class KafkaSettingsTest {
   @Test
   void aValueHasALimit() {
     String longest = "x".repeat(8_192);
-    assertThat(new KafkaSettings("k:9092", Map.of("sasl.jaas.config", longest)).admin())
-        .containsEntry("sasl.jaas.config", longest);
+    assertThat(new KafkaSettings("k:9092", Map.of("ssl.key.password", longest)).admin())
+        .containsEntry("ssl.key.password", longest);
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new KafkaSettings("k:9092", Map.of("sasl.jaas.config", longest + "x")))
-        .withMessage("sasl.jaas.config: must be one line of at most 8192 characters");
+        .isThrownBy(() -> new KafkaSettings("k:9092", Map.of("ssl.key.password", longest + "x")))
+        .withMessage("ssl.key.password: must be one line of at most 8192 characters");
   }
 
   @Test
@@ -134,5 +134,21 @@ class KafkaSettingsTest {
   @Test
   void credentialsDoNotShow() {
     assertThat(settings).hasToString("KafkaSettings[k1:9092,k2:9092]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "org.example.ScramLoginModule required username=a password=top secret;",
+        "secret",
+        "org.example.ScramLoginModule secret;",
+        "secret required;"
+      })
+  void aMalformedLoginIsRefusedWithoutAWordOfIt(String login) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new KafkaSettings("k:9092", Map.of("sasl.jaas.config", login)))
+        .withMessageStartingWith("sasl.jaas.config: must be one login module")
+        .withMessageNotContaining("secret")
+        .withNoCause();
   }
 }

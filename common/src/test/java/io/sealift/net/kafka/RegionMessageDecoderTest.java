@@ -28,7 +28,8 @@ class RegionMessageDecoderTest {
 
   @Test
   void aMessageSpeaksForTheRegionOfItsTopic() throws Exception {
-    assertThat(codec.decode(record(Topics.reports(NORTH), INVENTORY)).region()).isEqualTo(NORTH);
+    assertThat(codec.decode(record(Topics.DEFAULT.reports(NORTH), INVENTORY)).region())
+        .isEqualTo(NORTH);
   }
 
   @Test
@@ -47,7 +48,7 @@ class RegionMessageDecoderTest {
 
   @Test
   void anAgentIsNamedByItsTopicAndItsKey() throws Exception {
-    assertThat(RegionMessageDecoder.agent(record(Topics.agents(NORTH), null)))
+    assertThat(RegionMessageDecoder.agent(record(Topics.DEFAULT.agents(NORTH), null)))
         .isEqualTo(new QualifiedAgentId(NORTH, new AgentId("a-1")));
   }
 }

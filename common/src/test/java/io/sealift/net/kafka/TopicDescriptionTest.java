@@ -13,7 +13,7 @@ class TopicDescriptionTest {
 
   @Test
   void withReplicasOneMayBeLostAndNoneMayLag() {
-    assertThat(TopicDescription.all(REGIONS, (short) 3))
+    assertThat(TopicDescription.all(Topics.DEFAULT, REGIONS, (short) 3))
         .allSatisfy(
             topic ->
                 assertThat(topic.config())
@@ -35,7 +35,7 @@ class TopicDescriptionTest {
     actual.put("max.message.bytes", "100000000");
     actual.put("segment.bytes", "1");
 
-    assertThat(journal.problems(1, actual)).isEmpty();
+    assertThat(journal.problems(Topics.DEFAULT, 1, actual)).isEmpty();
   }
 
   @Test
@@ -46,7 +46,7 @@ class TopicDescriptionTest {
     actual.put("max.message.bytes", "1048588");
     actual.remove("min.insync.replicas");
 
-    assertThat(journal.problems(2, actual))
+    assertThat(journal.problems(Topics.DEFAULT, 2, actual))
         .containsExactly(
             "topic sealift.journal must have 1 partition, not 2",
             "topic sealift.journal must have cleanup.policy=compact, not delete",
@@ -56,21 +56,26 @@ class TopicDescriptionTest {
 
   @Test
   void whereOnlyTheFirstPartitionIsWrittenOthersDoNoHarm() {
-    TopicDescription progress = topic(Topics.reports(REGIONS.get(0)), (short) 3);
+    TopicDescription progress = topic(Topics.DEFAULT.reports(REGIONS.get(0)), (short) 3);
 
-    assertThat(progress.problems(4, progress.config())).isEmpty();
+    assertThat(progress.problems(Topics.DEFAULT, 4, progress.config())).isEmpty();
   }
 
   /** A user of the API causes records, too. Nonces are short and stay for an hour. */
   @Test
   void nobodyFillsTheBrokersDisks() {
     for (String name :
-        List.of(Topics.COPY_REQUESTS, Topics.COMMANDS, Topics.DEAD_LETTERS, Topics.JOB_EVENTS)) {
+        List.of(
+            Topics.DEFAULT.copyRequests(),
+            Topics.DEFAULT.commands(),
+            Topics.DEFAULT.deadLetters(),
+            Topics.DEFAULT.jobEvents())) {
       assertThat(topic(name, (short) 3).config())
           .as(name)
           .containsEntry("retention.bytes", "4294967296");
     }
-    for (String name : List.of(Topics.reports(REGIONS.get(0)), Topics.agents(REGIONS.get(0)))) {
+    for (String name :
+        List.of(Topics.DEFAULT.reports(REGIONS.get(0)), Topics.DEFAULT.agents(REGIONS.get(0)))) {
       assertThat(topic(name, (short) 3).config())
           .as(name)
           .containsEntry("retention.bytes", "67108864")
@@ -80,11 +85,11 @@ class TopicDescriptionTest {
   }
 
   private static TopicDescription journal(short replicationFactor) {
-    return topic(Topics.JOURNAL, replicationFactor);
+    return topic(Topics.DEFAULT.journal(), replicationFactor);
   }
 
   private static TopicDescription topic(String name, short replicationFactor) {
-    return TopicDescription.all(REGIONS, replicationFactor).stream()
+    return TopicDescription.all(Topics.DEFAULT, REGIONS, replicationFactor).stream()
         .filter(topic -> topic.name().equals(name))
         .findFirst()
         .orElseThrow();
@@ -96,7 +101,7 @@ class TopicDescriptionTest {
     Map<String, String> actual = new HashMap<>(journal.config());
     actual.put("delete.retention.ms", "3600000");
 
-    assertThat(journal.problems(1, actual))
+    assertThat(journal.problems(Topics.DEFAULT, 1, actual))
         .containsExactly(
             "topic sealift.journal must have delete.retention.ms=86400000, not 3600000");
   }

@@ -2,6 +2,7 @@ package io.sealift.coordinator.access;
 
 import io.sealift.coordinator.state.Region;
 import io.sealift.net.kafka.AccountKafkaAccess;
+import io.sealift.net.kafka.KafkaRole;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -38,8 +39,14 @@ public interface KafkaAccessProvisioner {
 
   /**
    * Creates the Kafka topics for a producer's events. Call this before the producer's key is saved,
-   * because the engine writes to the topics from then on. Refuses with {@code CONFLICT} if the
-   * coordinator may not change ACLs, or with {@code UNAVAILABLE} if Kafka fails.
+   * because the engine writes to the topics from then on. Refuses with {@code UNAVAILABLE} if Kafka
+   * refuses or fails.
    */
   CompletionStage<Void> createTopics(AccountKafkaAccess access);
+
+  /**
+   * Returns the command with which an operator gives this role to a Kafka user. Empty if the
+   * coordinator manages Kafka's users itself.
+   */
+  Optional<String> grantCommand(KafkaRole role);
 }

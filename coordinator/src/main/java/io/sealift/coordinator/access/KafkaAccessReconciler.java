@@ -8,7 +8,10 @@ import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.AccountKafkaAccess;
 import io.sealift.net.kafka.KafkaAdministration;
+import io.sealift.net.kafka.KafkaRole;
+import io.sealift.net.kafka.Principals;
 import io.sealift.net.kafka.TopicMismatchException;
+import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
@@ -48,14 +51,10 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
 
   private static final Instant GENERATION_EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
-  private static final String NO_ADMIN_MESSAGE =
-      "the coordinator may not change Kafka's access rules; put the certificate \"admin\" into its"
-          + " authority.directory";
-
   private final RoleRuntime runtime;
   private final KafkaClients clients;
   private final Optional<KafkaAdministration> admin;
-  private final Optional<ProducerAclReconciler> producers;
+  private final ProducerAclReconciler producers;
   private final short replicationFactor;
   private final ClusterStateReplica replica;
   private final RegionRemovalMarkers removalMarkers;
@@ -84,9 +83,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
     this.clients = clients;
     this.worker = runtime.worker("kafka-access");
     this.admin = admin;
-    this.producers =
-        this.admin.map(
-            administration -> new ProducerAclReconciler(administration, replicationFactor));
+    this.producers = new ProducerAclReconciler(clients, admin, replicationFactor);
     this.replicationFactor = replicationFactor;
     this.replica = replica;
     this.removalMarkers = removalMarkers;
@@ -101,31 +98,23 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
     // The time decides only who has access, and not which topics exist.
     AccountKafkaAccess access =
         replica.read(state -> ProducerAclReconciler.desiredAccess(state, Instant.EPOCH));
-    if (producers.isPresent()) {
-      producers.get().createTopics(access);
-    } else if (!access.accounts().isEmpty()) {
-      LOGGER
-          .atError()
-          .addKeyValue("reason", NO_ADMIN_MESSAGE)
-          .log("the producers of accounts get no events");
-    }
+    producers.createTopics(access);
   }
 
-  /**
-   * Whether this coordinator has the Kafka admin rights to manage the topics and ACLs of the
-   * accounts' producers.
-   */
-  public boolean servesProducers() {
-    return producers.isPresent();
+  @Override
+  public Optional<String> grantCommand(KafkaRole role) {
+    return admin.isPresent()
+        ? Optional.empty()
+        : Optional.of(
+            "%s --replication-factor %d --user %s=USER"
+                .formatted(initKafkaCommand(), replicationFactor, role.name()));
   }
 
   @Override
   public CompletionStage<Void> createTopics(AccountKafkaAccess kafkaAccess) {
-    ProducerAclReconciler reconciler =
-        producers.orElseThrow(() -> RefusedException.conflict("kafka", NO_ADMIN_MESSAGE));
     return runAsync(
             () -> {
-              reconciler.createTopics(kafkaAccess);
+              producers.createTopics(kafkaAccess);
               return kafkaAccess;
             })
         .thenAccept(created -> {});
@@ -164,9 +153,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
     } finally {
       // Update the producers' ACLs even if the regions' update failed, so that a disabled access
       // key still loses its access.
-      if (producers.isPresent()) {
-        producers.get().reconcile(replica, runtime.instant());
-      }
+      producers.reconcile(replica, runtime.instant());
     }
   }
 
@@ -254,16 +241,22 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
           "region",
           "the coordinator may not create topics; first run: %s --regions %s --replication-factor %d%s"
               .formatted(
-                  initKafkaCommand(),
-                  region.region(),
-                  replicationFactor,
-                  region.generation() > 1 ? " --user " + region.principal() : ""));
+                  initKafkaCommand(), region.region(), replicationFactor, userOption(region)));
     }
   }
 
+  private String userOption(Region region) {
+    if (clients.settings().usesSasl()) {
+      return " --user %s=USER".formatted(Principals.agent(region.region()));
+    }
+    return region.generation() > 1 ? " --user " + region.principal() : "";
+  }
+
   private String initKafkaCommand() {
-    return "sealift init kafka --bootstrap-servers %s --admin-config FILE"
-        .formatted(clients.settings().bootstrapServers());
+    String prefixOption =
+        clients.topics().equals(Topics.DEFAULT) ? "" : " --prefix " + clients.topics();
+    return "sealift init kafka --bootstrap-servers %s --admin-config FILE%s"
+        .formatted(clients.settings().bootstrapServers(), prefixOption);
   }
 
   @Override
@@ -282,7 +275,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
         () -> {
           reconcile();
           if (admin.isEmpty()) {
-            return clients.settings().hasTls()
+            return clients.settings().hasTls() || clients.settings().usesSasl()
                 ? Optional.of("%s --remove %s".formatted(initKafkaCommand(), region.region()))
                 : Optional.empty();
           }

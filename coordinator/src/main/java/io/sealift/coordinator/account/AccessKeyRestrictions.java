@@ -10,7 +10,6 @@ import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.ReadableTime;
-import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.ApiRoute;
@@ -126,7 +125,7 @@ public final class AccessKeyRestrictions {
           JobApi.FOLLOW_JOB.toString(),
           JobApi.SHOW_TIMELINE.toString(),
           JobApi.CANCEL_JOB.toString(),
-          "kafka:" + Topics.COPY_REQUESTS,
+          KafkaRecordAuthenticator.ACTION,
           "ecs:DescribeRegions",
           "ecs:DescribeImages",
           "ecs:DescribeImageFromFamily",

@@ -23,6 +23,7 @@ import java.util.Optional;
  * use by many threads, if each thread passes its own state.
  */
 public final class KafkaRecordAuthenticator implements CopyRequestAuthenticator {
+
   /** The largest accepted age of a record. */
   public static final Duration MAX_AGE = Duration.ofDays(1);
 
@@ -80,7 +81,7 @@ public final class KafkaRecordAuthenticator implements CopyRequestAuthenticator 
       ClusterState state, CallerIdentity identity, Optional<CopyJobId> cancelledJob, Instant now)
       throws MessageFormatException {
     try {
-      String action = cancelledJob.isPresent() ? JobApi.CANCEL_JOB.toString() : "kafka:" + topic;
+      String action = cancelledJob.isPresent() ? JobApi.CANCEL_JOB.toString() : ACTION;
       AccessKeyRestrictions.requireAction(identity, action, now);
       // The engine itself checks the jobs of a copy key, so that a wrong id is no dead letter.
       if (cancelledJob.isPresent() && identity.scope().isPresent() && !identity.onlyCopies()) {

@@ -60,7 +60,7 @@ public final class CompactingBackupWriter {
     }
     if (value != null) {
       // Kafka's own headers would keep the whole fetch response in memory.
-      var copy = new ProducerRecord<>(Topics.JOURNAL, key, value);
+      var copy = new ProducerRecord<>(Topics.DEFAULT.journal(), key, value);
       headers.forEach(header -> copy.headers().add(header.key(), header.value()));
       buffer.put(key, copy);
       bufferedBytes += value.length;

@@ -65,7 +65,7 @@ final class JournalBackupReader {
       String key = readString();
       byte @Nullable [] value = kind == JournalBackupFormat.RECORD ? readBytes() : null;
       ProducerRecord<String, byte @Nullable []> record =
-          new ProducerRecord<>(Topics.JOURNAL, 0, key, value);
+          new ProducerRecord<>(Topics.DEFAULT.journal(), 0, key, value);
       for (int remainingHeaders = in.readUnsignedByte(); remainingHeaders > 0; remainingHeaders--) {
         record.headers().add(readString(), readBytes());
       }

@@ -84,8 +84,9 @@ public final class JournalRestore {
       Account.StoredAccessKey administratorKey,
       Instant now)
       throws IOException {
+    Topics topics = journal.kafka().topics();
     Map<String, Object> properties =
-        journal.kafka().settings().transactionalProducer(Topics.JOURNAL_TRANSACTIONAL_ID);
+        journal.kafka().settings().transactionalProducer(topics.journalTransactionalId());
     properties.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, TRANSACTION_TIMEOUT_MILLIS);
     try (var producer = journal.kafka().producer(properties)) {
       // Initialising also aborts any transaction left open by an interrupted restore.
@@ -101,8 +102,12 @@ public final class JournalRestore {
           administratorKey,
           now,
           record -> {
+            // A backup names no topic, so it can be restored under any prefix.
+            var copy =
+                new ProducerRecord<>(
+                    topics.journal(), 0, record.key(), record.value(), record.headers());
             // If a send fails, the commit fails with the reason.
-            Future<RecordMetadata> unused = producer.send(record);
+            Future<RecordMetadata> unused = producer.send(copy);
           });
       producer.commitTransaction();
     } catch (KafkaException e) {
@@ -130,7 +135,7 @@ public final class JournalRestore {
         (key, entity) -> {
           ProducerRecord<String, byte @Nullable []> record =
               new ProducerRecord<>(
-                  Topics.JOURNAL, 0, key, entity.map(JournalCodec::encode).orElse(null));
+                  Topics.DEFAULT.journal(), 0, key, entity.map(JournalCodec::encode).orElse(null));
           record.headers().add(JournalCodec.GENERATION_HEADER, JournalCodec.encode(generation));
           sink.accept(record);
         });

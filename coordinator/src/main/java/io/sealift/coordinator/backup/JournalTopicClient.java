@@ -7,9 +7,7 @@ import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.model.EngineGeneration;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.ClusterProvisioner;
-import io.sealift.net.kafka.Principals;
 import io.sealift.net.kafka.StalledFetchDetector;
-import io.sealift.net.kafka.Topics;
 import io.sealift.runtime.schedule.RoleRuntime;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -36,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Reads, inspects and recreates the journal's Kafka topic, for backups and restores. Thread-safe.
  */
 public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
-  private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
+
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
   private static final long STALL_TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -67,8 +65,8 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
    */
   public Optional<OffsetRange> offsetRange() throws IOException, InterruptedException {
     try (var consumer = kafka.consumer(kafka.settings().consumer())) {
-      String id = kafka.topicId(Topics.JOURNAL);
-      long first = consumer.beginningOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
+      String id = kafka.topicId(kafka.topics().journal());
+      long first = consumer.beginningOffsets(List.of(partition())).getOrDefault(partition(), 0L);
       return Optional.of(new OffsetRange(id, first, endOffset(consumer)));
     } catch (UnknownTopicOrPartitionException e) {
       return Optional.empty();
@@ -124,7 +122,7 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
    */
   public boolean hasCoordinators() throws IOException, InterruptedException {
     try {
-      return !kafka.awaitEmptyGroup(Topics.ENGINE_GROUP, COORDINATOR_STOP_TIMEOUT);
+      return !kafka.awaitEmptyGroup(kafka.topics().engineGroup(), COORDINATOR_STOP_TIMEOUT);
     } catch (KafkaException e) {
       throw toIoException("restore", e);
     }
@@ -132,7 +130,8 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
 
   /**
    * Deletes the journal and creates an empty one. Also creates all missing topics and access rules,
-   * as a new Kafka needs them. This needs the rights of a super user.
+   * as a new Kafka needs them. This needs the rights to delete and create topics. On a dedicated
+   * Kafka, it needs a super user.
    *
    * @param regionsWithAcls those of {@code regions} that get their Kafka ACLs immediately
    */
@@ -142,7 +141,8 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
     ClusterProvisioner provisioner = new ClusterProvisioner(kafka.settings());
     try {
       List<String> unused = provisioner.deleteJournal();
-      provisioner.provision(regions, Principals.agents(regionsWithAcls), replicationFactor);
+      provisioner.provision(
+          provisioner.requirements(regions, List.of(), replicationFactor), regionsWithAcls);
     } catch (IOException e) {
       if (e.getCause() instanceof AuthorizationException authorizationError) {
         throw toIoException("create", authorizationError);
@@ -170,7 +170,9 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
             ? "Kafka at %s does not answer; start it, and run this command again"
                 .formatted(kafka.settings().bootstrapServers())
             : cause instanceof AuthorizationException
-                ? "Kafka refuses; name the certificate of a super user with --admin-config"
+                ? "Kafka refuses; with --admin-config, name a super user or one with all rights on "
+                    + kafka.topics()
+                    + "*"
                 : cause.getMessage();
     return new IOException("cannot %s the journal: %s".formatted(verb, reason), cause);
   }
@@ -184,8 +186,8 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
   }
 
   private void copy(Consumer<String, byte[]> consumer, Sink sink) throws IOException {
-    consumer.assign(List.of(JOURNAL));
-    consumer.seek(JOURNAL, 0);
+    consumer.assign(List.of(partition()));
+    consumer.seek(partition(), 0);
     // Compaction may remove a record one minute after a newer record with the same key was written.
     // If reading takes that long, the newer record may lie beyond the end offset. So keep reading
     // to the new end offset until one pass is fast enough.
@@ -198,28 +200,32 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
   }
 
   /** Returns the journal's committed end offset, which never falls inside a transaction. */
-  private static long endOffset(Consumer<String, byte[]> consumer) {
-    return consumer.endOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
+  private long endOffset(Consumer<String, byte[]> consumer) {
+    return consumer.endOffsets(List.of(partition())).getOrDefault(partition(), 0L);
   }
 
   private void copyUntil(long end, Consumer<String, byte[]> consumer, Sink sink)
       throws IOException {
     StalledFetchDetector stallDetector = new StalledFetchDetector();
     long lastProgressAt = runtime.nanoTime();
-    long position = consumer.position(JOURNAL);
+    long position = consumer.position(partition());
     while (position < end) {
       for (ConsumerRecord<String, byte[]> record : stallDetector.poll(consumer, POLL_TIMEOUT)) {
         if (record.offset() < end) {
           sink.accept(record.key(), record.value(), record.headers());
         }
       }
-      if (consumer.position(JOURNAL) > position) {
+      if (consumer.position(partition()) > position) {
         lastProgressAt = runtime.nanoTime();
-        position = consumer.position(JOURNAL);
+        position = consumer.position(partition());
       } else if (runtime.nanoTime() - lastProgressAt > STALL_TIMEOUT_NANOS) {
         throw new IOException("cannot read the journal: Kafka does not answer");
       }
     }
-    consumer.seek(JOURNAL, end);
+    consumer.seek(partition(), end);
+  }
+
+  private TopicPartition partition() {
+    return new TopicPartition(kafka.topics().journal(), 0);
   }
 }

@@ -75,15 +75,19 @@ public record CertificateAuthoritySettings(
 
   /**
    * Returns the client settings for connecting to Kafka as a super user, if the authority's
-   * directory has the certificate {@code admin}.
+   * directory has the certificate {@code admin}. Empty if the coordinator logs in with SASL,
+   * because then Kafka's users are not those of this authority.
    */
-  public Optional<KafkaSettings> kafkaAdmin(String servers) {
+  public Optional<KafkaSettings> kafkaAdmin(KafkaSettings coordinator) {
     RoleCertificateFiles admin = new RoleCertificateFiles(directory.resolve(Principals.ADMIN));
-    if (!admin.isPresent()) {
+    if (!admin.isPresent() || coordinator.usesSasl()) {
       return Optional.empty();
     }
     return Optional.of(
-        new KafkaSettings(servers, RoleCertificateFiles.clientProperties(admin.directory())));
+        new KafkaSettings(
+                coordinator.bootstrapServers(),
+                RoleCertificateFiles.clientProperties(admin.directory()))
+            .withTopics(coordinator.topics()));
   }
 
   /** The file with the coordinator's certificate and key, if the directory has it. */

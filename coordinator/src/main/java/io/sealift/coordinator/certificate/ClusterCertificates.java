@@ -4,10 +4,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.coordinator.certificate.CertificateInUse.Holder;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Region;
-import io.sealift.model.AccountId;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.BrokerCertificateMonitor;
+import io.sealift.net.kafka.KafkaRole;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Principals;
 import io.sealift.net.kafka.SiteTokenBucket;
@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Tracks the expiry of the certificates of brokers, agents and this coordinator, and renews them if
@@ -66,7 +67,7 @@ public final class ClusterCertificates implements AutoCloseable {
   }
 
   private final Optional<CertificateAuthoritySettings> authority;
-  private final String kafkaAddress;
+  private final KafkaSettings kafka;
   private final ClusterStateReplica replica;
   private final InstantSource clock;
   private final AgentCertificates agentCertificates = new AgentCertificates();
@@ -81,11 +82,11 @@ public final class ClusterCertificates implements AutoCloseable {
 
   public ClusterCertificates(
       Optional<CertificateAuthoritySettings> authority,
-      String kafkaAddress,
+      KafkaSettings kafka,
       ClusterStateReplica replica,
       RoleRuntime runtime) {
     this.authority = authority;
-    this.kafkaAddress = kafkaAddress;
+    this.kafka = kafka;
     this.replica = replica;
     this.clock = runtime;
     this.timer = runtime.worker("certificates");
@@ -108,16 +109,37 @@ public final class ClusterCertificates implements AutoCloseable {
                 "this coordinator signs no certificates, because authority.directory is not set"));
   }
 
-  public String kafkaAddress() {
-    return kafkaAddress;
+  /** Kafka's address for sites and producers, and the names of the topics. */
+  public KafkaSettings kafka() {
+    return kafka;
   }
 
   /**
-   * Issues the Kafka client certificate of an account's producer.
+   * Returns what an account's producer needs to connect to Kafka.
    *
-   * @throws RefusedException with {@code CONFLICT} if this coordinator has no authority
+   * @param grantCommand present if Kafka's users are not Sealift's own; then no certificate is
+   *     issued
    */
-  public KafkaCredentials forProducer(AccountId account, String accessKeyId, String eventTopic) {
+  public KafkaCredentials forProducer(
+      KafkaRole.AccountProducer role, String accessKeyId, Optional<String> grantCommand) {
+    Topics topics = kafka.topics();
+    String groupPrefix = topics.accountGroupPrefix(role.account());
+    var credentials =
+        new KafkaCredentials(
+            kafka.bootstrapServers(),
+            List.of(role.eventTopic(topics), topics.unauthenticated()),
+            // Release 0.2.0 allowed exactly these five groups, and its programs may rely on their
+            // number.
+            IntStream.rangeClosed(1, 5).mapToObj(number -> groupPrefix + number).toList(),
+            "",
+            "",
+            "",
+            Optional.of(topics.copyRequests()),
+            Optional.of(groupPrefix),
+            grantCommand);
+    if (grantCommand.isPresent()) {
+      return credentials;
+    }
     Instant now = clock.instant();
     CertificateDirectory directory = requireAuthority().openDirectory(now);
     try {
@@ -125,13 +147,8 @@ public final class ClusterCertificates implements AutoCloseable {
           directory
               .authority()
               .issueForClient(Principals.producer(accessKeyId), now, PRODUCER_LIFETIME);
-      return new KafkaCredentials(
-          kafkaAddress,
-          List.of(eventTopic, Topics.UNAUTHENTICATED),
-          Topics.accountGroups(account),
-          Pem.of(directory.authorities()),
-          Pem.of(issued.chain()),
-          Pem.of(issued.key()));
+      return credentials.withCertificate(
+          Pem.of(directory.authorities()), Pem.of(issued.chain()), Pem.of(issued.key()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

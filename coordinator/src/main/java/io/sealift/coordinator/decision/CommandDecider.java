@@ -94,7 +94,7 @@ record CommandDecider(DecisionContext context) implements Decider {
       } else if (message.command() instanceof ImageVersionCommand.RemoveHost remove) {
         subject = Optional.of(hostReports(message).remove(remove.host()));
       } else {
-        subject = Optional.of(execute(message.account(), message.command()));
+        subject = Optional.of(execute(message.account(), message.command(), message.accessKeyId()));
       }
       List<Entity> entitiesWithLostRights = changes().withLostRights(savepoint);
       if (!entitiesWithLostRights.isEmpty()) {
@@ -120,7 +120,7 @@ record CommandDecider(DecisionContext context) implements Decider {
     return new HostReportDecider(context, message.account(), message.accessKeyId());
   }
 
-  private String execute(AccountId account, Command command) {
+  private String execute(AccountId account, Command command, Optional<String> accessKeyId) {
     if (command instanceof Command.CompleteImport complete) {
       return completeImport(account, complete);
     } else if (command instanceof Command.ControlJob control) {
@@ -168,7 +168,13 @@ record CommandDecider(DecisionContext context) implements Decider {
               account,
               RequestFieldValidator.region("region", accept.region(), state().regions()),
               accept.effect());
-    } else if (command instanceof CatalogCommand catalogCommand) {
+    }
+    return delegate(account, command, accessKeyId);
+  }
+
+  /** Passes a command to the decider of its family. */
+  private String delegate(AccountId account, Command command, Optional<String> accessKeyId) {
+    if (command instanceof CatalogCommand catalogCommand) {
       return new CatalogDecider(context).decide(account, catalogCommand);
     } else if (command instanceof AccountCommand accountCommand) {
       return new CatalogDecider(context).decide(account, accountCommand);
@@ -182,7 +188,7 @@ record CommandDecider(DecisionContext context) implements Decider {
     } else if (command instanceof SnapshotRepairCommand.ReportMismatch report) {
       return new FaultySourceDecider(context).onMismatchReported(account, report);
     } else if (command instanceof ImageVersionCommand versionCommand) {
-      return new VersionDecider(context, account).decide(versionCommand);
+      return new VersionDecider(context, account, accessKeyId).decide(versionCommand);
     } else if (command instanceof RosStackCommand stack) {
       return new RosStackDecider(context).decide(account, stack);
     }

@@ -306,6 +306,7 @@ final class AgentAddressPublisher implements RecordHandler {
         Optional.empty(),
         Optional.empty(),
         agent.tunnel(),
+        Optional.empty(),
         Optional.empty());
   }
 }

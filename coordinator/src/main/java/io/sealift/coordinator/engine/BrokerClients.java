@@ -1,6 +1,7 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.model.RegionId;
+import io.sealift.net.kafka.AccountKafkaAccess;
 import io.sealift.net.kafka.AdminFutures;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.StandaloneConsumer;
@@ -47,7 +48,13 @@ public record BrokerClients(KafkaSettings settings) implements KafkaClients {
   @Override
   public void createTopics(Collection<RegionId> regions, short replicas)
       throws InterruptedException {
-    new TopicProvisioner(settings.admin()).provision(regions, replicas);
+    new TopicProvisioner(settings).provision(regions, replicas);
+  }
+
+  @Override
+  public void createEventTopics(AccountKafkaAccess access, short replicas)
+      throws InterruptedException {
+    new TopicProvisioner(settings).createEventTopics(access, replicas);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
+import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.MessageFormatException;
 import java.time.Instant;
 import java.util.Map;
@@ -10,6 +11,9 @@ import java.util.Objects;
 /** Verifies the signature of a copy request on Kafka. Called on the engine's thread. */
 @FunctionalInterface
 public interface CopyRequestAuthenticator {
+  /** The name of a copy request in access rules and in the audit log, whatever the prefix is. */
+  String ACTION = "kafka:" + Topics.DEFAULT.copyRequests();
+
   /**
    * Returns the account that signed the request.
    *

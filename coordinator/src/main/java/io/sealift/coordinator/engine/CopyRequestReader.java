@@ -136,7 +136,10 @@ final class CopyRequestReader {
   private RequestAuditRecorder audit(ConsumerRecord<String, byte[]> record, BatchChanges changes) {
     RequestAuditRecorder audit =
         auditLogger
-            .begin("kafka:" + record.topic(), RecordKeyDecoder.position(record), Optional.empty())
+            .begin(
+                CopyRequestAuthenticator.ACTION,
+                RecordKeyDecoder.position(record),
+                Optional.empty())
             .markAsChange();
     changes.cause().ifPresent(audit::setTrace);
     return audit;

@@ -14,7 +14,7 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the record for {@link Topics#DEAD_LETTERS} from an input record that the engine could not
+ * Builds the record for {@link Topics#deadLetters} from an input record that the engine could not
  * process. The record may come from anyone, so value, key and headers are shortened. A dead letter
  * has at most {@link #MAX_BYTES}, which every broker accepts.
  */
@@ -27,7 +27,8 @@ final class DeadLetterFactory {
 
   private DeadLetterFactory() {}
 
-  static ProducerRecord<String, byte[]> of(ConsumerRecord<String, byte[]> record, String reason) {
+  static ProducerRecord<String, byte[]> of(
+      Topics topics, ConsumerRecord<String, byte[]> record, String reason) {
     Map<String, Object> ownHeaders = new LinkedHashMap<>();
     ownHeaders.put("sealift-reason", TextSanitizer.of(reason));
     ownHeaders.put("sealift-topic", record.topic());
@@ -45,7 +46,7 @@ final class DeadLetterFactory {
     ownHeaders.put("sealift-headers-bytes", sizeOf(record.headers()));
     ProducerRecord<String, byte[]> deadLetter =
         new ProducerRecord<>(
-            Topics.DEAD_LETTERS,
+            topics.deadLetters(),
             key == null ? null : new String(truncate(key, MAX_KEY_BYTES), UTF_8),
             value == null ? null : truncate(value, MAX_VALUE_BYTES));
     copyHeaders(record.headers(), ownHeaders, deadLetter);

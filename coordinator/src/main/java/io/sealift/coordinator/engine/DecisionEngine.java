@@ -150,7 +150,7 @@ public final class DecisionEngine implements AutoCloseable {
   }
 
   private InputTopics topics() {
-    return new InputTopics(follower.regionsWith(knownRegions));
+    return new InputTopics(kafka.topics(), follower.regionsWith(knownRegions));
   }
 
   private boolean isClosing() {
@@ -309,7 +309,12 @@ public final class DecisionEngine implements AutoCloseable {
               journal,
               decider,
               new InputRecordProcessor(
-                  decider, authenticator, auditLogger, journal::brokerTime, metrics),
+                  kafka.topics(),
+                  decider,
+                  authenticator,
+                  auditLogger,
+                  journal::brokerTime,
+                  metrics),
               outbox,
               metrics,
               runtime);
@@ -374,7 +379,7 @@ public final class DecisionEngine implements AutoCloseable {
     // added or removed partitions.
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
-      assigned = consumer.assignment().contains(InputTopics.OWNERSHIP);
+      assigned = consumer.assignment().contains(InputTopics.ownership(kafka.topics()));
       mayHaveBacklog |= !partitions.isEmpty();
       if (ownerSession == null) {
         // Fetch nothing until the engine is claimed: the old owner may still process these records,
@@ -388,7 +393,7 @@ public final class DecisionEngine implements AutoCloseable {
 
     @Override
     public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-      if (partitions.contains(InputTopics.OWNERSHIP)) {
+      if (partitions.contains(InputTopics.ownership(kafka.topics()))) {
         assigned = false;
         stepDown();
       } else if (ownerSession != null) {

@@ -12,7 +12,6 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.EngineGeneration;
-import io.sealift.net.kafka.Topics;
 import io.sealift.runtime.schedule.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -148,7 +147,7 @@ final class EngineOwnerSession implements AutoCloseable {
    */
   void onTopicRecreated(TopicPartition partition) throws JournalAccessLostException {
     decidedOffsets.remove(partition);
-    if (partition.topic().equals(Topics.DIRECTIVES)) {
+    if (partition.topic().equals(outbox.topics().directives())) {
       republishDirectives(true, changes -> {});
     }
   }
@@ -340,7 +339,7 @@ final class EngineOwnerSession implements AutoCloseable {
     if (OutboxMessageFactory.newLoss(changes).isPresent()) {
       // An owner that was replaced during a stall takes its successor's decisions for lost ones.
       // Kafka must fence it before it replaces the administrator's key file, which has no undo.
-      journal.append(Map.of(), KafkaJournal.ownershipProbe());
+      journal.append(Map.of(), KafkaJournal.ownershipProbe(outbox.topics()));
       outbox.renewAdministratorKeyAfterLoss(changes);
     }
     if (changes.records().keySet().stream().anyMatch(JournalRevision::affectsViews)) {

@@ -1,7 +1,6 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.Topics;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -75,11 +74,12 @@ record InputOffsets(KafkaSettings settings) {
     try (Admin admin = Admin.create(settings.admin())) {
       return admin
           .listConsumerGroupOffsets(
-              Topics.ENGINE_GROUP, new ListConsumerGroupOffsetsOptions().requireStable(false))
+              settings.topics().engineGroup(),
+              new ListConsumerGroupOffsetsOptions().requireStable(false))
           .partitionsToOffsetAndMetadata()
           .get(ADMIN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
-      throw new KafkaException("cannot read the offsets of " + Topics.ENGINE_GROUP, e);
+      throw new KafkaException("cannot read the offsets of " + settings.topics().engineGroup(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new KafkaException("interrupted", e);

@@ -56,6 +56,7 @@ final class InputRecordProcessor {
   private static final Set<FailureCode> RETURNED_TASK_CODES =
       Set.of(FailureCode.AGENT_STOPPING, FailureCode.PAUSED, FailureCode.CANCELLED);
 
+  private final Topics topics;
   private final RegionMessageDecoder<ReportMessage> reportDecoder =
       RegionMessageDecoder.of(ReportMessage.class);
   private final RegionMessageDecoder<AgentMessage> agentDecoder =
@@ -80,11 +81,13 @@ final class InputRecordProcessor {
   private final TraceParentFactory traces = new TraceParentFactory();
 
   InputRecordProcessor(
+      Topics topics,
       EngineDecider decider,
       CopyRequestAuthenticator authenticator,
       CoordinatorAuditLogger auditLogger,
       InstantSource clock,
       EngineMetrics metrics) {
+    this.topics = topics;
     this.decider = decider;
     this.requestReader = new CopyRequestReader(decider, authenticator, auditLogger);
     this.brokerTime = clock;
@@ -120,19 +123,23 @@ final class InputRecordProcessor {
   // their sender's span.
   private Optional<TraceParent> trace(ConsumerRecord<String, byte[]> record) {
     String header = TraceHeader.text(record.headers());
-    return switch (record.topic()) {
-      case Topics.COPY_REQUESTS -> Optional.of(traces.next(header));
-      case Topics.COMMANDS -> TraceParent.parse(header).or(() -> Optional.of(traces.newTrace()));
-      default -> TraceParent.parse(header);
-    };
+    if (record.topic().equals(topics.copyRequests())) {
+      return Optional.of(traces.next(header));
+    }
+    Optional<TraceParent> sent = TraceParent.parse(header);
+    return record.topic().equals(topics.commands())
+        ? sent.or(() -> Optional.of(traces.newTrace()))
+        : sent;
   }
 
   private void decide(ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now) {
     try {
-      switch (record.topic()) {
-        case Topics.COMMANDS -> command(record, changes, now);
-        case Topics.COPY_REQUESTS -> requestReader.decide(record, changes, now);
-        default -> decideSiteRecord(record, changes, now);
+      if (record.topic().equals(topics.commands())) {
+        command(record, changes, now);
+      } else if (record.topic().equals(topics.copyRequests())) {
+        requestReader.decide(record, changes, now);
+      } else {
+        decideSiteRecord(record, changes, now);
       }
     } catch (MessageFormatException e) {
       deadLetterUnreadable(record, String.valueOf(e.getMessage()));
@@ -185,7 +192,7 @@ final class InputRecordProcessor {
   }
 
   private void deadLetterUnreadable(ConsumerRecord<String, byte[]> record, String reason) {
-    deadLetters.add(DeadLetterFactory.of(record, reason));
+    deadLetters.add(DeadLetterFactory.of(topics, record, reason));
     LOGGER
         .atWarn()
         .addKeyValue("topic", record.topic())
@@ -195,7 +202,7 @@ final class InputRecordProcessor {
         .log("unreadable record set aside");
     // A bad copy request raises no alert: its user learns of the refusal from an event, and
     // corrects it.
-    if (!record.topic().equals(Topics.COPY_REQUESTS)) {
+    if (!record.topic().equals(topics.copyRequests())) {
       metrics.countSetAside();
     }
   }
@@ -203,10 +210,10 @@ final class InputRecordProcessor {
   /** Refuses a record that could not be decided, and informs its sender. */
   private void refuseAfterFailure(
       ConsumerRecord<String, byte[]> record, BatchChanges changes, String reason, Instant now) {
-    deadLetters.add(DeadLetterFactory.of(record, reason));
-    if (record.topic().equals(Topics.COPY_REQUESTS)) {
+    deadLetters.add(DeadLetterFactory.of(topics, record, reason));
+    if (record.topic().equals(topics.copyRequests())) {
       requestReader.refuseAfterFailure(record, changes, reason, now);
-    } else if (record.topic().equals(Topics.COMMANDS)) {
+    } else if (record.topic().equals(topics.commands())) {
       try {
         decider.failCommand(changes, command(record), reason);
       } catch (MessageFormatException e) {
@@ -258,7 +265,7 @@ final class InputRecordProcessor {
       ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now)
       throws MessageFormatException {
     try {
-      if (record.topic().startsWith(Topics.AGENTS_PREFIX)) {
+      if (Topics.isRegistrations(record.topic())) {
         decideAgentRecord(record, changes, now);
       } else {
         decideReport(reportDecoder.decode(record), changes, now);

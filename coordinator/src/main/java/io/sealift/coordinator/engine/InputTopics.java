@@ -13,21 +13,27 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The input topics of the engine: commands, copy requests, and the reports and registrations of
  * each region's agents. Every topic has one partition. Whichever coordinator is assigned {@link
- * #OWNERSHIP} owns the engine, and gets all the other topics that it subscribes to. A new region's
+ * #ownership} owns the engine, and gets all the other topics that it subscribes to. A new region's
  * topics therefore wait until that owner subscribes to them.
  */
 final class InputTopics {
-  static final TopicPartition OWNERSHIP = new TopicPartition(Topics.COMMANDS, 0);
+
+  private final Topics topics;
   private final List<String> names;
 
-  InputTopics(Collection<RegionId> regions) {
+  InputTopics(Topics topics, Collection<RegionId> regions) {
+    this.topics = topics;
     this.names =
         Stream.concat(
-                Stream.of(Topics.COMMANDS, Topics.COPY_REQUESTS),
+                Stream.of(topics.commands(), topics.copyRequests()),
                 regions.stream()
                     .sorted()
-                    .flatMap(region -> Stream.of(Topics.reports(region), Topics.agents(region))))
+                    .flatMap(region -> Stream.of(topics.reports(region), topics.agents(region))))
             .toList();
+  }
+
+  static TopicPartition ownership(Topics topics) {
+    return new TopicPartition(topics.commands(), 0);
   }
 
   List<String> names() {
@@ -45,9 +51,10 @@ final class InputTopics {
 
   /** Returns the properties of the engine's consumer. */
   Map<String, Object> consumerProperties(KafkaSettings settings, DecisionEngine.Member member) {
-    Map<String, Object> properties = settings.consumer(Topics.ENGINE_GROUP);
+    Map<String, Object> properties = settings.consumer(topics.engineGroup());
     properties.put(
         ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, OneOwnerAssignor.class.getName());
+    properties.put(OneOwnerAssignor.PREFIX_PROPERTY, topics.prefix());
     // Static membership: a killed coordinator that restarts quickly gets its partitions back
     // without waiting for its old session to time out.
     properties.put(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, memberId(member.coordinatorId()));

@@ -2,7 +2,6 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.state.Entity;
 import io.sealift.model.EngineGeneration;
-import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.runtime.file.DataFormat;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class JournalCodec {
   public static final String GENERATION_HEADER = "generation";
   private static final Pattern GENERATION = Pattern.compile("(\\d{1,4}):(\\d{1,18})");
-  private static final String SUBJECT = "the journal in Kafka's topic " + Topics.JOURNAL;
+  private static final String SUBJECT = "the journal in Kafka";
   private static final JsonMessageCodec<Entity> STRICT_CODEC =
       JsonMessageCodec.withoutDuplicateCheck(Entity.class);
   private static final JsonMessageCodec<Entity> LENIENT_CODEC =

@@ -1,7 +1,9 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.model.RegionId;
+import io.sealift.net.kafka.AccountKafkaAccess;
 import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.Topics;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -15,6 +17,10 @@ import org.apache.kafka.clients.producer.Producer;
 public interface KafkaClients {
   KafkaSettings settings();
 
+  default Topics topics() {
+    return settings().topics();
+  }
+
   Producer<String, byte[]> producer(Map<String, Object> properties);
 
   /** Opens a consumer, which can join a group if the properties name one. */
@@ -25,6 +31,9 @@ public interface KafkaClients {
 
   /** Creates the missing topics of the cluster and of these regions. */
   void createTopics(Collection<RegionId> regions, short replicas) throws InterruptedException;
+
+  /** Creates the missing topics of these producers. */
+  void createEventTopics(AccountKafkaAccess access, short replicas) throws InterruptedException;
 
   /** Waits until the consumer group has no members. Returns false after the timeout. */
   boolean awaitEmptyGroup(String group, Duration timeout) throws InterruptedException;

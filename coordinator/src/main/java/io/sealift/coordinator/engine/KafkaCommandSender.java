@@ -43,6 +43,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
   // for the commit and for the result to reach this coordinator.
   private static final Duration DECISION_TIMEOUT = TIMEOUT.minusSeconds(1);
 
+  private final Topics topics;
   private final JsonMessageCodec<CommandMessage> codec = JsonMessageCodec.of(CommandMessage.class);
   private final Map<String, CompletableFuture<CommandOutcome>> pendingOutcomes =
       new ConcurrentHashMap<>();
@@ -53,13 +54,14 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
   private final RoleRuntime runtime;
   private final IdSource ids;
 
-  public KafkaCommandSender(TopicClients topics, RoleRuntime runtime) {
+  public KafkaCommandSender(TopicClients kafka, RoleRuntime runtime) {
     Map<String, Object> properties = new HashMap<>();
     int deliveryMillis = (int) TIMEOUT.minus(ENQUEUE_TIMEOUT).toMillis();
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, ENQUEUE_TIMEOUT.toMillis());
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, deliveryMillis);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, deliveryMillis / 2);
-    this.producer = topics.writer(properties);
+    this.topics = kafka.topics();
+    this.producer = kafka.writer(properties);
     producer.connect();
     this.runtime = runtime;
     this.ids = runtime.ids();
@@ -95,7 +97,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
       CompletableFuture<CommandOutcome> outcome,
       long startNanos) {
     ProducerRecord<String, byte[]> record =
-        new ProducerRecord<>(Topics.COMMANDS, message.commandId(), codec.encode(message));
+        new ProducerRecord<>(topics.commands(), message.commandId(), codec.encode(message));
     TraceHeader.put(record.headers(), trace);
     try {
       ensureBrokerTime(startNanos);
@@ -133,7 +135,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
     if (deadline.isKnown()) {
       return;
     }
-    ProducerRecord<String, byte[]> empty = new ProducerRecord<>(Topics.COMMANDS, null);
+    ProducerRecord<String, byte[]> empty = new ProducerRecord<>(topics.commands(), null);
     try {
       deadline.updateBrokerTime(runtime.get(producer.send(empty), remaining));
     } catch (ExecutionException | TimeoutException e) {

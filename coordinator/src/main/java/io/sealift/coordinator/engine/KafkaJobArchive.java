@@ -9,7 +9,6 @@ import io.sealift.model.CopyJobId;
 import io.sealift.net.kafka.RecordHandler;
 import io.sealift.net.kafka.TopicClients;
 import io.sealift.net.kafka.TopicSubscription;
-import io.sealift.net.kafka.Topics;
 import io.sealift.net.server.FairShareLimiter;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.JsonMessageCodec;
@@ -41,7 +40,7 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
   static final String RULE_JOB_HEADER = "rule-job";
 
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaJobArchive.class);
-  private static final TopicPartition PARTITION = new TopicPartition(Topics.ARCHIVE, 0);
+
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_JOBS = 100;
 
@@ -57,6 +56,7 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
    */
   private static final int MAX_READERS = 4;
 
+  private final TopicPartition partition;
   private final JsonMessageCodec<ArchivedJobOrOperation> codec =
       JsonMessageCodec.lenient(ArchivedJobOrOperation.class);
   private final KafkaClients kafka;
@@ -72,8 +72,9 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
 
   public KafkaJobArchive(KafkaClients kafka, TopicClients topics, Time clock) {
     this.kafka = kafka;
+    this.partition = new TopicPartition(kafka.topics().archive(), 0);
     this.clock = clock;
-    this.subscription = topics.read(Topics.ARCHIVE, new OffsetIndexer());
+    this.subscription = topics.read(partition.topic(), new OffsetIndexer());
   }
 
   private final class OffsetIndexer implements RecordHandler {
@@ -166,7 +167,7 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
     Map<String, Object> properties = kafka.settings().consumer();
     properties.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, FETCH_BYTES);
     try (var consumer = kafka.consumer(properties)) {
-      consumer.assign(List.of(PARTITION));
+      consumer.assign(List.of(partition));
       Map<Long, ArchivedJobOrOperation> byOffset = read(consumer, new TreeSet<>(offsets));
       return offsets.stream().flatMap(offset -> Stream.ofNullable(byOffset.get(offset))).toList();
     } catch (KafkaException e) {
@@ -183,8 +184,8 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
     Map<Long, ArchivedJobOrOperation> byOffset = new HashMap<>();
     long deadline = clock.nanoTime() + TIMEOUT.toNanos();
     while (!remainingOffsets.isEmpty()) {
-      consumer.seek(PARTITION, remainingOffsets.first());
-      List<ConsumerRecord<String, byte[]>> records = consumer.poll(TIMEOUT).records(PARTITION);
+      consumer.seek(partition, remainingOffsets.first());
+      List<ConsumerRecord<String, byte[]>> records = consumer.poll(TIMEOUT).records(partition);
       if (records.isEmpty() || clock.nanoTime() - deadline > 0) {
         throw unavailable();
       }

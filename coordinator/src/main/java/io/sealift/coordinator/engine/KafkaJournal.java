@@ -41,7 +41,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class KafkaJournal implements Journal {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaJournal.class);
-  private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
 
   // The key of the no-op record that a new owner of the engine writes first. Readers ignore it,
   // because no entity or job has this key.
@@ -53,11 +52,10 @@ public final class KafkaJournal implements Journal {
   // The consumer group for committing input offsets. It has no member id, because Kafka would
   // refuse a member's offsets during a rebalance. The transactional id alone decides which owner
   // may write.
-  @SuppressWarnings("removal") // This type becomes an interface in Kafka 5.0.
-  private static final ConsumerGroupMetadata INPUT_GROUP =
-      new ConsumerGroupMetadata(Topics.ENGINE_GROUP);
+  private final ConsumerGroupMetadata inputGroup;
 
   private final KafkaClients kafka;
+  private final Topics topics;
   private final JournalFollower follower;
   private final JournalHighWaterMark highWaterMark;
   private final Time clock;
@@ -76,17 +74,20 @@ public final class KafkaJournal implements Journal {
    *
    * @param follower the journal's follower, which must keep running until this object is closed
    */
+  @SuppressWarnings("removal") // ConsumerGroupMetadata becomes an interface in Kafka 5.0.
   public KafkaJournal(
       KafkaClients kafka,
       JournalFollower follower,
       JournalHighWaterMark highWaterMark,
       Time clock) {
     this.kafka = kafka;
+    this.topics = kafka.topics();
+    this.inputGroup = new ConsumerGroupMetadata(topics.engineGroup());
     this.follower = follower;
     this.highWaterMark = highWaterMark;
     this.clock = clock;
     this.producer =
-        kafka.producer(kafka.settings().transactionalProducer(Topics.JOURNAL_TRANSACTIONAL_ID));
+        kafka.producer(kafka.settings().transactionalProducer(topics.journalTransactionalId()));
     this.taskProducer = kafka.producer(kafka.settings().roundRobinProducer());
   }
 
@@ -131,7 +132,8 @@ public final class KafkaJournal implements Journal {
 
   private void requireFirstRecords() throws UnusableJournalException {
     try (var consumer = kafka.consumer(kafka.settings().consumer())) {
-      long first = consumer.beginningOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
+      TopicPartition journal = new TopicPartition(topics.journal(), 0);
+      long first = consumer.beginningOffsets(List.of(journal)).getOrDefault(journal, 0L);
       if (first > 0) {
         // Compaction alone never moves a topic's start, so records were deleted.
         throw new UnusableJournalException(
@@ -155,7 +157,7 @@ public final class KafkaJournal implements Journal {
   private void fence() throws UnusableJournalException {
     long end = follower.end();
     List<ProducerRecord<String, byte[]>> fences = new ArrayList<>();
-    for (String topic : List.of(Topics.JOURNAL, Topics.DIRECTIVES, Topics.ARCHIVE)) {
+    for (String topic : List.of(topics.journal(), topics.directives(), topics.archive())) {
       fences.add(record(topic, FENCE_KEY, null, EngineGeneration.NONE));
     }
     commit(fences, Outbox.EMPTY);
@@ -166,9 +168,9 @@ public final class KafkaJournal implements Journal {
    * Returns a message that all readers ignore. Appending it fails unless the writer still owns the
    * engine.
    */
-  static Outbox ownershipProbe() {
+  static Outbox ownershipProbe(Topics topics) {
     return new Outbox(
-        List.of(record(Topics.ARCHIVE, FENCE_KEY, null, EngineGeneration.NONE)),
+        List.of(record(topics.archive(), FENCE_KEY, null, EngineGeneration.NONE)),
         List.of(),
         Map.of(),
         Instant.MAX);
@@ -235,7 +237,7 @@ public final class KafkaJournal implements Journal {
     for (Map.Entry<String, Optional<Entity>> entry : records.entrySet()) {
       try {
         byte @Nullable [] value = entry.getValue().map(JournalCodec::encode).orElse(null);
-        encoded.add(record(Topics.JOURNAL, entry.getKey(), value, generation));
+        encoded.add(record(topics.journal(), entry.getKey(), value, generation));
       } catch (IllegalStateException e) {
         throw new AppendRefusedException(entry.getKey() + " cannot be written", e);
       }
@@ -253,7 +255,7 @@ public final class KafkaJournal implements Journal {
           producer.send(message, (metadata, problem) -> onAppended(metadata, problem, startNanos));
     }
     if (!outbox.offsets().isEmpty()) {
-      producer.sendOffsetsToTransaction(outbox.offsets(), INPUT_GROUP);
+      producer.sendOffsetsToTransaction(outbox.offsets(), inputGroup);
     }
 
     producer.commitTransaction();
@@ -283,7 +285,7 @@ public final class KafkaJournal implements Journal {
 
   private void onAppended(
       @Nullable RecordMetadata metadata, @Nullable Exception problem, long startNanos) {
-    if (problem == null && metadata != null && metadata.topic().equals(Topics.JOURNAL)) {
+    if (problem == null && metadata != null && metadata.topic().equals(topics.journal())) {
       firstAppendedOffset = Math.min(firstAppendedOffset, metadata.offset());
       lastAppendedOffset = metadata.offset();
       brokerTimeMillis = metadata.timestamp();

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.engine;
 
+import io.sealift.net.kafka.Topics;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
 import org.apache.kafka.common.Cluster;
+import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -17,15 +19,25 @@ import org.apache.kafka.common.TopicPartition;
  * Without an owner, the first coordinator in the alphabet gets them. Kafka's client creates this
  * object.
  */
-public final class OneOwnerAssignor implements ConsumerPartitionAssignor {
+public final class OneOwnerAssignor implements ConsumerPartitionAssignor, Configurable {
+  /** The consumer property with the prefix of the topics. */
+  static final String PREFIX_PROPERTY = "sealift.topic.prefix";
+
+  private Topics topics = Topics.DEFAULT;
+
   // If two members claim to be the owner, the one with the later assignment wins.
-  private static final Comparator<Subscription> OWNER_FIRST =
-      Comparator.comparingInt(OneOwnerAssignor::ownedSince)
+  private final Comparator<Subscription> ownerFirst =
+      Comparator.comparingInt(this::ownedSince)
           .reversed()
           .thenComparing(member -> member.groupInstanceId().orElse(""));
 
-  private static int ownedSince(Subscription member) {
-    return member.ownedPartitions().contains(InputTopics.OWNERSHIP)
+  @Override
+  public void configure(Map<String, ?> properties) {
+    topics = new Topics(String.valueOf(properties.get(PREFIX_PROPERTY)));
+  }
+
+  private int ownedSince(Subscription member) {
+    return member.ownedPartitions().contains(InputTopics.ownership(topics))
         ? member.generationId().orElse(0)
         : -1;
   }
@@ -43,7 +55,7 @@ public final class OneOwnerAssignor implements ConsumerPartitionAssignor {
   @Override
   public GroupAssignment assign(Cluster cluster, GroupSubscription group) {
     Map<String, Subscription> members = group.groupSubscription();
-    Subscription owner = members.values().stream().min(OWNER_FIRST).orElseThrow();
+    Subscription owner = members.values().stream().min(ownerFirst).orElseThrow();
     // Leave out partitions that other members still own: Kafka requires their release first.
     Set<TopicPartition> ownedByOthers =
         members.values().stream()

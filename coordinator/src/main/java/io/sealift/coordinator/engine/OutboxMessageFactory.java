@@ -49,6 +49,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class OutboxMessageFactory {
   private static final Logger LOGGER = LoggerFactory.getLogger(OutboxMessageFactory.class);
+  private final Topics topics;
   private final JsonMessageCodec<TaskMessage> taskCodec = JsonMessageCodec.of(TaskMessage.class);
   private final JsonMessageCodec<DirectiveMessage> directiveCodec =
       JsonMessageCodec.of(DirectiveMessage.class);
@@ -60,14 +61,20 @@ public final class OutboxMessageFactory {
   private final UserEventRouter events;
 
   public OutboxMessageFactory(
+      Topics topics,
       UserEventRouter events,
       TicketSigner tickets,
       TextSigner signer,
       Administrator administrator) {
+    this.topics = topics;
     this.events = events;
     this.signer = signer;
     this.tickets = tickets;
     this.administrator = administrator;
+  }
+
+  Topics topics() {
+    return topics;
   }
 
   /** Provides the administrator's account, which must exist from the first start of the cluster. */
@@ -142,12 +149,12 @@ public final class OutboxMessageFactory {
         .toList();
   }
 
-  private static Stream<ProducerRecord<String, byte[]>> removedKeys(BatchChanges changes) {
-    return KeyDirectiveFactory.removed(changes).map(OutboxMessageFactory::tombstone);
+  private Stream<ProducerRecord<String, byte[]>> removedKeys(BatchChanges changes) {
+    return KeyDirectiveFactory.removed(changes).map(this::tombstone);
   }
 
-  private static ProducerRecord<String, byte[]> tombstone(String key) {
-    return new ProducerRecord<>(Topics.DIRECTIVES, key, null);
+  private ProducerRecord<String, byte[]> tombstone(String key) {
+    return new ProducerRecord<>(topics.directives(), key, null);
   }
 
   /**
@@ -223,7 +230,7 @@ public final class OutboxMessageFactory {
     messages.addAll(events.records(changes));
     for (ArchivedJobOrOperation archived : changes.archived()) {
       var record =
-          new ProducerRecord<>(Topics.ARCHIVE, archived.key(), archiveCodec.encode(archived));
+          new ProducerRecord<>(topics.archive(), archived.key(), archiveCodec.encode(archived));
       if (archived.entities().get(0) instanceof CopyJob job && job.succeededForRule()) {
         record.headers().add(KafkaJobArchive.RULE_JOB_HEADER, new byte[0]);
       }
@@ -258,7 +265,7 @@ public final class OutboxMessageFactory {
       ClusterState state, AgentTask task, TaskMessage message) {
     ProducerRecord<String, byte[]> record =
         new ProducerRecord<>(
-            Topics.copyTasks(task.region()), task.taskId().value(), taskCodec.encode(message));
+            topics.copyTasks(task.region()), task.taskId().value(), taskCodec.encode(message));
     JobTraces.of(state, task.jobId().value())
         .ifPresent(trace -> TraceHeader.put(record.headers(), trace));
     return record;
@@ -293,6 +300,6 @@ public final class OutboxMessageFactory {
   }
 
   private ProducerRecord<String, byte[]> directiveRecord(DirectiveMessage message) {
-    return new ProducerRecord<>(Topics.DIRECTIVES, message.key(), directiveCodec.encode(message));
+    return new ProducerRecord<>(topics.directives(), message.key(), directiveCodec.encode(message));
   }
 }

@@ -44,8 +44,8 @@ final class PeerPublisher {
             entry -> Duration.between(entry.since(), now).abs().compareTo(RESEND_INTERVAL) >= 0);
   }
 
-  void onTopicRecreated(String topic) {
-    sent.keySet().removeIf(region -> Topics.views(region).equals(topic));
+  void onTopicRecreated(Topics topics, String topic) {
+    sent.keySet().removeIf(region -> topics.views(region).equals(topic));
   }
 
   /**

@@ -38,6 +38,7 @@ public final class TaskLagMonitor implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(15);
   private static final long TIMEOUT_SECONDS = 10;
 
+  private final Topics topics;
   private final Map<RegionId, Long> lags = new ConcurrentHashMap<>();
   private final Supplier<Set<RegionId>> regions;
   private final MultiGauge gauges;
@@ -46,6 +47,7 @@ public final class TaskLagMonitor implements AutoCloseable {
 
   private TaskLagMonitor(
       KafkaSettings settings, Supplier<Set<RegionId>> regions, MeterRegistry meters) {
+    this.topics = settings.topics();
     this.regions = regions;
     this.admin = ClockStepSafeKafkaClient.admin(settings.admin());
     this.gauges = MultiGauge.builder(MetricNames.TASK_LAG).register(meters);
@@ -72,7 +74,7 @@ public final class TaskLagMonitor implements AutoCloseable {
                     MultiGauge.Row.of(Tags.of("region", region.value()), () -> valueOf(region)))
             .toList());
     for (RegionId region : regionIds) {
-      String group = Topics.agentGroup(region);
+      String group = topics.agentGroup(region);
       try {
         sum(admin
                 .get()

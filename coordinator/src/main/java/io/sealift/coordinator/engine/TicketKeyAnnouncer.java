@@ -56,6 +56,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
 
   private static final int TIMEOUT_MILLIS = 30_000;
 
+  private final Topics topics;
   private final JsonMessageCodec<DirectiveMessage> codec =
       JsonMessageCodec.of(DirectiveMessage.class);
   private final TopicWriter producer;
@@ -71,12 +72,13 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   private volatile BooleanSupplier replaced = () -> false;
 
   private TicketKeyAnnouncer(
-      TopicClients topics, Supplier<TicketKey> ticketKey, RoleRuntime runtime) {
+      TopicClients kafka, Supplier<TicketKey> ticketKey, RoleRuntime runtime) {
     Map<String, Object> properties = new HashMap<>();
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, (long) TIMEOUT_MILLIS);
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS / 2);
-    this.producer = topics.writer(properties);
+    this.topics = kafka.topics();
+    this.producer = kafka.writer(properties);
     producer.connect();
     this.ticketKey = ticketKey;
     this.runtime = runtime;
@@ -84,7 +86,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
     this.expiredDirectives = new ExpiredDirectiveFinder(ticketKey.get().key(), runtime);
     this.subscriptions =
         Stream.of(expiredDirectives, addresses)
-            .map(handler -> topics.read(Topics.DIRECTIVES, handler))
+            .map(handler -> kafka.read(topics.directives(), handler))
             .toList();
   }
 
@@ -96,7 +98,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
    * @throws IOException if Kafka did not accept the announcement within 30 s
    */
   public static TicketKeyAnnouncer start(
-      TopicClients topics,
+      TopicClients kafka,
       TicketSigner signer,
       ClusterStateReplica replica,
       RoleRuntime runtime,
@@ -109,7 +111,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
               .announcement()
               .withTimes(now, replica.read(state -> ClockReading.confirmed(state, now)));
         };
-    TicketKeyAnnouncer announcer = new TicketKeyAnnouncer(topics, key, runtime);
+    TicketKeyAnnouncer announcer = new TicketKeyAnnouncer(kafka, key, runtime);
     boolean announced = false;
     try {
       announcer.publish(key.get());
@@ -145,7 +147,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
       for (String key : keys) {
 
         CompletableFuture<?> result =
-            producer.send(new ProducerRecord<>(Topics.DIRECTIVES, key, value));
+            producer.send(new ProducerRecord<>(topics.directives(), key, value));
         if (result.isDone()) {
           result.get(); // Without a broker, each further record would block again.
         }
@@ -155,11 +157,11 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
         runtime.get(result, Duration.ofMillis(TIMEOUT_MILLIS));
       }
     } catch (ExecutionException e) {
-      throw new IOException("cannot publish a directive on " + Topics.DIRECTIVES, e);
+      throw new IOException("cannot publish a directive on " + topics.directives(), e);
     } catch (TimeoutException e) {
       throw new IOException(
           "Kafka did not accept a directive on %s within %d ms"
-              .formatted(Topics.DIRECTIVES, TIMEOUT_MILLIS),
+              .formatted(topics.directives(), TIMEOUT_MILLIS),
           e);
     }
   }
@@ -168,7 +170,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   public void onTopicRecreated(String topic) {
     subscriptions.forEach(subscription -> subscription.onTopicRecreated(topic));
     onRecreated.accept(topic);
-    if (topic.equals(Topics.DIRECTIVES)) {
+    if (topic.equals(topics.directives())) {
       worker.execute(this::announceAgain);
     }
   }
@@ -192,7 +194,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
       BooleanSupplier ownsEngine,
       BiPredicate<RegionId, ViewMessage> siteSender) {
     PeerPublisher publisher = new PeerPublisher(siteSender);
-    onRecreated = publisher::onTopicRecreated;
+    onRecreated = topic -> publisher.onTopicRecreated(topics, topic);
     Supplier<PeerPlan> plan =
         () -> replica.read(state -> agents.peers().plan(state, runtime.instant()));
     worker.repeat(

@@ -55,7 +55,7 @@ final class UnsupportedInputHandler {
         new UntrustedText("for this report, the head office " + upgradeMessage(problem));
     ReportEnvelope report = JsonMessageCodec.decodePartially(record.value(), ReportEnvelope.class);
     Class<?> otherFamily =
-        record.topic().startsWith(Topics.AGENTS_PREFIX) ? ReportMessage.class : AgentMessage.class;
+        Topics.isRegistrations(record.topic()) ? ReportMessage.class : AgentMessage.class;
     if (StrictJson.subtypesOf(otherFamily)
         .map(StrictJson::nameOf)
         .anyMatch(report.type()::equals)) {

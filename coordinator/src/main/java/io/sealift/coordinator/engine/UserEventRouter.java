@@ -29,16 +29,12 @@ public final class UserEventRouter {
   }
 
   private final ProgressEventEmitter progress;
-  private final boolean hasAccountTopics;
+  private final Topics topics;
 
-  /**
-   * Creates a router that writes every event to the cluster-wide events topic.
-   *
-   * @param hasAccountTopics whether an event also goes to its account's own topic
-   */
-  public UserEventRouter(ProgressSource source, IdSource ids, boolean hasAccountTopics) {
+  /** Creates a router that writes every event to the cluster-wide topic, and to its account's. */
+  public UserEventRouter(Topics topics, ProgressSource source, IdSource ids) {
     this.progress = new ProgressEventEmitter(source, ids);
-    this.hasAccountTopics = hasAccountTopics;
+    this.topics = topics;
   }
 
   void addProgress(BatchChanges changes, Instant now) {
@@ -46,24 +42,23 @@ public final class UserEventRouter {
   }
 
   List<ProducerRecord<String, byte[]>> records(BatchChanges changes) {
-    Set<AccountId> accountsWithTopics =
-        hasAccountTopics ? changes.state().accessKeys().withProducers() : Set.of();
+    Set<AccountId> accountsWithTopics = changes.state().accessKeys().withProducers();
     List<ProducerRecord<String, byte[]>> records = new ArrayList<>();
     Map<AccountId, List<CopyKeyRestrictions>> limitedKeys = new HashMap<>();
     for (JobEventMessage event : changes.events()) {
-      records.add(record(Topics.JOB_EVENTS, event));
+      records.add(record(topics.jobEvents(), event));
       if (event.data().get("account") instanceof String name) {
         AccountId account = new AccountId(name);
         if (accountsWithTopics.contains(account)) {
-          records.add(record(Topics.jobEvents(account), event));
+          records.add(record(topics.jobEvents(account), event));
           limitedKeys.computeIfAbsent(account, id -> limitedKeys(changes.state(), id)).stream()
               .filter(key -> concerns(key, event))
               .forEach(
-                  key -> records.add(record(Topics.jobEvents(account, key.accessKeyId()), event)));
+                  key -> records.add(record(topics.jobEvents(account, key.accessKeyId()), event)));
         }
       } else if (event.type().equals(JobEventMessage.REFUSAL_TYPE)
           && !accountsWithTopics.isEmpty()) {
-        records.add(record(Topics.UNAUTHENTICATED, withoutKey(event)));
+        records.add(record(topics.unauthenticated(), withoutKey(event)));
       }
     }
     return records;

@@ -21,6 +21,12 @@ public record PublisherSignatureValidator(ImageVersions versions) {
    */
   static final int MAX_SIGNATURES = 8;
 
+  /**
+   * A scoped access key cannot add a signature beyond this number, unless the rule trusts the
+   * signer. A stolen key therefore always leaves room for the owner.
+   */
+  static final int MAX_SIGNATURES_FOR_SCOPED_KEYS = 4;
+
   private static final int MAX_KEYS = 32;
   private static final String FIELD = "signature";
 
@@ -48,7 +54,8 @@ public record PublisherSignatureValidator(ImageVersions versions) {
    * @throws RefusedException with {@code INVALID} if it is malformed, {@code SIGNATURE_MISMATCH} if
    *     it does not verify, or {@code CONFLICT} if the version has too many signatures
    */
-  public PublisherSignature check(PublisherStatement statement, String signatureText) {
+  public PublisherSignature check(
+      PublisherStatement statement, String signatureText, Optional<String> accessKeyId) {
     Optional<PublisherSignature> verified;
     try {
       verified = PublisherSignature.verify(statement, signatureText);
@@ -59,11 +66,20 @@ public record PublisherSignatureValidator(ImageVersions versions) {
         verified.orElseThrow(
             () -> new RefusedException(RefusalReason.SIGNATURE_MISMATCH, FIELD, statement.text()));
     Version version = Version.of(versions.state(), versions.id().version(statement.version()));
-    if (addSignature(version, signature).isEmpty()) {
+    boolean isLimited =
+        accessKeyId.filter(versions.state().accessKeys()::isScoped).isPresent()
+            && !isTrustedByRule(signature);
+    int limit =
+        isLimited
+            ? Math.max(MAX_SIGNATURES_FOR_SCOPED_KEYS, version.signatures().size())
+            : MAX_SIGNATURES;
+    if (addSignature(version, signature)
+        .filter(signed -> signed.signatures().size() <= limit)
+        .isEmpty()) {
       throw RefusedException.conflict(
               FIELD,
               "%s has %d signatures, and takes more only from the keys of its rule"
-                  .formatted(version.id(), MAX_SIGNATURES))
+                  .formatted(version.id(), version.signatures().size()))
           .remedy(
               "to name your key there", "image replicate", versions.id().name(), "--trust", "FILE");
     }

@@ -20,6 +20,7 @@ import io.sealift.protocol.api.StoreJson;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.StoreStatus;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.message.WriteProblem;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,6 +62,10 @@ record RegionChecks(
           .ifPresentOrElse(this::reportTooNew, () -> reportNoAgent(agents, now));
     }
     agents.cloneIn(region.region(), now).ifPresent(this::reportClone);
+    agents.aliveIn(region.region(), now).stream()
+        .flatMap(agent -> agent.kafkaProblem().stream())
+        .findFirst()
+        .ifPresent(this::reportKafkaProblem);
     region.sendLimit().ifPresent(this::checkSendLimit);
     // Also count the site as behind while a request to disable one of its keys is pending. The view
     // shows such a change only after the site has updated its key ring.
@@ -77,6 +82,14 @@ record RegionChecks(
             .filter(siteLag -> siteLag.since().plus(PROPAGATION_GRACE_PERIOD).isBefore(now));
     writeProblem.ifPresent(this::reportCannotWrite);
     lag.ifPresent(this::reportBehind);
+  }
+
+  private void reportKafkaProblem(UntrustedText reason) {
+    add(ProblemCode.AGENT_CANNOT_TAKE_TASKS, "An agent of %s cannot take tasks from Kafka")
+        .detail(
+            "Its imports and copies wait. The %s. Run 'sealift doctor' on its machine."
+                .formatted(reason.attributedTo(region.region())))
+        .causedBy(RootCauseAnalysis.any(ProblemCode.KAFKA_UNAVAILABLE));
   }
 
   private void reportCannotWrite(WriteProblem problem) {

@@ -7,7 +7,6 @@ import io.sealift.net.kafka.RegionMessageDecoder;
 import io.sealift.net.kafka.SiteTokenBucket;
 import io.sealift.net.kafka.TopicClients;
 import io.sealift.net.kafka.TopicSubscription;
-import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.ReportMessage;
 import java.time.Duration;
@@ -49,9 +48,9 @@ public final class ProgressReportConsumer extends AgeAwareRecordHandler {
   }
 
   /** Starts to read the reports of the last hour and all later ones. */
-  public TopicSubscription start(TopicClients topics, Supplier<Set<RegionId>> regions) {
-    return topics.read(
-        () -> regions.get().stream().map(Topics::reports).toList(),
+  public TopicSubscription start(TopicClients kafka, Supplier<Set<RegionId>> regions) {
+    return kafka.read(
+        () -> regions.get().stream().map(kafka.topics()::reports).toList(),
         Optional.of(clock.instant().minus(REPLAY_PERIOD)),
         this);
   }

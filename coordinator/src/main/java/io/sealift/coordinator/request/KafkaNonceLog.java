@@ -47,6 +47,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   private static final Duration REPLAY_LOOKBACK =
       Authenticator.MAX_CLOCK_SKEW.multipliedBy(2).plusMinutes(5);
 
+  private final Topics topics;
   private final JsonMessageCodec<NonceClaim> codec = JsonMessageCodec.lenient(NonceClaim.class);
   private final Map<String, CompletableFuture<Boolean>> pendingClaims = new ConcurrentHashMap<>();
   private final TopicWriter producer;
@@ -59,7 +60,8 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   private final IdSource ids;
   private final RoleRuntime runtime;
 
-  public KafkaNonceLog(TopicClients topics, NonceCache nonces, RoleRuntime runtime) {
+  public KafkaNonceLog(TopicClients kafka, NonceCache nonces, RoleRuntime runtime) {
+    this.topics = kafka.topics();
     this.nonces = nonces;
     this.ids = runtime.ids();
     this.sender = runtime.worker("nonce-sender");
@@ -69,11 +71,11 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, (int) TIMEOUT.toMillis());
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) TIMEOUT.toMillis() / 2);
 
-    this.producer = topics.writer(properties);
+    this.producer = kafka.writer(properties);
     producer.connect();
     Instant since = runtime.instant().minus(REPLAY_LOOKBACK);
     this.subscription =
-        topics.read(() -> List.of(Topics.NONCES), Optional.of(since), this::onRecord);
+        kafka.read(() -> List.of(topics.nonces()), Optional.of(since), this::onRecord);
   }
 
   /**
@@ -130,7 +132,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
     sendPermits.release();
     var sent =
         producer.send(
-            new ProducerRecord<>(Topics.NONCES, claim.accessKeyId(), codec.encode(claim)));
+            new ProducerRecord<>(topics.nonces(), claim.accessKeyId(), codec.encode(claim)));
     var unused =
         sent.whenComplete(
             (metadata, error) -> {

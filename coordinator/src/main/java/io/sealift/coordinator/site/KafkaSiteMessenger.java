@@ -51,6 +51,7 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
    */
   private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
 
+  private final Topics topics;
   private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.of(ViewMessage.class);
   private final Worker viewWorker;
   private final Worker rollCallWorker;
@@ -60,15 +61,16 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
   private final RoleRuntime runtime;
 
   public KafkaSiteMessenger(
-      TopicClients topics,
+      TopicClients kafka,
       JournalFollower journalFollower,
       DecisionEngine engine,
       RoleRuntime runtime) {
     Map<String, Object> properties = new HashMap<>();
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 2_000);
     properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "gzip");
-    this.producer = topics.writer(properties);
+    this.producer = kafka.writer(properties);
     producer.connect();
+    this.topics = kafka.topics();
     this.journalFollower = journalFollower;
     this.engine = engine;
     this.runtime = runtime;
@@ -150,7 +152,7 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
                 .log("site view not sent");
           }
         };
-    var record = new ProducerRecord<>(Topics.views(region), message.key(), codec.encode(message));
+    var record = new ProducerRecord<>(topics.views(region), message.key(), codec.encode(message));
     return !producer.send(record).whenComplete(logFailure).isCompletedExceptionally();
   }
 

@@ -67,8 +67,8 @@ final class ViewInvalidator {
 
   private final Set<ImageNameId> changedNames = new HashSet<>();
 
-  /** The regions whose images a changed pin or rule may protect. */
-  private final Set<RegionId> witnessRegions = new HashSet<>();
+  /** Whether a pin, a rule or a hold has changed since {@link #takeProtectionChanged}. */
+  private boolean isProtectionChanged;
 
   /** Creates an invalidator for the views that the caller keeps in this map. */
   ViewInvalidator(Map<RegionId, IncrementalView> views) {
@@ -89,9 +89,7 @@ final class ViewInvalidator {
           Optional<Entity> before = entity.map(ViewInvalidator::withoutProgress);
           Optional<Entity> after = state.find(key).map(ViewInvalidator::withoutProgress);
           if (!before.equals(after)) {
-            if (!retentionProtection(before).equals(retentionProtection(after))) {
-              after.or(() -> before).ifPresent(changed -> addWitnesses(state, changed));
-            }
+            isProtectionChanged |= !retentionProtection(before).equals(retentionProtection(after));
             boolean trustChanged = !trustedKeys(before).equals(trustedKeys(after));
             Stream.concat(before.stream(), after.stream())
                 .forEach(changedEntity -> invalidateFor(state, changedEntity, trustChanged));
@@ -104,14 +102,15 @@ final class ViewInvalidator {
   }
 
   /**
-   * Returns the regions that must learn the journal's position although their views may be the
-   * same, and forgets them. Pins and rules are in no view, but a site must be able to prove their
-   * loss before a journal without them deletes its images.
+   * Returns whether all sites must learn the journal's position although their views may be the
+   * same, and resets that. Some site must be able to prove the loss of a pin, a rule or a hold
+   * before a journal without it deletes an image. The image's own region is not enough, because it
+   * may be rolled back together with the head office.
    */
-  Set<RegionId> takeWitnesses() {
-    Set<RegionId> regions = Set.copyOf(witnessRegions);
-    witnessRegions.clear();
-    return regions;
+  boolean takeProtectionChanged() {
+    boolean wasChanged = isProtectionChanged;
+    isProtectionChanged = false;
+    return wasChanged;
   }
 
   /** Returns the part of a record that decides whether retention may delete an image. */
@@ -119,19 +118,11 @@ final class ViewInvalidator {
     return entity.orElse(null) instanceof ImageNameRecord nameRecord
         ? nameRecord.rule()
         : entity
-            .filter(candidate -> candidate instanceof Version version && version.pinned())
+            .filter(
+                candidate ->
+                    candidate instanceof Hold
+                        || (candidate instanceof Version version && version.pinned()))
             .map(Entity::key);
-  }
-
-  private void addWitnesses(ClusterState state, Entity changed) {
-    Share.Subject subject =
-        changed instanceof Version version
-            ? Share.Subject.of(version.id())
-            : Share.Subject.of(((ImageNameRecord) changed).id());
-    state
-        .names()
-        .coveredBy(subject)
-        .forEach(id -> state.image(id).map(Image::region).ifPresent(witnessRegions::add));
   }
 
   private static Entity withoutProgress(Entity entity) {

@@ -197,7 +197,7 @@ public final class ViewPublisher {
     }
     isUpdating = true;
     Map<RegionId, Optional<String>> withheldViews = journal.read(this::refreshRegions);
-    Set<RegionId> witnesses = journal.read(unused -> invalidator.takeWitnesses());
+    boolean needsWitnesses = journal.read(unused -> invalidator.takeProtectionChanged());
     regionsWithoutView =
         withheldViews.keySet().stream()
             .filter(region -> withheldViews.getOrDefault(region, Optional.empty()).isPresent())
@@ -207,7 +207,7 @@ public final class ViewPublisher {
           if (isOwner && !wasOwner) {
             site.resendHead();
           }
-          site.isHeadDue |= witnesses.contains(region);
+          site.isHeadDue |= needsWitnesses;
           @Nullable IncrementalView view = views.get(region);
           if (withheldViews.containsKey(region)) {
             viewSync.keepLastView(region, withheldViews.get(region), now);

@@ -10,13 +10,15 @@ import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RandomIdSource;
 import io.sealift.net.kafka.AccountKafkaAccess;
+import io.sealift.net.kafka.KafkaRole;
+import io.sealift.net.kafka.KafkaUser;
 import io.sealift.net.kafka.Principals;
+import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.KeyPermission;
 import io.sealift.security.signature.AccessKey;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +41,9 @@ class ProducerAclReconcilerTest {
   void aDisabledExpiredOrForgottenKeyHasNoAccess() {
     String user = Principals.producer(key.id());
 
-    assertThat(wanted(key).users()).isEqualTo(Map.of(user, ALICE));
+    assertThat(wanted(key).users())
+        .containsExactly(
+            new KafkaUser(new KafkaRole.AccountProducer(ALICE, Optional.empty()), user));
     assertThat(
             List.of(
                 wanted(key.withEnabled(false)),
@@ -50,18 +54,21 @@ class ProducerAclReconcilerTest {
 
   @Test
   void anAccountGetsEventsUntilItsLastProducerIsDeleted() {
-    assertThat(wanted(key.withEnabled(false)).accounts()).containsExactly(ALICE);
-    assertThat(wanted(key.withKafka(Optional.empty())).accounts()).isEmpty();
+    assertThat(wanted(key.withEnabled(false)).topics(Topics.DEFAULT))
+        .contains("sealift.job-events.alice");
+    assertThat(wanted(key.withKafka(Optional.empty())).topics(Topics.DEFAULT)).isEmpty();
   }
 
   @Test
   void aProducerForNamedImagesHasItsOwnTopic() {
-    String user = Principals.producer(key.id());
     var scope = new AccessScope(KeyPermission.COPY, List.of(), List.of("web"));
 
-    assertThat(wanted(key).eventTopic(user, ALICE)).isEqualTo("sealift.job-events.alice");
-    assertThat(wanted(key.withScope(Optional.of(scope))).eventTopic(user, ALICE))
-        .isEqualTo("sealift.job-events.alice." + key.id());
+    assertThat(wanted(key).users())
+        .extracting(user -> user.role().name())
+        .containsExactly("producer:alice");
+    assertThat(wanted(key.withScope(Optional.of(scope))).users())
+        .extracting(user -> ((KafkaRole.AccountProducer) user.role()).eventTopic(Topics.DEFAULT))
+        .containsExactly("sealift.job-events.alice." + key.id());
   }
 
   @Test

@@ -34,7 +34,8 @@ final class KafkaRecordAuthenticatorTest {
   void accounts(@TempDir Path directory) throws Exception {
     sealer = SecretSealer.open(directory.resolve("a.key"));
     authenticator =
-        new KafkaRecordAuthenticator(sealer, Topics.COPY_REQUESTS, new AccessKeyUseTracker());
+        new KafkaRecordAuthenticator(
+            sealer, Topics.DEFAULT.copyRequests(), new AccessKeyUseTracker());
     account("alice", AccountRole.OPERATOR, "ak-alice", true);
     account("watcher", AccountRole.VIEWER, "ak-watcher", true);
     account("gone", AccountRole.OPERATOR, "ak-gone", false);
@@ -55,7 +56,8 @@ final class KafkaRecordAuthenticatorTest {
             KafkaRecordSignature.DATE,
             text,
             KafkaRecordSignature.SIGNATURE,
-            KafkaRecordSignature.sign("secret", Topics.COPY_REQUESTS, keyId, text, VALUE)));
+            KafkaRecordSignature.sign(
+                "secret", Topics.DEFAULT.copyRequests(), keyId, text, VALUE)));
   }
 
   private AccountId authenticate(Map<String, String> headers, byte[] value) throws Exception {

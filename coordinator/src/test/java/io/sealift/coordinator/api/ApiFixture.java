@@ -30,6 +30,7 @@ import io.sealift.coordinator.tunnel.LocalTargets;
 import io.sealift.model.AccountId;
 import io.sealift.model.RandomIdSource;
 import io.sealift.net.kafka.KafkaHealth;
+import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.server.ConnectionGuard;
 import io.sealift.net.server.KnownClientAddresses;
 import io.sealift.operations.audit.AuditReader;
@@ -181,7 +182,10 @@ public final class ApiFixture implements AutoCloseable {
       throws IOException, InterruptedException {
     certificates =
         new ClusterCertificates(
-            Optional.of(authority(directory)), "kafka:9092", replica, new ManualRuntime(() -> now));
+            Optional.of(authority(directory)),
+            KafkaSettings.of("kafka:9092"),
+            replica,
+            new ManualRuntime(() -> now));
     backups =
         new ClusterBackupService(
             new CoordinatorDataDirectory(directory),

@@ -3,6 +3,7 @@ package io.sealift.coordinator.api;
 import io.sealift.coordinator.access.KafkaAccessProvisioner;
 import io.sealift.coordinator.state.Region;
 import io.sealift.net.kafka.AccountKafkaAccess;
+import io.sealift.net.kafka.KafkaRole;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,5 +36,10 @@ final class NoKafkaAccess implements KafkaAccessProvisioner {
   @Override
   public CompletionStage<Void> createTopics(AccountKafkaAccess access) {
     return CompletableFuture.allOf();
+  }
+
+  @Override
+  public Optional<String> grantCommand(KafkaRole role) {
+    return Optional.empty();
   }
 }

@@ -29,7 +29,8 @@ class JournalBackupFormatTest {
   private static ProducerRecord<String, byte @Nullable []> record(
       String key, @Nullable String value, String generation) {
     ProducerRecord<String, byte @Nullable []> record =
-        new ProducerRecord<>(Topics.JOURNAL, 0, key, value == null ? null : value.getBytes(UTF_8));
+        new ProducerRecord<>(
+            Topics.DEFAULT.journal(), 0, key, value == null ? null : value.getBytes(UTF_8));
     record.headers().add("generation", generation.getBytes(UTF_8));
     return record;
   }

@@ -8,6 +8,8 @@ import io.sealift.coordinator.state.TestRegions;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
+import io.sealift.net.kafka.KafkaRole;
+import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.protocol.api.CertificateJson;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.DirectiveMessage;
@@ -45,7 +47,10 @@ class ClusterCertificatesTest {
     foreign = new CertificateAuthority(CertificateAuthority.create("other", now, YEAR));
     certificates =
         new ClusterCertificates(
-            Optional.of(authoritySettings), "kafka:9092", replica, new ManualRuntime(() -> now));
+            Optional.of(authoritySettings),
+            KafkaSettings.of("kafka:9092"),
+            replica,
+            new ManualRuntime(() -> now));
   }
 
   private X509Certificate issue(CertificateAuthority authority, String name) {
@@ -104,7 +109,13 @@ class ClusterCertificatesTest {
 
   @Test
   void aProducersCertificateIsValidOnlyForAClient() throws Exception {
-    String pem = certificates.forProducer(new AccountId("alice"), "AK1", "events").certificate();
+    String pem =
+        certificates
+            .forProducer(
+                new KafkaRole.AccountProducer(new AccountId("alice"), Optional.empty()),
+                "AK1",
+                Optional.empty())
+            .certificate();
 
     assertThat(Pem.certificates("", pem).get(0).getExtendedKeyUsage()).containsExactly(CLIENT_AUTH);
   }

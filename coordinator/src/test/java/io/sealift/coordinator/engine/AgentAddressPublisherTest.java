@@ -39,7 +39,7 @@ class AgentAddressPublisherTest {
   }
 
   private void send(String key, byte @Nullable [] value) {
-    topic.add(new ConsumerRecord<>(Topics.DIRECTIVES, 0, topic.size(), key, value));
+    topic.add(new ConsumerRecord<>(Topics.DEFAULT.directives(), 0, topic.size(), key, value));
   }
 
   @BeforeEach

@@ -39,6 +39,7 @@ class AgentClockTest {
           TestPolicies.defaults(Set.of(SOUTH)), new RandomIdSource(), TestSigner.SIGNER.verifier());
   private final InputRecordProcessor inputs =
       new InputRecordProcessor(
+          Topics.DEFAULT,
           decider,
           (known, headers, value, now) -> new AccountId("alice"),
           new RecordedAudits(() -> NOW).audits(),
@@ -52,7 +53,7 @@ class AgentClockTest {
             .encode(TestAgents.agent("south-1", SOUTH, 4, 4, said));
     ConsumerRecord<String, byte[]> record =
         new ConsumerRecord<>(
-            Topics.agents(SOUTH),
+            Topics.DEFAULT.agents(SOUTH),
             0,
             7,
             said.toEpochMilli(),
@@ -75,7 +76,7 @@ class AgentClockTest {
 
   @Test
   void anAgentThatSpokeBeforeThisCoordinatorListenedIsNotTakenForAlive() {
-    inputs.readingFrom(Map.of(new TopicPartition(Topics.agents(SOUTH), 0), 8L));
+    inputs.readingFrom(Map.of(new TopicPartition(Topics.DEFAULT.agents(SOUTH), 0), 8L));
 
     assertThat(slotsAfterRegistration(Duration.ofMinutes(-5))).isZero();
   }

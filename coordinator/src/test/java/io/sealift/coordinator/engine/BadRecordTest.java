@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class BadRecordTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
   private static final RegionId SOUTH = new RegionId("south");
-  private static final String AGENTS = Topics.agents(SOUTH);
+  private static final String AGENTS = Topics.DEFAULT.agents(SOUTH);
   private static final String HEAD =
       "\"head\":{\"taskId\":\"t-1\",\"dispatch\":1,\"jobId\":\"j-1\",\"region\":\"south\"},"
           + "\"attempt\":\"a-1\",\"agentId\":\"south-1\"";
@@ -55,6 +55,7 @@ class BadRecordTest {
   private final ClusterState state = new ClusterState();
   private final InputRecordProcessor inputs =
       new InputRecordProcessor(
+          Topics.DEFAULT,
           new EngineDecider(
               TestPolicies.defaults(Set.of(SOUTH)),
               new RandomIdSource(),
@@ -111,7 +112,11 @@ class BadRecordTest {
   static Stream<Arguments> records() {
     List<Arguments> records = new ArrayList<>();
     for (String topic :
-        List.of(Topics.COPY_REQUESTS, Topics.COMMANDS, Topics.reports(SOUTH), AGENTS)) {
+        List.of(
+            Topics.DEFAULT.copyRequests(),
+            Topics.DEFAULT.commands(),
+            Topics.DEFAULT.reports(SOUTH),
+            AGENTS)) {
       for (String text : texts()) {
         records.add(
             Arguments.of(
@@ -120,7 +125,7 @@ class BadRecordTest {
       records.add(Arguments.of(topic, "not UTF-8", new byte[] {'{', (byte) 0xff, '}'}));
       records.add(Arguments.of(topic, "zeros", new byte[1000]));
       // An agent that has left writes one, and a coordinator that asks the broker for the time.
-      if (!topic.equals(AGENTS) && !topic.equals(Topics.COMMANDS)) {
+      if (!topic.equals(AGENTS) && !topic.equals(Topics.DEFAULT.commands())) {
         records.add(Arguments.of(topic, "tombstone", null));
       }
     }
@@ -144,7 +149,7 @@ class BadRecordTest {
     String reason =
         new String(letters.get(0).headers().lastHeader("sealift-reason").value(), UTF_8);
     assertThat(reason).hasLineCount(1).doesNotContain("Exception", "com.fasterxml", "io.sealift");
-    if (topic.equals(Topics.COPY_REQUESTS)) {
+    if (topic.equals(Topics.DEFAULT.copyRequests())) {
       assertThat(changes.events())
           .extracting(JobEventMessage::type)
           .containsExactly("io.sealift.job.refused");
@@ -167,7 +172,7 @@ class BadRecordTest {
     String command =
         "{\"version\":1,\"commandId\":\"c\",\"account\":\"alice\",\"command\":{\"type\":\"next\"}}";
 
-    assertThat(decide(Topics.COMMANDS, command).records().values())
+    assertThat(decide(Topics.DEFAULT.commands(), command).records().values())
         .singleElement()
         .asString()
         .contains("needs a newer Sealift");
@@ -178,10 +183,10 @@ class BadRecordTest {
   void aReportOfANewerReleaseIsNoFaultUnlessItNamesAnotherRegion() {
     String report = "{\"version\":1,\"type\":\"next\"," + HEAD + "}";
 
-    assertThat(decide(Topics.reports(SOUTH), report).fencedResults()).isEqualTo(1);
+    assertThat(decide(Topics.DEFAULT.reports(SOUTH), report).fencedResults()).isEqualTo(1);
     assertThat(inputs.deadLetters()).isEmpty();
 
-    decide(Topics.reports(new RegionId("west")), report);
+    decide(Topics.DEFAULT.reports(new RegionId("west")), report);
     assertThat(inputs.deadLetters()).hasSize(1);
   }
 }

@@ -70,11 +70,13 @@ final class BadRequestRecordTest {
     sealer = SecretSealer.open(directory.resolve("sealing.key"));
     inputs =
         new InputRecordProcessor(
+            Topics.DEFAULT,
             new EngineDecider(
                 TestPolicies.defaults(Set.of(new RegionId("south"), new RegionId("north"))),
                 new RandomIdSource(),
                 TestSigner.SIGNER.verifier()),
-            new KafkaRecordAuthenticator(sealer, Topics.COPY_REQUESTS, new AccessKeyUseTracker()),
+            new KafkaRecordAuthenticator(
+                sealer, Topics.DEFAULT.copyRequests(), new AccessKeyUseTracker()),
             audits.audits(),
             () -> NOW,
             new EngineMetrics(new SimpleMeterRegistry()));
@@ -100,14 +102,14 @@ final class BadRequestRecordTest {
   private static ConsumerRecord<String, byte[]> signed(
       String keyId, String date, String secret, byte[] value) {
     ConsumerRecord<String, byte[]> record =
-        new ConsumerRecord<>(Topics.COPY_REQUESTS, 0, 7, "t-1", value);
+        new ConsumerRecord<>(Topics.DEFAULT.copyRequests(), 0, 7, "t-1", value);
     record.headers().add(KafkaRecordSignature.ACCESS_KEY_ID, keyId.getBytes(UTF_8));
     record.headers().add(KafkaRecordSignature.DATE, date.getBytes(UTF_8));
     record
         .headers()
         .add(
             KafkaRecordSignature.SIGNATURE,
-            KafkaRecordSignature.sign(secret, Topics.COPY_REQUESTS, keyId, date, value)
+            KafkaRecordSignature.sign(secret, Topics.DEFAULT.copyRequests(), keyId, date, value)
                 .getBytes(UTF_8));
     return record;
   }
@@ -221,7 +223,7 @@ final class BadRequestRecordTest {
               assertThat(written.at("/who/account").asText()).isEqualTo("alice");
               assertThat(written.at("/who/role").asText()).isEqualTo("OPERATOR");
               assertThat(written.at("/what/action").asText())
-                  .isEqualTo("kafka:" + Topics.COPY_REQUESTS);
+                  .isEqualTo("kafka:" + Topics.DEFAULT.copyRequests());
               assertThat(written.at("/what/requestId").asText())
                   .isEqualTo("sealift.copy-requests-0@7");
               assertThat(written.path("outcome").asText()).isEqualTo("FAILED");
@@ -281,7 +283,7 @@ final class BadRequestRecordTest {
     ConsumerRecord<String, byte[]> from = good();
     byte[] other = new String(VALUE, UTF_8).replace("north", "south").getBytes(UTF_8);
     ConsumerRecord<String, byte[]> record =
-        new ConsumerRecord<>(Topics.COPY_REQUESTS, 0, 7, "t-1", other);
+        new ConsumerRecord<>(Topics.DEFAULT.copyRequests(), 0, 7, "t-1", other);
     from.headers().forEach(header -> record.headers().add(header));
     requireDeadLetter(record, WRONG);
   }

@@ -42,6 +42,7 @@ class CommandAgeTest {
           TestSigner.SIGNER.verifier());
   private final InputRecordProcessor inputs =
       new InputRecordProcessor(
+          Topics.DEFAULT,
           decider,
           (known, headers, value, now) -> ACCOUNT,
           new RecordedAudits(() -> NOW).audits(),
@@ -61,7 +62,7 @@ class CommandAgeTest {
             Optional.empty());
     ConsumerRecord<String, byte[]> record =
         new ConsumerRecord<>(
-            Topics.COMMANDS,
+            Topics.DEFAULT.commands(),
             0,
             offset,
             NOW.minus(age).toEpochMilli(),
@@ -80,7 +81,7 @@ class CommandAgeTest {
 
   @Test
   void whatWasThereBeforeTheEngineIsCarriedOutOnlyWhileSomebodyWaits() {
-    inputs.readingFrom(Map.of(new TopicPartition(Topics.COMMANDS, 0), 8L));
+    inputs.readingFrom(Map.of(new TopicPartition(Topics.DEFAULT.commands(), 0), 8L));
 
     assertThat(isCarriedOut(6, Duration.ofSeconds(11))).isFalse();
     assertThat(isCarriedOut(7, Duration.ofSeconds(9))).isTrue();
@@ -92,7 +93,7 @@ class CommandAgeTest {
     assertThat(deadline.isKnown()).isFalse();
     deadline.updateBrokerTime(
         new RecordMetadata(
-            new TopicPartition(Topics.COMMANDS, 0), 0, 0, NOW.toEpochMilli(), -1, -1));
+            new TopicPartition(Topics.DEFAULT.commands(), 0), 0, 0, NOW.toEpochMilli(), -1, -1));
     Headers headers = new RecordHeaders();
     deadline.put(headers, Duration.ofMinutes(1));
 
@@ -102,7 +103,7 @@ class CommandAgeTest {
 
   @Test
   void whatComesNowIsCarriedOutWhateverItsDate() {
-    inputs.readingFrom(Map.of(new TopicPartition(Topics.COMMANDS, 0), 8L));
+    inputs.readingFrom(Map.of(new TopicPartition(Topics.DEFAULT.commands(), 0), 8L));
 
     assertThat(isCarriedOut(8, Duration.ofHours(3))).isTrue();
     assertThat(isCarriedOut(9, Duration.ofHours(-3))).isTrue();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.model.digest.Hashes;
+import io.sealift.net.kafka.Topics;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,7 +35,8 @@ class DeadLetterFactoryTest {
     record.headers().add("theirs", "as sent".getBytes(UTF_8));
     record.headers().add("sealift-reason", "forged".getBytes(UTF_8));
 
-    ProducerRecord<String, byte[]> letter = DeadLetterFactory.of(record, "a reason");
+    ProducerRecord<String, byte[]> letter =
+        DeadLetterFactory.of(Topics.DEFAULT, record, "a reason");
 
     assertThat(letter.topic()).isEqualTo("sealift.dead-letters");
     assertThat(letter.key()).isEqualTo("a key");
@@ -64,7 +66,8 @@ class DeadLetterFactoryTest {
       record.headers().add(Integer.toString(i), new byte[i % 10]);
     }
 
-    ProducerRecord<String, byte[]> letter = DeadLetterFactory.of(record, "€".repeat(1 << 20));
+    ProducerRecord<String, byte[]> letter =
+        DeadLetterFactory.of(Topics.DEFAULT, record, "€".repeat(1 << 20));
 
     assertThat(bytesOnTheWire(letter)).isLessThanOrEqualTo(DeadLetterFactory.MAX_BYTES);
     assertThat(letter.value()).isEqualTo(Arrays.copyOf(value, DeadLetterFactory.MAX_VALUE_BYTES));
@@ -87,7 +90,8 @@ class DeadLetterFactoryTest {
 
   @Test
   void aRecordWithoutKeyAndValueIsALetterToo() {
-    ProducerRecord<String, byte[]> letter = DeadLetterFactory.of(record(null, null), "no value");
+    ProducerRecord<String, byte[]> letter =
+        DeadLetterFactory.of(Topics.DEFAULT, record(null, null), "no value");
 
     assertThat(letter.key()).isNull();
     assertThat(letter.value()).isNull();

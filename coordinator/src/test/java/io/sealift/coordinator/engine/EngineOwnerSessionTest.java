@@ -70,8 +70,9 @@ class EngineOwnerSessionTest {
   private static final RegionId SOUTH = new RegionId("south");
   private static final String POISON = "poison";
   private static final String OUTAGE = "blackout";
-  private static final TopicPartition COMMANDS = new TopicPartition(Topics.COMMANDS, 0);
-  private static final TopicPartition REQUESTS = new TopicPartition(Topics.COPY_REQUESTS, 0);
+  private static final TopicPartition COMMANDS = new TopicPartition(Topics.DEFAULT.commands(), 0);
+  private static final TopicPartition REQUESTS =
+      new TopicPartition(Topics.DEFAULT.copyRequests(), 0);
 
   private final MeterRegistry meters = new SimpleMeterRegistry();
   private final PickyJournal journal = new PickyJournal();
@@ -124,7 +125,8 @@ class EngineOwnerSessionTest {
         };
     OutboxMessageFactory outbox =
         new OutboxMessageFactory(
-            new UserEventRouter(new ProgressAggregator()::of, new RandomIdSource(), true),
+            Topics.DEFAULT,
+            new UserEventRouter(Topics.DEFAULT, new ProgressAggregator()::of, new RandomIdSource()),
             new TicketSigner("tk-1", SystemRuntime.INSTANCE.monotonic()),
             TestSigner.SIGNER,
             new OutboxMessageFactory.Administrator() {
@@ -149,6 +151,7 @@ class EngineOwnerSessionTest {
         journal,
         decider,
         new InputRecordProcessor(
+            Topics.DEFAULT,
             decider,
             defective,
             new RecordedAudits(Clock.systemUTC()).audits(),
@@ -197,7 +200,7 @@ class EngineOwnerSessionTest {
 
   private List<String> deadLetters() {
     return journal.messages.stream()
-        .filter(message -> message.topic().equals(Topics.DEAD_LETTERS))
+        .filter(message -> message.topic().equals(Topics.DEFAULT.deadLetters()))
         .map(ProducerRecord::key)
         .toList();
   }
@@ -279,7 +282,7 @@ class EngineOwnerSessionTest {
         journal.state.apply(entity.key(), entity);
       }
     }
-    ownership.onTopicRecreated(new TopicPartition(Topics.DIRECTIVES, 0));
+    ownership.onTopicRecreated(new TopicPartition(Topics.DEFAULT.directives(), 0));
     command("c-1", "first");
     assertThat(directives()).isZero();
 
@@ -303,11 +306,12 @@ class EngineOwnerSessionTest {
     step();
     assertThat(directives()).isOne();
 
-    ownership.onTopicRecreated(new TopicPartition(Topics.DIRECTIVES, 0));
+    ownership.onTopicRecreated(new TopicPartition(Topics.DEFAULT.directives(), 0));
     step();
     assertThat(journal.messages)
         .filteredOn(
-            message -> message.topic().equals(Topics.DIRECTIVES) && message.key().equals("j-2"))
+            message ->
+                message.topic().equals(Topics.DEFAULT.directives()) && message.key().equals("j-2"))
         .as("a directive that restricts nothing, and its tombstone")
         .map(message -> message.value() == null)
         .containsExactly(false, true);
@@ -315,7 +319,7 @@ class EngineOwnerSessionTest {
 
   private long directives() {
     return journal.messages.stream()
-        .filter(message -> message.topic().equals(Topics.DIRECTIVES))
+        .filter(message -> message.topic().equals(Topics.DEFAULT.directives()))
         .filter(message -> message.key().startsWith(CopyJobId.PREFIX))
         .count();
   }
@@ -332,7 +336,7 @@ class EngineOwnerSessionTest {
     assertThat(refusal("c-1")).isEmpty();
     assertThat(deadLetters()).containsExactly("r-1");
     assertThat(journal.messages)
-        .filteredOn(message -> message.topic().equals(Topics.JOB_EVENTS))
+        .filteredOn(message -> message.topic().equals(Topics.DEFAULT.jobEvents()))
         .extracting(message -> new String(message.value(), StandardCharsets.UTF_8))
         .anySatisfy(event -> assertThat(event).contains("job.refused", "INTERNAL"));
     assertThat(journal.offsets).containsEntry(COMMANDS, 1L).containsEntry(REQUESTS, 1L);
@@ -378,7 +382,7 @@ class EngineOwnerSessionTest {
     var agent =
         TestAgents.agent("agent-1", SOUTH, 1, 1, Instant.now()).withSeen(Optional.of(signed));
     comes(
-        new TopicPartition(Topics.agents(SOUTH), 0),
+        new TopicPartition(Topics.DEFAULT.agents(SOUTH), 0),
         "agent-1",
         JsonMessageCodec.of(AgentMessage.class).encode(agent));
   }

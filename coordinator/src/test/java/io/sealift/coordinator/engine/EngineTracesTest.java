@@ -58,7 +58,8 @@ class EngineTracesTest {
   private final ClusterState state = TestRegions.state(new RegionId("south"));
   private final OutboxMessageFactory outbox =
       new OutboxMessageFactory(
-          new UserEventRouter(new ProgressAggregator()::of, new RandomIdSource(), true),
+          Topics.DEFAULT,
+          new UserEventRouter(Topics.DEFAULT, new ProgressAggregator()::of, new RandomIdSource()),
           new TicketSigner("tk-1", SystemRuntime.INSTANCE.monotonic()),
           TestSigner.SIGNER,
           new OutboxMessageFactory.Administrator() {
@@ -76,6 +77,7 @@ class EngineTracesTest {
   private final EngineDecider decider = decider();
   private final InputRecordProcessor inputs =
       new InputRecordProcessor(
+          Topics.DEFAULT,
           decider,
           (known, headers, value, now) -> ACCOUNT,
           audits.audits(),
@@ -98,11 +100,16 @@ class EngineTracesTest {
                 "south", Optional.of("a key"), Optional.empty(), Optional.empty()),
             Optional.empty());
     return new ConsumerRecord<>(
-        Topics.COMMANDS, 0, 7, "c-1", JsonMessageCodec.of(CommandMessage.class).encode(message));
+        Topics.DEFAULT.commands(),
+        0,
+        7,
+        "c-1",
+        JsonMessageCodec.of(CommandMessage.class).encode(message));
   }
 
   private static ConsumerRecord<String, byte[]> request() {
-    return new ConsumerRecord<>(Topics.COPY_REQUESTS, 0, 7, "t-1", REQUEST.getBytes(UTF_8));
+    return new ConsumerRecord<>(
+        Topics.DEFAULT.copyRequests(), 0, 7, "t-1", REQUEST.getBytes(UTF_8));
   }
 
   private static ConsumerRecord<String, byte[]> with(

@@ -23,7 +23,7 @@ class ExpiredDirectiveFinderTest {
   private void record(String key, Duration age, byte @Nullable [] value) {
     expiredDirectives.handle(
         new ConsumerRecord<>(
-            Topics.DIRECTIVES,
+            Topics.DEFAULT.directives(),
             0,
             7,
             NOW.minus(age).toEpochMilli(),
@@ -67,7 +67,7 @@ class ExpiredDirectiveFinderTest {
 
   @Test
   void aWithdrawnRightIsFoundWhenNoTicketRestsOnItAnyMore() {
-    expiredDirectives.onReadStarted(Map.of(new TopicPartition(Topics.DIRECTIVES, 0), 8L));
+    expiredDirectives.onReadStarted(Map.of(new TopicPartition(Topics.DEFAULT.directives(), 0), 8L));
     record("withdrawn/image/m-1", Duration.ofMinutes(61), new byte[1]);
     record("withdrawn/image/m-2", Duration.ofMinutes(59), new byte[1]);
     record("j-1", Duration.ofDays(2), new byte[1]);

@@ -41,6 +41,7 @@ class HostileRecordsTest {
   private final ClusterState state = new ClusterState();
   private final InputRecordProcessor inputs =
       new InputRecordProcessor(
+          Topics.DEFAULT,
           new EngineDecider(
               TestPolicies.defaults(Set.of(SHOP, NORTH)),
               new RandomIdSource(),
@@ -77,7 +78,9 @@ class HostileRecordsTest {
                 Optional.empty(),
                 revision));
     return !decide(
-            Topics.reports(region), JsonMessageCodec.of(ReportMessage.class).encode(report), at)
+            Topics.DEFAULT.reports(region),
+            JsonMessageCodec.of(ReportMessage.class).encode(report),
+            at)
         .isEmpty();
   }
 
@@ -94,12 +97,12 @@ class HostileRecordsTest {
   @Test
   void deadLettersAreLimitedForEachRegion() {
     for (int i = 0; i < 1_000; i++) {
-      decide(Topics.reports(SHOP), new byte[1], NOW);
+      decide(Topics.DEFAULT.reports(SHOP), new byte[1], NOW);
     }
     assertThat(inputs.deadLetters()).hasSize(100);
 
     assertThat(changesKey(SHOP, 1, NOW)).as("a valid report still counts").isTrue();
-    decide(Topics.reports(NORTH), new byte[1], NOW);
+    decide(Topics.DEFAULT.reports(NORTH), new byte[1], NOW);
     assertThat(inputs.deadLetters()).hasSize(101);
   }
 }

@@ -8,6 +8,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
+import io.sealift.net.kafka.Topics;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -104,9 +105,10 @@ public abstract class JobJournalContract {
       deposed.claim("coordinator-1");
       owner.claim("coordinator-2");
 
-      assertThatThrownBy(() -> deposed.append(Map.of(), KafkaJournal.ownershipProbe()))
+      assertThatThrownBy(
+              () -> deposed.append(Map.of(), KafkaJournal.ownershipProbe(Topics.DEFAULT)))
           .isInstanceOf(JournalAccessLostException.class);
-      owner.append(Map.of(), KafkaJournal.ownershipProbe());
+      owner.append(Map.of(), KafkaJournal.ownershipProbe(Topics.DEFAULT));
       owner.append(put(FIRST), Outbox.EMPTY);
     }
   }

@@ -30,7 +30,7 @@ class JournalFollowerTest {
   private static final PendingSnapshotDeletion GARBAGE =
       new PendingSnapshotDeletion(new RegionId("east"), new SnapshotId("s-1"), false);
 
-  private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
+  private static final TopicPartition JOURNAL = new TopicPartition(Topics.DEFAULT.journal(), 0);
 
   private final ClusterStateReplica replica = new ClusterStateReplica();
   private final List<Entity> seen = new ArrayList<>();
@@ -50,7 +50,7 @@ class JournalFollowerTest {
   private ConsumerRecord<String, byte[]> record(
       int generation, String key, byte @Nullable [] value) {
     ConsumerRecord<String, byte[]> record =
-        new ConsumerRecord<>(Topics.JOURNAL, 0, offset++, key, value);
+        new ConsumerRecord<>(Topics.DEFAULT.journal(), 0, offset++, key, value);
     record
         .headers()
         .add(JournalCodec.GENERATION_HEADER, JournalCodec.encode(new EngineGeneration(generation)));
@@ -201,8 +201,7 @@ class JournalFollowerTest {
 
               assertThatThrownBy(() -> follower.handle(record))
                   .hasCauseInstanceOf(DataFormat.OtherFormatException.class)
-                  .hasMessageContaining(
-                      "the journal in Kafka's topic %s has %s", Topics.JOURNAL, found);
+                  .hasMessageContaining("the journal in Kafka has %s", found);
             });
     assertThat(seen).isEmpty();
   }

@@ -2,6 +2,7 @@ package io.sealift.coordinator.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.net.kafka.Topics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,10 @@ import org.junit.jupiter.api.Test;
 class OneOwnerAssignorTest {
   private static final String REPORTS = "sealift.reports.east";
   private static final TopicPartition REPORTS_0 = new TopicPartition(REPORTS, 0);
-  private static final List<String> TOPICS = List.of(InputTopics.OWNERSHIP.topic(), REPORTS);
-  private static final List<TopicPartition> ALL = List.of(InputTopics.OWNERSHIP, REPORTS_0);
+  private static final List<String> TOPICS =
+      List.of(InputTopics.ownership(Topics.DEFAULT).topic(), REPORTS);
+  private static final List<TopicPartition> ALL =
+      List.of(InputTopics.ownership(Topics.DEFAULT), REPORTS_0);
 
   private final Map<String, Subscription> members = new HashMap<>();
 
@@ -71,10 +74,10 @@ class OneOwnerAssignorTest {
   @Test
   void anOwnerOfLongAgoGivesUpItsInputsFirst() {
     member("a", 2, ALL);
-    member("b", 3, List.of(InputTopics.OWNERSHIP));
+    member("b", 3, List.of(InputTopics.ownership(Topics.DEFAULT)));
 
     assertThat(assigned("a")).isEmpty();
-    assertThat(assigned("b")).containsExactly(InputTopics.OWNERSHIP);
+    assertThat(assigned("b")).containsExactly(InputTopics.ownership(Topics.DEFAULT));
   }
 
   @Test

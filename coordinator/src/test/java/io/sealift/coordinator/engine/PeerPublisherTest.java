@@ -177,7 +177,7 @@ class PeerPublisherTest {
     step(true);
     assertThat(received).isEmpty();
 
-    peerPublisher.onTopicRecreated(Topics.views(shop(1)));
+    peerPublisher.onTopicRecreated(Topics.DEFAULT, Topics.DEFAULT.views(shop(1)));
     step(true);
     assertThat(received).containsOnlyKeys(shop(1));
 

@@ -19,7 +19,7 @@ final class NewerSiteTest extends ProblemsFixture {
     pass(20, EAST);
     byte[] value = StrictJson.bytes(Map.of("version", 1, "needsRelease", "99.0.0"));
     new AgentRegistrationListener(api.agents, () -> api.now, () -> api.now)
-        .handle(new ConsumerRecord<>(Topics.agents(WEST), 0, 0, "a-west", value));
+        .handle(new ConsumerRecord<>(Topics.DEFAULT.agents(WEST), 0, 0, "a-west", value));
 
     assertThat(listed(ADMIN_KEY)).containsExactly("PROGRAM_TOO_NEW west");
     assertThat(problem(ADMIN_KEY, ProblemCode.PROGRAM_TOO_NEW).path("detail").asText())

@@ -39,8 +39,8 @@ final class AgentTopicConsumersTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
   private static final RegionId EAST = new RegionId("east");
 
-  private static final String AGENTS = Topics.agents(EAST);
-  private static final String PROGRESS = Topics.reports(EAST);
+  private static final String AGENTS = Topics.DEFAULT.agents(EAST);
+  private static final String PROGRESS = Topics.DEFAULT.reports(EAST);
 
   private final LiveAgents agents = new LiveAgents();
   private final ProgressAggregator aggregator = new ProgressAggregator();
@@ -113,10 +113,10 @@ final class AgentTopicConsumersTest {
         new AgentRegistrationListener(agents, () -> now, () -> now);
     registrations.handle(record(AGENTS, "east-1", agent(), NOW));
 
-    registrations.handle(record(Topics.agents(west), "east-2", agent(), NOW));
-    registrations.handle(record(Topics.agents(west), "east-1", null, NOW));
+    registrations.handle(record(Topics.DEFAULT.agents(west), "east-2", agent(), NOW));
+    registrations.handle(record(Topics.DEFAULT.agents(west), "east-1", null, NOW));
     new ProgressReportConsumer(aggregator, visitor -> visitor.accept(state), () -> now)
-        .handle(record(Topics.reports(west), "j-1", running("j-1"), NOW));
+        .handle(record(Topics.DEFAULT.reports(west), "j-1", running("j-1"), NOW));
 
     assertThat(agents.all())
         .extracting(AgentRegistered::agentId)
@@ -149,7 +149,7 @@ final class AgentTopicConsumersTest {
     RegionId west = new RegionId("west");
     byte[] other =
         JsonMessageCodec.of(AgentMessage.class).encode(TestAgents.agent("west-1", west, 4, 4, NOW));
-    consumer.handle(record(Topics.agents(west), "west-1", other, now));
+    consumer.handle(record(Topics.DEFAULT.agents(west), "west-1", other, now));
     assertThat(agents.all()).extracting(AgentRegistered::region).containsExactly(west);
 
     // The broker's clock may have been set back.

@@ -6,6 +6,7 @@ import io.sealift.agent.store.s3.BucketConfig;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.Topics;
 import io.sealift.net.tunnel.TunnelClient;
 import io.sealift.operations.audit.AuditSettings;
 import io.sealift.runtime.config.ByteSize;
@@ -133,6 +134,7 @@ public final class RegionAgentConfig {
           ID,
           REGION,
           BOOTSTRAP_SERVERS,
+          Topics.PREFIX,
           KafkaSettings.CLEAR_TEXT,
           STORE_DIRECTORY,
           KEY_RING_DIRECTORY,
@@ -215,9 +217,10 @@ public final class RegionAgentConfig {
         values.get(ID),
         values.get(REGION),
         new KafkaSettings(
-            values.get(BOOTSTRAP_SERVERS),
-            values.passThrough(),
-            headOffice.filter(client -> forwardsKafka)),
+                values.get(BOOTSTRAP_SERVERS),
+                values.passThrough(),
+                headOffice.filter(client -> forwardsKafka))
+            .withTopics(values.get(Topics.PREFIX)),
         values.get(STORE_DIRECTORY),
         BucketConfig.of(values),
         KeyRingConfig.of(values.get(KEY_RING_DIRECTORY), values),

@@ -7,7 +7,6 @@ import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
 import io.sealift.net.kafka.TopicClients;
 import io.sealift.net.kafka.TopicWriter;
-import io.sealift.net.kafka.Topics;
 import io.sealift.net.kafka.TraceHeader;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
@@ -63,11 +62,11 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   private volatile CompletableFuture<Boolean> damageQueued = new CompletableFuture<>();
 
   /** Creates a reporter for an agent that rests after being idle for {@code restAfter}. */
-  public KafkaReporter(TopicClients topics, Time time, RegionId region, Duration restAfter) {
+  public KafkaReporter(TopicClients kafka, Time time, RegionId region, Duration restAfter) {
     this.time = time;
     this.idleState = new IdleState(restAfter);
-    this.reportsTopic = Topics.reports(region);
-    this.agentsTopic = Topics.agents(region);
+    this.reportsTopic = kafka.topics().reports(region);
+    this.agentsTopic = kafka.topics().agents(region);
     Map<String, Object> properties = new HashMap<>();
 
     // The brokers refuse compressed records from agents.
@@ -82,7 +81,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
         2 * AgentMessage.RESTING_HEARTBEAT_INTERVAL.toMillis());
     properties.put(
         ProducerConfig.METADATA_MAX_AGE_CONFIG, AgentMessage.RESTING_REPEAT_INTERVAL.toMillis());
-    this.producer = topics.writer(properties);
+    this.producer = kafka.writer(properties);
   }
 
   /** Returns the agent's idle state. A report about work, or a failed send, wakes the agent. */

@@ -2,11 +2,12 @@ package io.sealift.agent.intake;
 
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.ConsumerClockStepGuard;
+import io.sealift.net.kafka.KafkaFeatureCheck;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.Topics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -32,24 +33,32 @@ final class KafkaTaskQueue implements TaskQueue {
    */
   private static final Duration DISCONNECT_TIMEOUT = Duration.ofSeconds(2);
 
+  /**
+   * After this many polls without a fetch, the consumer counts as stalled. A poll takes a second,
+   * and a new member normally gets its partition within two heartbeats of 5 s.
+   */
+  private static final int MAX_POLLS_WITHOUT_FETCH = 30;
+
+  private final KafkaSettings kafka;
   private final KafkaShareConsumer<String, byte[]> consumer;
   private final ConsumerClockStepGuard clockStepGuard;
   private final Metric connectionCount;
+  private final Metric fetchCount;
   private long lastConnectedNanos;
+  private double lastFetchCount;
+  private int pollsWithoutFetch;
+  private Optional<String> stallReason = Optional.empty();
 
   KafkaTaskQueue(KafkaSettings kafka, RegionId region) {
     this.consumer = new KafkaShareConsumer<>(properties(kafka, region));
     this.clockStepGuard = new ConsumerClockStepGuard(consumer::wakeup);
-    this.connectionCount =
-        consumer.metrics().entrySet().stream()
-            .filter(metric -> metric.getKey().name().equals("connection-count"))
-            .findFirst()
-            .orElseThrow()
-            .getValue();
+    this.kafka = kafka;
+    this.connectionCount = metric("connection-count");
+    this.fetchCount = metric("fetch-total");
     boolean hasJoined = false;
     try {
       consumer.setAcknowledgementCommitCallback((records, error) -> logFailure(error));
-      consumer.subscribe(List.of(Topics.copyTasks(region)));
+      consumer.subscribe(List.of(kafka.topics().copyTasks(region)));
       hasJoined = true;
     } finally {
       if (!hasJoined) {
@@ -64,7 +73,7 @@ final class KafkaTaskQueue implements TaskQueue {
    * that another agent could start sooner.
    */
   private static Map<String, Object> properties(KafkaSettings kafka, RegionId region) {
-    Map<String, Object> properties = kafka.shareConsumer(Topics.agentGroup(region));
+    Map<String, Object> properties = kafka.shareConsumer(kafka.topics().agentGroup(region));
     properties.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 1);
     properties.put(ConsumerConfig.SHARE_ACQUIRE_MODE_CONFIG, "record_limit");
     // Keep fetches small, because the broker scans this many bytes of waiting tasks for each fetch.
@@ -79,6 +88,14 @@ final class KafkaTaskQueue implements TaskQueue {
     return properties;
   }
 
+  private Metric metric(String name) {
+    return consumer.metrics().entrySet().stream()
+        .filter(metric -> metric.getKey().name().equals(name))
+        .findFirst()
+        .orElseThrow()
+        .getValue();
+  }
+
   private static void logFailure(@Nullable Exception error) {
     if (error != null) {
       LOGGER
@@ -90,7 +107,30 @@ final class KafkaTaskQueue implements TaskQueue {
 
   @Override
   public Iterable<ConsumerRecord<String, byte[]>> poll() {
+    pollsWithoutFetch++;
     return clockStepGuard.poll(() -> consumer.poll(FETCH_TIMEOUT));
+  }
+
+  // A member without a partition sends no fetches, and Kafka's client reports no error for that.
+  @Override
+  public Optional<String> stallReason() throws InterruptedException {
+    double fetches = ((Number) fetchCount.metricValue()).doubleValue();
+    if (fetches != lastFetchCount) {
+      lastFetchCount = fetches;
+      pollsWithoutFetch = 0;
+      stallReason = Optional.empty();
+    } else if (pollsWithoutFetch >= MAX_POLLS_WITHOUT_FETCH) {
+      pollsWithoutFetch = 0;
+      stallReason =
+          KafkaFeatureCheck.findProblem(kafka)
+              .or(
+                  () ->
+                      Optional.of(
+                          "Kafka assigns no partition to the share group; check that its topics"
+                              + " __consumer_offsets and __share_group_state exist, and need no"
+                              + " more replicas than there are brokers"));
+    }
+    return stallReason;
   }
 
   @Override

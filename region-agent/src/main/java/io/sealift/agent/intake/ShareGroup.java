@@ -4,12 +4,11 @@ import io.sealift.model.RegionId;
 import io.sealift.net.kafka.AdminFutures;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaPathProbe;
+import io.sealift.net.kafka.KafkaRole;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.KafkaStartupWait;
-import io.sealift.net.kafka.Principals;
 import io.sealift.net.kafka.ShareGroupLimits;
 import io.sealift.net.kafka.TopicMonitor;
-import io.sealift.net.kafka.Topics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +23,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.PolicyViolationException;
@@ -62,7 +62,7 @@ public record ShareGroup(KafkaSettings kafka, RegionId region) implements AgentK
       Map.of("share.assignment.interval.ms", "0", "share.assignor.offload.enable", "false");
 
   String name() {
-    return Topics.agentGroup(region);
+    return kafka.topics().agentGroup(region);
   }
 
   @Override
@@ -75,7 +75,7 @@ public record ShareGroup(KafkaSettings kafka, RegionId region) implements AgentK
       KafkaHealth health, BooleanSupplier isResting, Consumer<String> onTopicRecreated) {
     var monitor =
         TopicMonitor.start(
-            kafka, health, Principals.agent(region), () -> Set.of(region), onTopicRecreated);
+            kafka, health, new KafkaRole.Agent(region), () -> Set.of(region), onTopicRecreated);
     monitor.restWhen(isResting);
     return monitor::close;
   }
@@ -99,12 +99,28 @@ public record ShareGroup(KafkaSettings kafka, RegionId region) implements AgentK
       new KafkaStartupWait(kafka, waitListener).retryUntilSuccess(this::configure);
     } catch (KafkaException e) {
       throw new IllegalStateException(
-          "cannot configure share group %s: %s".formatted(name(), e.getMessage()), e);
+          "cannot configure share group %s: %s".formatted(name(), AdminFutures.reasonOf(e)), e);
     }
   }
 
   private void configure(Admin admin) throws InterruptedException {
-    applyRequiredSettings(admin);
+    try {
+      applyRequiredSettings(admin);
+    } catch (GroupAuthorizationException | PolicyViolationException e) {
+      if (kafka.isDedicated()) {
+        throw e;
+      }
+      // Keep waiting if Kafka does not admit the agent at all.
+      AdminFutures.await(
+          admin.describeTopics(List.of(kafka.topics().copyTasks(region))).allTopicNames());
+      LOGGER
+          .atWarn()
+          .addKeyValue(
+              "reason",
+              "%s, so %s".formatted(e.getMessage(), ShareGroupLimits.LOSS_WITHOUT_SETTINGS))
+          .log("Kafka refuses the settings of the share group");
+      return;
+    }
     for (Map.Entry<String, String> setting : FAST_ASSIGNMENT_SETTINGS.entrySet()) {
       setIfAllowed(admin, setting.getKey(), setting.getValue());
     }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.errors.ApiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -115,6 +116,7 @@ public final class TaskFetcher implements Runnable {
           for (ConsumerRecord<String, byte[]> record : queue.poll()) {
             handle(queue, record);
           }
+          queue.stallReason().ifPresent(reason -> health.report(HEALTH_COMPONENT, reason));
           mustCommit = true;
         } else if (mustCommit) {
           // Acknowledge now, because the record's lock may expire before the next poll.
@@ -128,7 +130,9 @@ public final class TaskFetcher implements Runnable {
       }
     } catch (RuntimeException | Error e) {
       LOGGER.atWarn().addKeyValue("reason", e.toString()).log("cannot take tasks, trying again");
-      health.report(HEALTH_COMPONENT, e.toString());
+      health.report(
+          HEALTH_COMPONENT,
+          e instanceof ApiException ? String.valueOf(e.getMessage()) : e.toString());
       pause(Backoff.CONNECTION.withJitter(Integer.MAX_VALUE, runtime.random()).toMillis());
     }
   }

@@ -1,5 +1,6 @@
 package io.sealift.agent.intake;
 
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
@@ -17,6 +18,11 @@ public interface TaskQueue extends AutoCloseable {
    * Whether no broker has been connected for two seconds, as sampled by the calls of this method.
    */
   boolean isLost();
+
+  /** Returns why polls have not reached the queue for a long time, although none has failed. */
+  default Optional<String> stallReason() throws InterruptedException {
+    return Optional.empty();
+  }
 
   /** Leaves without waiting for a broker. */
   void abort();

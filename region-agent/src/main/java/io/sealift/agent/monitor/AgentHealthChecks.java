@@ -5,6 +5,7 @@ import io.sealift.agent.diagnosis.MachineProbes;
 import io.sealift.agent.kms.vault.VaultSettings;
 import io.sealift.agent.store.s3.BucketSettings;
 import io.sealift.net.dial.ProxySettings;
+import io.sealift.net.kafka.KafkaRole;
 import io.sealift.operations.doctor.CheckRunner;
 import io.sealift.operations.doctor.MachineChecks;
 import io.sealift.operations.doctor.NetworkChecks;
@@ -69,7 +70,13 @@ public record AgentHealthChecks(RegionAgentSettings settings) implements Machine
         "port",
         "the network of " + settings.region(),
         () -> {
-          List<CheckResult> results = new ArrayList<>(NetworkChecks.checkKafka(settings.kafka()));
+          List<CheckResult> results =
+              new ArrayList<>(
+                  NetworkChecks.checkKafka(
+                      settings.kafka(),
+                      new KafkaRole.Agent(settings.region()),
+                      List.of(),
+                      (short) 1));
           boolean isCutOff = results.stream().anyMatch(CheckResult::hasFailed);
           for (NetworkChecks.AgentAddress source : sources) {
             results.addAll(

@@ -61,6 +61,7 @@ class AgentRegistryUpdaterTest {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
 
   private void refreshAfter(Duration time) {
@@ -94,7 +95,7 @@ class AgentRegistryUpdaterTest {
     AgentAddress address = new AgentAddress(agent, false);
     listener.onDirective(address);
 
-    listener.handle(new ConsumerRecord<>(Topics.DIRECTIVES, 0, 0, address.key(), null));
+    listener.handle(new ConsumerRecord<>(Topics.DEFAULT.directives(), 0, 0, address.key(), null));
     refreshAfter(Duration.ofSeconds(1));
 
     assertThat(agents.all()).isEmpty();
@@ -105,8 +106,9 @@ class AgentRegistryUpdaterTest {
     listener.onDirective(new AgentAddress(agent, false));
     now = now.plusSeconds(1);
 
-    listener.handle(new ConsumerRecord<>(Topics.DIRECTIVES, 0, 0, "removed/north", new byte[1]));
-    listener.handle(new ConsumerRecord<>(Topics.DIRECTIVES, 0, 1, "removed/north", null));
+    listener.handle(
+        new ConsumerRecord<>(Topics.DEFAULT.directives(), 0, 0, "removed/north", new byte[1]));
+    listener.handle(new ConsumerRecord<>(Topics.DEFAULT.directives(), 0, 1, "removed/north", null));
     refreshAfter(Duration.ofSeconds(1));
 
     assertThat(agents.all()).isEmpty();
@@ -136,7 +138,7 @@ class AgentRegistryUpdaterTest {
     assertThat(sources.liveAgents(NORTH)).containsExactly(agent);
 
     peers(NORTH);
-    listener.handle(new ConsumerRecord<>(Topics.DIRECTIVES, 0, 0, address.key(), null));
+    listener.handle(new ConsumerRecord<>(Topics.DEFAULT.directives(), 0, 0, address.key(), null));
     refreshAfter(Duration.ofHours(1));
     assertThat(sources.liveAgents(NORTH)).containsExactly(agent);
   }

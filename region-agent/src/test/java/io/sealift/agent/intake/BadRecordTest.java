@@ -108,7 +108,7 @@ class BadRecordTest {
   void aBadRecordIsPassedOver(String what, byte @Nullable [] value) {
     for (@Nullable String key : new String[] {"a key", "j-", "j-*", "", null}) {
       ConsumerRecord<String, byte[]> record =
-          new ConsumerRecord<>(Topics.agents(SOUTH), 0, 7, key, value);
+          new ConsumerRecord<>(Topics.DEFAULT.agents(SOUTH), 0, 7, key, value);
 
       agents.handle(record);
       control.handle(record);
@@ -123,7 +123,7 @@ class BadRecordTest {
   void aTaskOfANewKindIsTakenForItsHead() {
     byte[] task = TASK.replace("delete-snapshots", "compress-snapshots").getBytes(UTF_8);
 
-    assertThat(tasks.read(new ConsumerRecord<>(Topics.copyTasks(SOUTH), 0, 7, "t-1", task)))
+    assertThat(tasks.read(new ConsumerRecord<>(Topics.DEFAULT.copyTasks(SOUTH), 0, 7, "t-1", task)))
         .hasValueSatisfying(read -> assertThat(read).isInstanceOf(TaskMessage.UnknownTask.class));
   }
 
@@ -131,7 +131,8 @@ class BadRecordTest {
   void aDirectiveWithANewStateHoldsOnlyItsJobUntilItIsReplaced() throws Exception {
     String text =
         "{\"version\":1,\"type\":\"job-directives\",\"jobId\":\"j-1\",\"targets\":{\"south\":{\"state\":\"NEXT\"}}}";
-    control.handle(new ConsumerRecord<>(Topics.DIRECTIVES, 0, 7, "j-1", text.getBytes(UTF_8)));
+    control.handle(
+        new ConsumerRecord<>(Topics.DEFAULT.directives(), 0, 7, "j-1", text.getBytes(UTF_8)));
 
     directives.requireReadable(new CopyJobId("j-2"));
     assertThatThrownBy(() -> directives.requireReadable(new CopyJobId("j-1")))
@@ -139,7 +140,7 @@ class BadRecordTest {
 
     control.handle(
         new ConsumerRecord<>(
-            Topics.DIRECTIVES, 0, 8, "j-1", text.replace("NEXT", "RUN").getBytes(UTF_8)));
+            Topics.DEFAULT.directives(), 0, 8, "j-1", text.replace("NEXT", "RUN").getBytes(UTF_8)));
     directives.requireReadable(new CopyJobId("j-1"));
   }
 }

@@ -69,7 +69,7 @@ class DirectiveListenerTest {
 
   private void record(String key, @Nullable DirectiveMessage message) {
     byte @Nullable [] value = message == null ? null : codec.encode(message);
-    listener.handle(new ConsumerRecord<>(Topics.DIRECTIVES, 0, 7, key, value));
+    listener.handle(new ConsumerRecord<>(Topics.DEFAULT.directives(), 0, 7, key, value));
   }
 
   private void isRefused(String reason) {
@@ -80,7 +80,7 @@ class DirectiveListenerTest {
 
   private void newer(String key) {
     byte[] value = StrictJson.bytes(Map.of("version", 1, "needsRelease", "99.0.0"));
-    listener.handle(new ConsumerRecord<>(Topics.DIRECTIVES, 0, 7, key, value));
+    listener.handle(new ConsumerRecord<>(Topics.DEFAULT.directives(), 0, 7, key, value));
   }
 
   @Test
@@ -145,9 +145,9 @@ class DirectiveListenerTest {
     RecordHandler first =
         new AgentRegistryUpdater(
             new AgentRegistry(), clock, new RecordAgeEstimator(clock), listener);
-    first.onReadStarted(Map.of(new TopicPartition(Topics.DIRECTIVES, 0), 100L));
+    first.onReadStarted(Map.of(new TopicPartition(Topics.DEFAULT.directives(), 0), 100L));
 
-    first.onRecordsLost(Topics.DIRECTIVES);
+    first.onRecordsLost(Topics.DEFAULT.directives());
     // The record's timestamp is decades old.
     record("ticket-key/c1", signer.announcement());
 

@@ -70,6 +70,7 @@ class LinkProbeSchedulerTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     agents.recordRegistration(agent, now);
     return agent;

@@ -59,6 +59,7 @@ class SourceAgentSelectorTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         now);
   }

@@ -94,12 +94,10 @@ public abstract class AccessKeyChangeCommand extends ClientCommand {
         printNote(
             "its holds still keep these versions, because a VM may need them: "
                 + ShortList.of(versions));
-        String purpose = "if no VM of yours uses one of them";
+        String purpose =
+            "to see the holds, before you release a false one with 'disk detach --hold'";
         printNote(
-            hints()
-                .hint(
-                    Remedy.of(purpose, "image delete", versions.get(0), "--force")
-                        .forAccount(account())));
+            hints().hint(Remedy.of(purpose, "image show", versions.get(0)).forAccount(account())));
       }
     }
 

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -106,9 +107,16 @@ final class KafkaProducerFiles {
         "Wrote this access key and the settings for Kafka to %s. Keep them secret."
             .formatted(directory));
     messages.accept("  brokers   " + kafka.bootstrapServers());
-    messages.accept("  requests  " + Topics.COPY_REQUESTS);
+    messages.accept("  requests  " + requestTopic(kafka));
     messages.accept("  events    " + String.join(", ", kafka.eventTopics()));
-    messages.accept("To try them, run in that directory: kcat -F librdkafka.properties -L");
+    messages.accept(
+        kafka
+            .grantCommand()
+            .map(
+                command ->
+                    "Add the login of a Kafka user to the settings, and give that user its ACLs: "
+                        + command)
+            .orElse("To try them, run in that directory: kcat -F librdkafka.properties -L"));
     return Map.of("directory", directory.toString());
   }
 
@@ -117,16 +125,24 @@ final class KafkaProducerFiles {
    * the directory can move to the producer's machine.
    */
   private static Map<String, String> files(NewAccessKey newKey, KafkaCredentials kafka) {
+    boolean hasCertificate = kafka.grantCommand().isEmpty();
     String common =
         """
         bootstrap.servers=%s
-        security.protocol=SSL
-        # A consumer's group.id must be one of: %s
+        # A consumer's group.id must %s
+        %s
         """
-            .formatted(kafka.bootstrapServers(), String.join(", ", kafka.consumerGroups()));
+            .formatted(
+                kafka.bootstrapServers(),
+                kafka
+                    .consumerGroupPrefix()
+                    .map("start with %s, and differ for each instance"::formatted)
+                    .orElse("be one of: " + String.join(", ", kafka.consumerGroups())),
+                hasCertificate
+                    ? "security.protocol=SSL"
+                    : "# Add security.protocol, and the login of this producer's Kafka user.");
     String javaSettings =
         """
-        isolation.level=read_committed
         ssl.truststore.type=PEM
         ssl.truststore.certificates=%s
         ssl.keystore.type=PEM
@@ -149,27 +165,38 @@ final class KafkaProducerFiles {
         """
         SEALIFT_ACCESS_KEY_ID=%s
         SEALIFT_ACCESS_KEY_SECRET=%s
+        REQUEST_TOPIC=%s
         EVENT_TOPICS=%s
         CONSUMER_GROUP=%s
         """
             .formatted(
                 newKey.accessKeyId(),
                 newKey.accessKeySecret(),
+                requestTopic(kafka),
                 String.join(",", kafka.eventTopics()),
                 kafka.consumerGroups().get(0));
-    return Map.of(
+    Map<String, String> files = new HashMap<>();
+    files.put(ClientSettings.FILE, accessKeyFile);
+    files.put(
         "java.properties",
-        common + "group.id=" + kafka.consumerGroups().get(0) + "\n" + javaSettings,
-        "librdkafka.properties",
-        common + librdkafka,
-        ClientSettings.FILE,
-        accessKeyFile,
-        "ca.pem",
-        kafka.authorities(),
-        "tls.pem",
-        kafka.certificate(),
-        "tls.key",
-        kafka.privateKey());
+        "%sgroup.id=%s\nisolation.level=read_committed\n%s"
+            .formatted(common, kafka.consumerGroups().get(0), hasCertificate ? javaSettings : ""));
+    files.put("librdkafka.properties", common + (hasCertificate ? librdkafka : ""));
+    if (hasCertificate) {
+      files.putAll(
+          Map.of(
+              "ca.pem",
+              kafka.authorities(),
+              "tls.pem",
+              kafka.certificate(),
+              "tls.key",
+              kafka.privateKey()));
+    }
+    return files;
+  }
+
+  private static String requestTopic(KafkaCredentials kafka) {
+    return kafka.requestTopic().orElse(Topics.DEFAULT.copyRequests());
   }
 
   private static String oneLine(String pem) {

@@ -66,9 +66,10 @@ public final class RequestSignCommand extends Subcommand {
 
   @Option(
       names = "--topic",
-      defaultValue = Topics.COPY_REQUESTS,
-      description = "Topic of the request; ${DEFAULT-VALUE} by default.")
-  private String topic = Topics.COPY_REQUESTS;
+      defaultValue = Topics.DEFAULT_PREFIX + "copy-requests",
+      description =
+          "Topic of the request, as REQUEST_TOPIC in client.env; ${DEFAULT-VALUE} by default.")
+  private String topic = Topics.DEFAULT.copyRequests();
 
   @Mixin private ClientOptions options = new ClientOptions();
 

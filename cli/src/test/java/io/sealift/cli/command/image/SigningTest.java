@@ -10,6 +10,7 @@ import io.sealift.client.report.ExitCode;
 import io.sealift.coordinator.api.MemoryCoordinator;
 import io.sealift.protocol.publisher.SshPrivateKey;
 import io.sealift.security.signature.AccessKey;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -313,6 +314,23 @@ class SigningTest extends WithTransfers {
     assertRefused(
         trusting("golden"),
         "means an image of account alice, but the cluster offers one of account bob");
+  }
+
+  @Test
+  void aDamagedCacheDoesNotLetTheHeadOfficeChooseTheAccountAgain() throws IOException {
+    more.put("HOME", directory.toString());
+    signed(genuine, "ci");
+    try (Stream<Path> files = Files.walk(directory)) {
+      List<Path> caches =
+          files.filter(file -> file.toString().matches(".*/sites/.*\\.json")).toList();
+      assertThat(caches).isNotEmpty();
+      for (Path cache : caches) {
+        Files.writeString(cache, "{");
+      }
+    }
+    offerImageOfAnotherAccount();
+
+    assertRefused(trusting("golden"), "belongs to account bob, but it belongs to alice");
   }
 
   @Test

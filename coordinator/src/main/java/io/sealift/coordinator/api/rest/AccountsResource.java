@@ -23,8 +23,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.net.kafka.AccountKafkaAccess;
-import io.sealift.net.kafka.Principals;
-import io.sealift.net.kafka.Topics;
+import io.sealift.net.kafka.KafkaRole;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountApi.AccessKeyJson;
 import io.sealift.protocol.api.AccountApi.AccessKeyRequest;
@@ -44,7 +43,6 @@ import io.sealift.security.signature.AccessKey;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -177,16 +175,12 @@ public record AccountsResource(
     var unused =
         replica.read(state -> new AccountCommandValidator(state, call.account()).addKey(command));
     AccountId account = new AccountId(command.accountId());
-    String principal = Principals.producer(key.id());
-    AccountKafkaAccess access =
-        new AccountKafkaAccess(
-            Set.of(account),
-            Map.of(),
-            command.scope().orElseThrow().isLimited()
-                ? Map.of(principal, Topics.jobEvents(account, key.id()))
-                : Map.of());
+    var role =
+        new KafkaRole.AccountProducer(
+            account, Optional.of(key.id()).filter(id -> command.scope().orElseThrow().isLimited()));
+    AccountKafkaAccess access = new AccountKafkaAccess(Set.of(role), Set.of());
     KafkaCredentials credentials =
-        certificates.forProducer(account, key.id(), access.eventTopic(principal, account));
+        certificates.forProducer(role, key.id(), kafkaAccess.grantCommand(role));
     NewAccessKey newKey = newKeyResponse(call, account.value(), key, Optional.of(credentials));
     return kafkaAccess
         .createTopics(access)

@@ -26,6 +26,7 @@ import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.Hashes;
 import io.sealift.net.kafka.Principals;
+import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.api.AgentJson;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.SiteApi;
@@ -99,7 +100,7 @@ public record JoinResource(
                 state ->
                     new JoinStatusJson(
                         region,
-                        certificates.kafkaAddress(),
+                        certificates.kafka().bootstrapServers(),
                         RegionStore.of(state, region).map(RegionStore::storeId),
                         KeyRingRecord.of(state, region).ringId(),
                         RegionJsonMapper.store(liveAgents, true),
@@ -247,11 +248,14 @@ public record JoinResource(
     return Response.ok(
         new AuthorityJson(
             Pem.of(authorities(call)),
-            certificates.kafkaAddress(),
+            certificates.kafka().bootstrapServers(),
             backups.recovery().map(PublicRecoveryKeyFile::keys),
             targets.equals(LocalTargets.NONE)
                 ? Optional.empty()
-                : Optional.of(SiteApi.TunnelJson.of(targets.brokerPorts()))));
+                : Optional.of(SiteApi.TunnelJson.of(targets.brokerPorts())),
+            Optional.of(certificates.kafka().topics())
+                .filter(topics -> !topics.equals(Topics.DEFAULT))
+                .map(Topics::prefix)));
   }
 
   /**

@@ -12,6 +12,7 @@ import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentRegistry;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,9 @@ public final class AgentRoster {
 
   /** The upper limit of a region's slots: the maximum number of agents, each with 16 slots. */
   private static final int MAX_SLOTS = 16 * AgentRegistry.MAX_AGENTS_PER_REGION;
+
+  /** How long a new engine waits for another region, before it deletes images without its word. */
+  private static final Duration WITNESS_TIMEOUT = Duration.ofMinutes(10);
 
   /** A period of uninterrupted contact with a region's agents. */
   private record ContactPeriod(Instant since, Instant last) {}
@@ -96,6 +100,7 @@ public final class AgentRoster {
   private final Map<RegionId, RegionAgents> regions = new HashMap<>();
   private final Set<RegionId> regionsWithAgents = new TreeSet<>();
   private final Map<RegionId, ContactPeriod> contacts = new HashMap<>();
+  private Optional<Instant> firstRegistrationAt = Optional.empty();
   private final ProbeTable probes = new ProbeTable();
 
   /**
@@ -108,9 +113,22 @@ public final class AgentRoster {
     return regionIds;
   }
 
+  /**
+   * Whether this engine has just started, and none of these regions has registered with it yet. A
+   * registration would reveal that the head office was rolled back, and has lost a pin.
+   */
+  public boolean awaitsWitness(Collection<RegionId> witnesses, Instant time) {
+    return !witnesses.isEmpty()
+        && witnesses.stream().noneMatch(contacts::containsKey)
+        && firstRegistrationAt
+            .filter(first -> first.plus(WITNESS_TIMEOUT).isBefore(time))
+            .isEmpty();
+  }
+
   public void recordRegistration(AgentRegistered agent, Instant time) {
     RegionAgents region = liveAgents(agent.region(), time);
     regionsWithAgents.add(agent.region());
+    firstRegistrationAt = firstRegistrationAt.or(() -> Optional.of(time));
     probes.recordRegistration(agent);
     int countBefore = region.agents.size();
     region.remove(agent.agentId());

@@ -139,7 +139,7 @@ public final class ImportDecider implements Decider {
       throw RefusedException.invalid("signature", "is only for a request with disks");
     }
     return new PublisherSignatureValidator(new ImageVersions(state(), nameId()))
-        .check(statement.orElseThrow(), signatureText);
+        .check(statement.orElseThrow(), signatureText, command.accessKeyId());
   }
 
   private ImageNameId nameId() {

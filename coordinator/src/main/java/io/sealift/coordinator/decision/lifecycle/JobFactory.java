@@ -222,7 +222,7 @@ public record JobFactory(DecisionContext context) implements Decider {
     Traits traits = ExtendedImageAttributes.of(state(), source.imageId()).traits().ofCopy();
     Image.Source origin = new Image.Source(source.region(), source.imageId());
     Image image = addImage(job, target, traits, disks, Optional.of(origin));
-    versionLifecycle().copyAdded(image, source);
+    versionLifecycle().copyAdded(image, source, job.accessKeyId());
     return image.imageId();
   }
 

@@ -6,11 +6,13 @@ import static io.sealift.coordinator.state.Webhook.EventType.VERSION_WITHDRAWN;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.policy.PublisherSignatureValidator;
+import io.sealift.coordinator.policy.account.CopyKeyRestrictions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
@@ -75,9 +77,25 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
                         : version.status())
                 .label(details.label())
                 .importedFrom(details.importedFrom())
-                .importer(details.importer())
+                .importer(details.importer().map(this::withCurrentTrust))
                 .recovery(Optional.of(recovery))
                 .build());
+  }
+
+  /**
+   * A manifest shows the trust at the time of the import. The access key may have ended since, and
+   * this journal may know it only from a site's list of revocations.
+   */
+  private Version.Importer withCurrentTrust(Version.Importer importer) {
+    String id = importer.accessKeyId();
+    boolean hasEnded =
+        state().accessKeys().find(id).isPresent()
+            ? !state().accessKeys().isValid(id)
+            : Revocations.of(state(), Optional.empty())
+                .find(Revocations.Kind.ACCESS_KEY, id)
+                .filter(Revocations.Entry::revoked)
+                .isPresent();
+    return new Version.Importer(id, importer.trusted() && !hasEnded);
   }
 
   private void create(Image image, UnaryOperator<Version> details) {
@@ -103,14 +121,19 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
    * imported file is inherited only within one account: another account could forge it, and so make
    * a later import skip its download.
    */
-  void copyAdded(Image image, Image source) {
+  void copyAdded(Image image, Image source, Optional<String> accessKeyId) {
     Version sourceVersion = Version.of(state(), source.version());
     boolean isOwn = source.account().equals(image.account());
+    // A version that a copy key has put under another name is that key's record, like an import.
+    Optional<String> copyKey =
+        accessKeyId.filter(key -> CopyKeyRestrictions.of(state(), key).isPresent());
     imageAdded(
         image,
         sourceVersion.label(),
         isOwn ? sourceVersion.importedFrom() : Optional.empty(),
-        isOwn ? sourceVersion.importer() : Optional.empty());
+        copyKey
+            .map(key -> new Version.Importer(key, sourceVersion.isTrusted()))
+            .or(() -> sourceVersion.importer().filter(importer -> isOwn)));
   }
 
   /**

@@ -100,6 +100,10 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
   private Optional<String> disable(String id) {
     Optional<Account> owner = state().accessKeys().ownerOf(id).flatMap(state()::account);
     if (owner.isEmpty()) {
+      // The journal has lost the key, but a store may have brought back what the key imported.
+      for (Account account : List.copyOf(state().all(Account.class, Account.KIND))) {
+        apply(new AccessKeyRecords(state(), account.accountId(), id).revoke());
+      }
       return Optional.empty();
     }
     Account disabled = owner.get().withKeyEnabled(id, false);

@@ -4,9 +4,11 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.policy.ImageReference;
 import io.sealift.coordinator.policy.RequestFieldValidator;
+import io.sealift.coordinator.policy.replication.PilotVersion;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.HostReportApi.HostRemoval;
@@ -67,7 +69,7 @@ public record HostReportDecider(
     FollowingHost host =
         new FollowingHost(nameId, account, report, engineTime()).withAccessKeyId(accessKeyId);
     Optional<FollowingHost> previous = state().find(FollowingHost.class, host.key());
-    previous.ifPresent(this::requireMayChange);
+    previous.filter(this::holdsRelease).ifPresent(this::requireMayChange);
     if (previous.filter(this::isOwn).isEmpty()) {
       requireFreeSlot(host, region);
     }
@@ -77,14 +79,24 @@ public record HostReportDecider(
     return nameId.name();
   }
 
+  /** Whether the report is a pilot's failure, which holds the release of the version under test. */
+  private boolean holdsRelease(FollowingHost host) {
+    ImageVersions versions = new ImageVersions(state(), host.nameId());
+    return versions
+        .rule()
+        .flatMap(rule -> PilotVersion.of(versions, rule))
+        .filter(pilot -> pilot.hasFailedOn(host))
+        .isPresent();
+  }
+
   private boolean isOwn(FollowingHost host) {
     return host.accessKeyId().equals(accessKeyId);
   }
 
   /**
-   * Keeps a scoped key from replacing or removing the report of another key, which could erase a
-   * pilot's failure. A host that got a new key takes over its report when the old key is no longer
-   * valid, or has stopped reporting.
+   * Keeps a scoped key from removing the report of another key, and from replacing a pilot's
+   * failure. Any other report can be replaced: a host may get a new key, and a key that reports
+   * first under a host's name must not keep that host's failure out.
    */
   private void requireMayChange(FollowingHost host) {
     boolean isScoped = accessKeyId.filter(state().accessKeys()::isScoped).isPresent();

@@ -21,6 +21,7 @@ import io.sealift.coordinator.state.CopySourceOverride;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
@@ -305,11 +306,18 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
     }
     due.stream()
         .filter(image -> RetainedVersions.protectionReason(versions, image).isEmpty())
+        .filter(image -> !roster().awaitsWitness(otherSites(image.region()), engineTime()))
         .limit(DELETE_BATCH_SIZE)
         .toList()
         .forEach(new ImageRemover(context)::expire);
     return due.isEmpty()
         ? delays.stream().min(Comparator.naturalOrder())
         : Optional.of(POLL_INTERVAL);
+  }
+
+  private List<RegionId> otherSites(RegionId region) {
+    return state().regions().stream()
+        .filter(other -> !other.equals(region) && RegionStore.of(state(), other).isPresent())
+        .toList();
   }
 }

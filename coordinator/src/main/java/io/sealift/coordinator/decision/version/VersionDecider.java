@@ -37,7 +37,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Decides users' commands about versions and replication rules. */
-public record VersionDecider(DecisionContext context, AccountId account) implements Decider {
+public record VersionDecider(
+    DecisionContext context, AccountId account, Optional<String> accessKeyId) implements Decider {
   private static final String FIELD = "imageId";
 
   /**
@@ -170,7 +171,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
         .sign(
             id,
             new PublisherSignatureValidator(reference.versions())
-                .check(id.statement(build), sign.signature()));
+                .check(id.statement(build), sign.signature(), accessKeyId));
     return id.nameId().name();
   }
 

@@ -121,6 +121,10 @@ public record AccessKeyRecords(ClusterState state, AccountId account, String acc
     }
     DigestMismatch.Reporter reporter = DigestMismatch.Reporter.ofKey(account, successor);
     List<Entity> inherited = new ArrayList<>();
+    inherited.addAll(
+        changedVersions(
+            version ->
+                version.withImporter(Optional.of(new Importer(successor, version.isTrusted())))));
     holds().forEach(hold -> inherited.add(hold.withSuccessor(successor)));
     hosts().forEach(host -> inherited.add(host.withAccessKeyId(Optional.of(successor))));
     mismatchReports()

@@ -10,6 +10,7 @@ import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
@@ -100,6 +101,10 @@ public record CopyKeyRestrictions(
       requireRegion(target.region());
       target.baseId().ifPresent(base -> requireName(nameOf(base)));
       source.ifPresent(name -> requireDestination(name, target, options));
+      if (source.isPresent()
+          && target.name().filter(name -> !name.equals(source.get().name())).isPresent()) {
+        request.imageId().ifPresent(this::requireReleased);
+      }
     }
   }
 
@@ -130,6 +135,17 @@ public record CopyKeyRestrictions(
             .newestFirst()
             .flatMap(version -> versions.images(version.id()))
             .anyMatch(image -> image.source().isEmpty());
+  }
+
+  /** Under another name, a version would start as released, and hosts would take it. */
+  private void requireReleased(String image) {
+    Version version = ImageReference.require(state, account, image).version();
+    if (!version.has(Version.Status.RELEASED)) {
+      throw RefusedException.notPermitted(
+          FIELD,
+          "a copy key cannot give another name to %s, which is not released"
+              .formatted(version.id()));
+    }
   }
 
   private Optional<ImageNameId> nameOf(String image) {

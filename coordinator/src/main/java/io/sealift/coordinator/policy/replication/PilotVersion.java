@@ -85,6 +85,16 @@ public record PilotVersion(ImageVersions versions, ReplicationRule rule, Version
     return obstacles;
   }
 
+  /**
+   * Whether a pilot's host reports an error. One from before the test belongs to another version.
+   */
+  public boolean hasFailedOn(FollowingHost host) {
+    return rule.pilotRegions().contains(host.report().region())
+        && host.report().error().isPresent()
+        && (host.report().version().equals(Optional.of(version.number()))
+            || version.pilotSince().filter(host.heardAt()::isAfter).isPresent());
+  }
+
   private Optional<ReleaseObstacle> obstacle(FollowingHost host) {
     HostReportApi.HostReport report = host.report();
     String hostDescription =
@@ -93,9 +103,7 @@ public record PilotVersion(ImageVersions versions, ReplicationRule rule, Version
     if (host.isSilent(versions.state())) {
       return Optional.of(obstacleIn(report.region(), hostDescription + " has stopped reporting"));
     }
-    // An error from before the test belongs to another version.
-    if (report.error().isPresent()
-        && (hasVersion || version.pilotSince().filter(host.heardAt()::isAfter).isPresent())) {
+    if (hasFailedOn(host)) {
       return Optional.of(
           new ReleaseObstacle(
               Optional.of(report.region()), hostDescription + " reports an error", true));

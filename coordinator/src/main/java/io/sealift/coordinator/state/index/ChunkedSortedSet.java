@@ -30,7 +30,7 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
   private final List<List<T>> chunks = new ArrayList<>();
 
   private int size;
-  private int modCount;
+  private int changeCount;
 
   ChunkedSortedSet(Comparator<T> order) {
     this.order = order;
@@ -39,7 +39,7 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
   /** Adds an item, or replaces the item that compares equal to it. Always returns true. */
   @Override
   public boolean add(T item) {
-    modCount++;
+    changeCount++;
     if (chunks.isEmpty()) {
       chunks.add(new ArrayList<>());
     }
@@ -74,7 +74,7 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
     if (position < 0) {
       return false;
     }
-    modCount++;
+    changeCount++;
     chunk.remove(position);
     size--;
     if (chunk.isEmpty()) {
@@ -154,7 +154,7 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
       // Caches the position of the last read: the chunk's index, and the item count before it.
       private int chunkIndex = chunks.size();
       private int itemsBefore = size;
-      private final int expectedModCount = modCount;
+      private final int expectedChangeCount = changeCount;
 
       @Override
       public T get(int index) {
@@ -170,7 +170,7 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
 
       @Override
       public int size() {
-        if (modCount != expectedModCount) {
+        if (changeCount != expectedChangeCount) {
           throw new ConcurrentModificationException();
         }
         return size;

@@ -20,6 +20,7 @@ import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
+import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
@@ -320,6 +321,9 @@ class SignedEntriesTest {
 
     assertThat(images()).contains(copy.withVersion(WEB.version(number)));
     assertThat(Version.of(cluster.state, WEB.version(number)).status()).isEqualTo(status);
+    assertThat(Revocations.of(cluster.state, Optional.of(WEB)).entries())
+        .as("the sites keep the withdrawal")
+        .hasSize(status == Version.Status.WITHDRAWN ? 1 : 0);
     assertThat(Version.of(cluster.state, WEB.version(1)).status())
         .isEqualTo(Version.Status.RELEASED);
   }

@@ -17,6 +17,7 @@ import io.sealift.coordinator.command.SnapshotRepairCommand;
 import io.sealift.coordinator.decision.FakeRegions;
 import io.sealift.coordinator.decision.TestAccounts;
 import io.sealift.coordinator.decision.TestName;
+import io.sealift.coordinator.decision.TestPublisher;
 import io.sealift.coordinator.decision.TestRule;
 import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.state.AccessScope;
@@ -24,8 +25,12 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.TestSigner;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
@@ -34,10 +39,12 @@ import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.KeyPermission;
+import io.sealift.protocol.message.SignedRevocations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,6 +113,21 @@ class AccessKeyRecordsTest {
                 "web", SOUTH, host, "web-run", true, Optional.of(version), empty(), empty())));
   }
 
+  private CommandOutcome reportFailure(String key, String host) {
+    return send(
+        key,
+        new ImageVersionCommand.ReportHost(
+            new HostReport(
+                "web",
+                SOUTH,
+                host,
+                "web-run",
+                true,
+                Optional.of(2),
+                Optional.of("it does not boot"),
+                empty())));
+  }
+
   private void offerSecondVersionToPilot() {
     web.set(TestRule.to(SOUTH).pilots(SOUTH).releaseAfter(PILOT_TEST));
     web.imported();
@@ -156,9 +178,57 @@ class AccessKeyRecordsTest {
   }
 
   @Test
-  void aKeyCanNeitherReplaceNorRemoveTheReportOfAnotherKey() {
+  void aKeyThatReportsFirstCannotKeepAHostsFailureOut() {
     offerSecondVersionToPilot();
-    report(GENUINE, "pve1", 1);
+    report(STOLEN, "pve1", 2);
+
+    assertThat(reportFailure(GENUINE, "pve1").refusal()).isEmpty();
+    web.pass(PILOT_TEST.multipliedBy(2));
+
+    assertThat(web.latest()).isEqualTo(1);
+  }
+
+  @Test
+  void aHostWithANewKeyReplacesItsOldErrorOutsideOfAPilotsTest() {
+    reportFailure(STOLEN, "pve1");
+
+    assertThat(report(GENUINE, "pve1", 1).refusal()).isEmpty();
+  }
+
+  @Test
+  void theVersionsOfARotatedKeyEndWithItsSuccessor() {
+    importVersion(GENUINE, nextBuild());
+    cluster.done(
+        ROOT, new ChangeAccessKey(ACME.value(), GENUINE, KeyChange.DISABLE, Optional.of(STOLEN)));
+
+    end(Ending.DISABLED);
+
+    assertThat(web.versions.find(2).orElseThrow().isTrusted()).isFalse();
+  }
+
+  @Test
+  void aVersionStaysUntrustedIfARestoreHasForgottenItsKey() {
+    web.stores.backUp();
+    addKey("ak-later", empty());
+    importVersion("ak-later", nextBuild());
+    cluster.done(ROOT, new ChangeAccessKey(ACME.value(), "ak-later", KeyChange.DISABLE));
+    String list = Revocations.of(cluster.state, empty()).text();
+    web.stores.revocations.put(
+        SOUTH,
+        List.of(
+            new SignedRevocations(list, TestSigner.SIGNER.sign(SignedRevocations.PURPOSE, list))));
+
+    web.stores.restore();
+    web.work();
+
+    assertThat(Version.of(cluster.state, TestName.WEB.version(2)).importer())
+        .contains(new Version.Importer("ak-later", false));
+  }
+
+  @Test
+  void aKeyCanNeitherReplaceNorRemoveAPilotsFailureOfAnotherKey() {
+    offerSecondVersionToPilot();
+    reportFailure(GENUINE, "pve1");
     var removal = new HostReportApi.HostRemoval("web", SOUTH, "pve1", empty());
 
     assertThat(
@@ -179,6 +249,20 @@ class AccessKeyRecordsTest {
     end(ending);
 
     assertThat(report(GENUINE, "pve1", 1).refusal()).isEmpty();
+  }
+
+  @Test
+  void aKeyLeavesRoomForTheOwnersSignature() {
+    VersionId id = TestName.WEB.version(1);
+    var statement = id.statement(web.versions.builds(id).findFirst().orElseThrow());
+    Supplier<Command> signing =
+        () -> new ImageVersionCommand.SignVersion("web:1", new TestPublisher().sign(statement));
+    IntStream.range(0, 8).forEach(unused -> send(STOLEN, signing.get()));
+    assertThat(web.version(1).signatures()).hasSize(4);
+
+    cluster.done(ACME, signing.get());
+
+    assertThat(web.version(1).signatures()).hasSize(5);
   }
 
   @Test

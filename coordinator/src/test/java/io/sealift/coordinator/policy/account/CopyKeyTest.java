@@ -18,6 +18,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.SubmitCopy;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.command.CopyOption;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.decision.FakeRegions;
 import io.sealift.coordinator.decision.TestAccounts;
 import io.sealift.coordinator.decision.TestImages;
@@ -158,6 +159,28 @@ class CopyKeyTest {
             command ->
                 assertThat(refusal(command)).contains("may only copy web in north-1, south-1"));
     assertThat(send(KEY, new SubmitCopy(allowed)).refusal()).isEmpty();
+  }
+
+  @Test
+  void itGivesNoOtherNameToAVersionThatIsNotReleased() {
+    addKey(KEY, AccessScope.ALL_COPIES, empty());
+    web.imported();
+    web.run(VersionAction.ROLLBACK, "web:2");
+
+    assertThat(refusal(copy("web:2", TestImages.named(SOUTH, "prod", empty()))))
+        .contains("not released");
+  }
+
+  @Test
+  void aVersionThatItPutsUnderAnotherNameIsItsRecord() {
+    addKey(KEY, AccessScope.ALL_COPIES, empty());
+    started(KEY, WEST);
+
+    send(KEY, copy("web", TestImages.named(SOUTH, "prod", empty())));
+
+    assertThat(new AccessKeyRecords(cluster.state, ACME, KEY).versions())
+        .extracting(version -> version.id().nameId().name())
+        .containsExactly("prod");
   }
 
   @Test

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * out.
  */
 final class JournalTemplate {
-  private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
+  private static final TopicPartition JOURNAL = new TopicPartition(Topics.DEFAULT.journal(), 0);
   private static final Duration POLL = Duration.ofMillis(200);
   private static final List<String> TEMPORARY =
       List.of(CommandOutcome.KIND, AcceptedRequest.KIND, AgentTask.KIND);
@@ -135,7 +135,7 @@ final class JournalTemplate {
           Future<RecordMetadata> unused =
               producer.send(
                   new ProducerRecord<>(
-                      Topics.JOURNAL,
+                      Topics.DEFAULT.journal(),
                       0,
                       keys.get(i).copy(copy, age),
                       values.get(i).copy(copy, age).getBytes(StandardCharsets.UTF_8),
@@ -163,7 +163,7 @@ final class JournalTemplate {
           admin
               .incrementalAlterConfigs(
                   Map.of(
-                      new ConfigResource(ConfigResource.Type.TOPIC, Topics.JOURNAL),
+                      new ConfigResource(ConfigResource.Type.TOPIC, Topics.DEFAULT.journal()),
                       List.of(new AlterConfigOp(lag, AlterConfigOp.OpType.SET))))
               .all());
     }

@@ -54,7 +54,7 @@ final class SimulatedBackups {
   /** Writes a backup of these records, and returns its size. The next deliveries have this size. */
   long measure(Map<String, Entity> journal) throws IOException {
     Headers headers =
-        new ProducerRecord<>(Topics.JOURNAL, "")
+        new ProducerRecord<>(Topics.DEFAULT.journal(), "")
             .headers()
             .add(JournalCodec.GENERATION_HEADER, JournalCodec.encode(new EngineGeneration(1)));
     ByteArrayOutputStream file = new ByteArrayOutputStream();

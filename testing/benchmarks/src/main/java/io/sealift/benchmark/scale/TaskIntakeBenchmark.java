@@ -161,7 +161,7 @@ final class TaskIntakeBenchmark {
         Future<RecordMetadata> unused =
             producer.send(
                 new ProducerRecord<>(
-                    Topics.copyTasks(REGION), head.taskId().value(), codec.encode(task)));
+                    Topics.DEFAULT.copyTasks(REGION), head.taskId().value(), codec.encode(task)));
       }
     }
   }

@@ -45,10 +45,10 @@ final class HostileRequests {
     RegionId region = new RegionId("joiner");
     var member =
         new ShareGroupHeartbeatRequestData()
-            .setGroupId(Topics.agentGroup(region))
+            .setGroupId(Topics.DEFAULT.agentGroup(region))
             .setMemberId(Uuid.randomUuid().toString())
             .setRackId("r".repeat(3800))
-            .setSubscribedTopicNames(List.of(Topics.copyTasks(region)));
+            .setSubscribedTopicNames(List.of(Topics.DEFAULT.copyTasks(region)));
     assertThat(wire.ask(member, 1).errorCounts()).containsOnlyKeys(Errors.NONE);
     wire.ask(member.setMemberEpoch(-1).setRackId(null), 1);
   }
@@ -57,7 +57,7 @@ final class HostileRequests {
     var records =
         MemoryRecords.withIdempotentRecords(
             Compression.NONE, System.nanoTime(), (short) 0, 0, new SimpleRecord(new byte[0]));
-    var topic = new TopicProduceData().setName(Topics.reports(new RegionId("writer")));
+    var topic = new TopicProduceData().setName(Topics.DEFAULT.reports(new RegionId("writer")));
     topic.partitionData().add(new PartitionProduceData().setRecords(records));
     var request = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(30_000);
     request.topicData().add(topic);

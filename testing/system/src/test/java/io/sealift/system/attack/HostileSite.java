@@ -73,9 +73,12 @@ final class HostileSite implements AutoCloseable {
   HostileSite(KafkaSettings kafka, RegionId region) throws MessageFormatException {
     this.region = region;
     consumer = new KafkaConsumer<>(kafka.consumer());
-    task = last(Topics.copyTasks(region), TaskMessage.class, TaskMessage.CopySegment.class);
+    task = last(Topics.DEFAULT.copyTasks(region), TaskMessage.class, TaskMessage.CopySegment.class);
     source =
-        all(Topics.DIRECTIVES, DirectiveMessage.class, DirectiveMessage.AgentAddress.class)
+        all(
+                Topics.DEFAULT.directives(),
+                DirectiveMessage.class,
+                DirectiveMessage.AgentAddress.class)
             .map(DirectiveMessage.AgentAddress::agent)
             .filter(agent -> agent.region().equals(disk().region()))
             .reduce((earlier, later) -> later)
@@ -103,6 +106,7 @@ final class HostileSite implements AutoCloseable {
               StoreStatus.directory("/store"),
               KeyProtection.DEFAULT,
               Instant.now(),
+              Optional.empty(),
               Optional.empty(),
               Optional.empty(),
               Optional.empty(),
@@ -139,7 +143,8 @@ final class HostileSite implements AutoCloseable {
   }
 
   void readTask() throws MessageFormatException {
-    TaskMessage unused = last(Topics.copyTasks(region), TaskMessage.class, TaskMessage.class);
+    TaskMessage unused =
+        last(Topics.DEFAULT.copyTasks(region), TaskMessage.class, TaskMessage.class);
   }
 
   void fetchKey() throws FailureException {

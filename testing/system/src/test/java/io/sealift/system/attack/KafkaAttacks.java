@@ -38,7 +38,7 @@ import org.awaitility.Awaitility;
 /** Strangers at Kafka's port, and records that ask for what their signer may not have. */
 record KafkaAttacks(Scene scene, Properties client) {
   private static final int DAY_AND_MORE = 25 * 3_600;
-  private static final TopicPartition EVENTS = new TopicPartition(Topics.JOB_EVENTS, 0);
+  private static final TopicPartition EVENTS = new TopicPartition(Topics.DEFAULT.jobEvents(), 0);
 
   static KafkaAttacks of(Scene scene, Path propertiesFile) throws IOException {
     Properties properties = new Properties();
@@ -87,7 +87,7 @@ record KafkaAttacks(Scene scene, Properties client) {
     ProducerRecord<String, byte[]> signed() {
       byte[] bytes = value.getBytes(UTF_8);
       String time = User.date(date);
-      var record = new ProducerRecord<>(Topics.COPY_REQUESTS, 0, "attack", bytes);
+      var record = new ProducerRecord<>(Topics.DEFAULT.copyRequests(), 0, "attack", bytes);
       record
           .headers()
           .add(KafkaRecordSignature.ACCESS_KEY_ID, signer.id().getBytes(UTF_8))
@@ -106,7 +106,7 @@ record KafkaAttacks(Scene scene, Properties client) {
     String value =
         ClusterClient.renamed(ClusterClient.withEncrypted(request, scene.name("other"), ""))
             .toString();
-    return new Request(signer, value, Topics.COPY_REQUESTS, Instant.now());
+    return new Request(signer, value, Topics.DEFAULT.copyRequests(), Instant.now());
   }
 
   private Map<String, ProducerRecord<String, byte[]>> hostile(String run) throws Exception {
@@ -129,7 +129,9 @@ record KafkaAttacks(Scene scene, Properties client) {
               .signed());
     }
     Request topic = request(alice, run + "topic");
-    records.put("topic", new Request(alice, topic.value(), Topics.COMMANDS, topic.date()).signed());
+    records.put(
+        "topic",
+        new Request(alice, topic.value(), Topics.DEFAULT.commands(), topic.date()).signed());
     ProducerRecord<String, byte[]> altered = request(alice, run + "before").signed();
     byte[] other =
         new String(altered.value(), UTF_8).replace(run + "before", run + "altered").getBytes(UTF_8);

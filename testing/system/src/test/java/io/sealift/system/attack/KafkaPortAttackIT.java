@@ -61,7 +61,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KafkaPortAttackIT {
   private static final String SHOP_ADDRESS = "127.0.9.1";
-  private static final String REPORTS = Topics.reports(new RegionId("shop"));
+  private static final String REPORTS = Topics.DEFAULT.reports(new RegionId("shop"));
   private static final Duration RECOVERY = Duration.ofSeconds(30);
 
   private final JoinedSites sites;
@@ -266,7 +266,7 @@ class KafkaPortAttackIT {
     KafkaWire.Dialer site = join("splitter");
     SimpleRecord tiny = new SimpleRecord(new byte[1]);
     Header[] headers = nCopies(100_000, new RecordHeader("", null)).toArray(Header[]::new);
-    String topic = Topics.reports(new RegionId("splitter"));
+    String topic = Topics.DEFAULT.reports(new RegionId("splitter"));
     hold(site.from(address)).ask(produce(topic, 1, "none", tiny), 9);
 
     for (ProduceRequestData request :
@@ -284,7 +284,8 @@ class KafkaPortAttackIT {
     KafkaWire.Dialer site = join("reader");
     KafkaWire fetcher = hold(site.from(address));
     KafkaWire member = hold(site.from(address));
-    var share = new ShareFetchRequestData().setGroupId(Topics.agentGroup(new RegionId("reader")));
+    var share =
+        new ShareFetchRequestData().setGroupId(Topics.DEFAULT.agentGroup(new RegionId("reader")));
     member.ask(share.setMemberId("first"), 1);
     fetcher.ask(fetchOfAnInventedTopic(), 13);
 
@@ -312,7 +313,8 @@ class KafkaPortAttackIT {
   @Test
   void waitingFetchesEndAndCountAsConnections() {
     KafkaWire.Dialer site = join("waiter");
-    var topic = new FetchRequestData.FetchTopic().setTopic(Topics.views(new RegionId("waiter")));
+    var topic =
+        new FetchRequestData.FetchTopic().setTopic(Topics.DEFAULT.views(new RegionId("waiter")));
     topic.partitions().add(new FetchRequestData.FetchPartition().setPartitionMaxBytes(1 << 20));
     var fetch = new FetchRequestData().setTopics(List.of(topic)).setMinBytes(Integer.MAX_VALUE);
     // A fetch of a topic that is not ready yet ends at once, and its connection would not count.
@@ -398,7 +400,7 @@ class KafkaPortAttackIT {
               .atMost(RECOVERY)
               .until(
                   () -> neighbour.listTopics().names().get(),
-                  names -> names.contains(Topics.copyTasks(new RegionId("neighbour"))));
+                  names -> names.contains(Topics.DEFAULT.copyTasks(new RegionId("neighbour"))));
 
       for (String topic : topics) {
         assertThatThrownBy(

@@ -83,10 +83,11 @@ class RecordFloodIT {
     try (KafkaProducer<String, byte[]> producer = new KafkaProducer<>(properties)) {
       for (int i = 0; i < 500; i++) {
         var unused =
-            producer.send(new ProducerRecord<>(Topics.agents(SHOP), "thief", registration(i)));
+            producer.send(
+                new ProducerRecord<>(Topics.DEFAULT.agents(SHOP), "thief", registration(i)));
       }
       for (int i = 0; i < 100_000; i++) {
-        String topic = i % 5 == 0 ? Topics.agents(SHOP) : Topics.reports(SHOP);
+        String topic = i % 5 == 0 ? Topics.DEFAULT.agents(SHOP) : Topics.DEFAULT.reports(SHOP);
         var unused = producer.send(new ProducerRecord<>(topic, "", new byte[] {'x'}));
       }
     }
@@ -122,12 +123,13 @@ class RecordFloodIT {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
   }
 
   /** Every site downloads the directives, and no other topic that is not its own. */
   private static long bytesAboutShop(KafkaSettings kafka) {
-    TopicPartition directives = new TopicPartition(Topics.DIRECTIVES, 0);
+    TopicPartition directives = new TopicPartition(Topics.DEFAULT.directives(), 0);
     long bytes = 0;
     try (KafkaConsumer<String, byte[]> consumer = new KafkaConsumer<>(kafka.consumer())) {
       consumer.assign(List.of(directives));

@@ -63,10 +63,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AccessRulesIT {
   private static final String AGENT = Principals.agent(new RegionId(NORTH));
-  private static final String TASKS = Topics.copyTasks(new RegionId(NORTH));
-  private static final String OTHER_TASKS = Topics.copyTasks(new RegionId(SOUTH));
-  private static final String OTHER_GROUP = Topics.agentGroup(new RegionId(SOUTH));
-  private static final String AGENTS = Topics.agents(new RegionId(NORTH));
+  private static final String TASKS = Topics.DEFAULT.copyTasks(new RegionId(NORTH));
+  private static final String OTHER_TASKS = Topics.DEFAULT.copyTasks(new RegionId(SOUTH));
+  private static final String OTHER_GROUP = Topics.DEFAULT.agentGroup(new RegionId(SOUTH));
+  private static final String AGENTS = Topics.DEFAULT.agents(new RegionId(NORTH));
   private static final Duration POLL = Duration.ofSeconds(10);
 
   private final Path work;
@@ -216,33 +216,33 @@ class AccessRulesIT {
     assertThatCode(() -> read(AGENT, TASKS)).doesNotThrowAnyException();
     assertThatThrownBy(() -> read(AGENT, OTHER_TASKS))
         .isInstanceOf(TopicAuthorizationException.class);
-    assertThatThrownBy(() -> read(AGENT, Topics.JOURNAL))
+    assertThatThrownBy(() -> read(AGENT, Topics.DEFAULT.journal()))
         .isInstanceOf(TopicAuthorizationException.class);
-    assertThatThrownBy(() -> read(AGENT, Topics.COPY_REQUESTS))
+    assertThatThrownBy(() -> read(AGENT, Topics.DEFAULT.copyRequests()))
         .isInstanceOf(TopicAuthorizationException.class);
   }
 
   @Test
   void anAgentRegistersAndReportsForItsOwnRegionAlone() {
     RegionId other = new RegionId(SOUTH);
-    for (String topic : List.of(AGENTS, Topics.reports(new RegionId(NORTH)))) {
+    for (String topic : List.of(AGENTS, Topics.DEFAULT.reports(new RegionId(NORTH)))) {
       assertThatCode(() -> write(AGENT, topic)).as(topic).doesNotThrowAnyException();
     }
-    for (String topic : List.of(Topics.agents(other), Topics.reports(other))) {
+    for (String topic : List.of(Topics.DEFAULT.agents(other), Topics.DEFAULT.reports(other))) {
       assertThatThrownBy(() -> write(AGENT, topic))
           .as(topic)
           .isInstanceOf(TopicAuthorizationException.class);
     }
-    for (String topic : List.of(Topics.agents(other), Topics.reports(other))) {
+    for (String topic : List.of(Topics.DEFAULT.agents(other), Topics.DEFAULT.reports(other))) {
       assertThatThrownBy(() -> read(AGENT, topic)).isInstanceOf(TopicAuthorizationException.class);
     }
   }
 
   @Test
   void anAgentReadsOnlyItsOwnViewAndWritesNone() {
-    String own = Topics.views(new RegionId(NORTH));
+    String own = Topics.DEFAULT.views(new RegionId(NORTH));
     assertThatCode(() -> read(AGENT, own)).doesNotThrowAnyException();
-    assertThatThrownBy(() -> read(AGENT, Topics.views(new RegionId(SOUTH))))
+    assertThatThrownBy(() -> read(AGENT, Topics.DEFAULT.views(new RegionId(SOUTH))))
         .isInstanceOf(TopicAuthorizationException.class);
     assertThatThrownBy(() -> write(AGENT, own)).isInstanceOf(TopicAuthorizationException.class);
   }
@@ -274,7 +274,8 @@ class AccessRulesIT {
 
   @Test
   void anAgentWritesNeitherTasksNorDirectivesNorTheJournal() {
-    for (String topic : List.of(TASKS, OTHER_TASKS, Topics.DIRECTIVES, Topics.JOURNAL)) {
+    for (String topic :
+        List.of(TASKS, OTHER_TASKS, Topics.DEFAULT.directives(), Topics.DEFAULT.journal())) {
       assertThatThrownBy(() -> write(AGENT, topic))
           .as(topic)
           .isInstanceOf(TopicAuthorizationException.class);
@@ -283,10 +284,12 @@ class AccessRulesIT {
 
   @Test
   void aProducerWritesRequestsAndReadsEventsAndNothingElse() {
-    assertThatCode(() -> write(Principals.PRODUCER, Topics.COPY_REQUESTS))
+    assertThatCode(() -> write(Principals.PRODUCER, Topics.DEFAULT.copyRequests()))
         .doesNotThrowAnyException();
-    assertThatCode(() -> read(Principals.PRODUCER, Topics.JOB_EVENTS)).doesNotThrowAnyException();
-    for (String topic : List.of(TASKS, Topics.DIRECTIVES, Topics.COMMANDS, AGENTS)) {
+    assertThatCode(() -> read(Principals.PRODUCER, Topics.DEFAULT.jobEvents()))
+        .doesNotThrowAnyException();
+    for (String topic :
+        List.of(TASKS, Topics.DEFAULT.directives(), Topics.DEFAULT.commands(), AGENTS)) {
       assertThatThrownBy(() -> write(Principals.PRODUCER, topic))
           .as(topic)
           .isInstanceOf(TopicAuthorizationException.class);
@@ -294,13 +297,14 @@ class AccessRulesIT {
           .as(topic)
           .isInstanceOf(TopicAuthorizationException.class);
     }
-    assertThatThrownBy(() -> read(Principals.PRODUCER, Topics.COPY_REQUESTS))
+    assertThatThrownBy(() -> read(Principals.PRODUCER, Topics.DEFAULT.copyRequests()))
         .isInstanceOf(TopicAuthorizationException.class);
   }
 
   @Test
   void aProducerThatWritesWithoutEndIsSlowedDown() throws Exception {
-    var large = new ProducerRecord<String, byte[]>(Topics.COPY_REQUESTS, new byte[512 << 10]);
+    var large =
+        new ProducerRecord<String, byte[]>(Topics.DEFAULT.copyRequests(), new byte[512 << 10]);
     double delay = 0;
     try (var producer = new KafkaProducer<String, byte[]>(as(Principals.PRODUCER).producer())) {
       for (int sent = 0; delay == 0 && sent < 200; sent++) {
@@ -320,10 +324,10 @@ class AccessRulesIT {
     try (KafkaConsumer<String, byte[]> consumer =
             new KafkaConsumer<>(as(Principals.PRODUCER).consumer("sealift.users.me"));
         KafkaConsumer<String, byte[]> intruder =
-            new KafkaConsumer<>(as(Principals.PRODUCER).consumer(Topics.ENGINE_GROUP))) {
-      consumer.subscribe(List.of(Topics.JOB_EVENTS));
+            new KafkaConsumer<>(as(Principals.PRODUCER).consumer(Topics.DEFAULT.engineGroup()))) {
+      consumer.subscribe(List.of(Topics.DEFAULT.jobEvents()));
       assertThatCode(() -> consumer.poll(POLL)).doesNotThrowAnyException();
-      intruder.subscribe(List.of(Topics.JOB_EVENTS));
+      intruder.subscribe(List.of(Topics.DEFAULT.jobEvents()));
       assertThatThrownBy(() -> intruder.poll(POLL)).isInstanceOf(GroupAuthorizationException.class);
     }
   }
@@ -331,7 +335,8 @@ class AccessRulesIT {
   @Test
   void onlyACoordinatorTakesTheJournalsTransactionalId() {
     try (KafkaProducer<String, byte[]> producer =
-        new KafkaProducer<>(as(AGENT).transactionalProducer(Topics.JOURNAL_TRANSACTIONAL_ID))) {
+        new KafkaProducer<>(
+            as(AGENT).transactionalProducer(Topics.DEFAULT.journalTransactionalId()))) {
       assertThatThrownBy(producer::initTransactions)
           .isInstanceOf(TransactionalIdAuthorizationException.class);
     }
@@ -341,7 +346,7 @@ class AccessRulesIT {
   void aMonitorDescribesAndDoesNotRead() throws Exception {
     try (Admin admin = Admin.create(as(Principals.MONITOR).admin())) {
       assertThat(admin.listTopics().names().get(30, TimeUnit.SECONDS))
-          .contains(Topics.JOURNAL, TASKS, OTHER_TASKS);
+          .contains(Topics.DEFAULT.journal(), TASKS, OTHER_TASKS);
       assertThatThrownBy(
               () ->
                   admin
@@ -352,9 +357,9 @@ class AccessRulesIT {
           .cause()
           .isInstanceOfAny(TopicAuthorizationException.class, ClusterAuthorizationException.class);
     }
-    assertThatThrownBy(() -> read(Principals.MONITOR, Topics.JOB_EVENTS))
+    assertThatThrownBy(() -> read(Principals.MONITOR, Topics.DEFAULT.jobEvents()))
         .isInstanceOf(TopicAuthorizationException.class);
-    assertThatThrownBy(() -> write(Principals.MONITOR, Topics.reports(new RegionId(NORTH))))
+    assertThatThrownBy(() -> write(Principals.MONITOR, Topics.DEFAULT.reports(new RegionId(NORTH))))
         .isInstanceOf(AuthorizationException.class);
   }
 

@@ -176,7 +176,7 @@ class ArchiveIT {
 
   private static void archiveCopies(JvmCluster cluster, String job, List<String> ids) {
     ConsumerRecord<String, byte[]> original =
-        cluster.records(Topics.ARCHIVE).records().stream()
+        cluster.records(Topics.DEFAULT.archive()).records().stream()
             .filter(record -> record.key().startsWith(CopyJob.KIND))
             .findFirst()
             .orElseThrow();
@@ -187,7 +187,7 @@ class ArchiveIT {
         var unused =
             producer.send(
                 new ProducerRecord<>(
-                    Topics.ARCHIVE,
+                    Topics.DEFAULT.archive(),
                     original.key().replace(job, id),
                     json.replace(job, id).getBytes(UTF_8)));
       }

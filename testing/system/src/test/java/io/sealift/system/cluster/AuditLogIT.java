@@ -231,17 +231,18 @@ class AuditLogIT {
       throws Exception {
     String date = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     ProducerRecord<String, byte[]> record =
-        new ProducerRecord<>(Topics.COPY_REQUESTS, "token", value);
+        new ProducerRecord<>(Topics.DEFAULT.copyRequests(), "token", value);
     record.headers().add(KafkaRecordSignature.ACCESS_KEY_ID, key.id().getBytes(UTF_8));
     record.headers().add(KafkaRecordSignature.DATE, date.getBytes(UTF_8));
     record
         .headers()
         .add(
             KafkaRecordSignature.SIGNATURE,
-            KafkaRecordSignature.sign(key.secret(), Topics.COPY_REQUESTS, key.id(), date, value)
+            KafkaRecordSignature.sign(
+                    key.secret(), Topics.DEFAULT.copyRequests(), key.id(), date, value)
                 .getBytes(UTF_8));
     long offset = producer.send(record).get(30, TimeUnit.SECONDS).offset();
-    return "%s-0@%d".formatted(Topics.COPY_REQUESTS, offset);
+    return "%s-0@%d".formatted(Topics.DEFAULT.copyRequests(), offset);
   }
 
   @Test

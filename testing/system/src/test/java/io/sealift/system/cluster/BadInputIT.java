@@ -172,7 +172,7 @@ class BadInputIT {
   /** Keys of all that this account has in the journal, and that users could see. */
   private Set<String> entities() {
     Set<String> keys = new TreeSet<>();
-    cluster.records(Topics.JOURNAL).records().stream()
+    cluster.records(Topics.DEFAULT.journal()).records().stream()
         .filter(record -> !BOOKKEEPING.contains(record.key().split("/", -1)[0]))
         .filter(record -> record.value() != null)
         .filter(

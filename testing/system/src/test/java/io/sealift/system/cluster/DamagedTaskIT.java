@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DamagedTaskIT {
   private static final TestDisk DISK = new TestDisk(29, 3, 1);
-  private static final String TASKS = Topics.copyTasks(new RegionId(SOUTH));
+  private static final String TASKS = Topics.DEFAULT.copyTasks(new RegionId(SOUTH));
   private static final TopicPartition PARTITION = new TopicPartition(TASKS, 0);
 
   private final Path work;
@@ -160,7 +160,7 @@ class DamagedTaskIT {
   /** How often the journal says that a task of the job was published. */
   private List<Integer> dispatches(String jobId) {
     return cluster
-        .records(Topics.JOURNAL)
+        .records(Topics.DEFAULT.journal())
         .json(entity -> entity.path("jobId").asText().equals(jobId) && entity.has("dispatch"))
         .stream()
         .map(task -> task.path("dispatch").asInt())

@@ -80,7 +80,7 @@ class DrainIT {
 
   private List<JsonNode> reports(String jobId, String type) {
     return cluster
-        .records(Topics.reports(new RegionId(SOUTH)))
+        .records(Topics.DEFAULT.reports(new RegionId(SOUTH)))
         .json(
             report ->
                 report.path("type").asText().equals(type)
@@ -94,7 +94,7 @@ class DrainIT {
   /** The attempts of the job that the agent has named as running. */
   private Set<String> begun(String jobId) {
     return cluster
-        .records(Topics.reports(new RegionId(SOUTH)))
+        .records(Topics.DEFAULT.reports(new RegionId(SOUTH)))
         .json(report -> report.path("agentId").asText().equals(SOUTH + "-" + LEAVING))
         .stream()
         .flatMap(report -> StreamSupport.stream(report.path("attempts").spliterator(), false))

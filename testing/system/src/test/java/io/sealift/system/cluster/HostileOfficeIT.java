@@ -64,7 +64,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @RequiresPrograms("qemu-img")
 class HostileOfficeIT {
   private static final JsonMessageCodec<ViewMessage> VIEWS = JsonMessageCodec.of(ViewMessage.class);
-  private static final String TOPIC = Topics.views(new RegionId(SOUTH));
+  private static final String TOPIC = Topics.DEFAULT.views(new RegionId(SOUTH));
 
   private final Path work;
   private final Branch branch;

@@ -106,7 +106,7 @@ class JobControlIT {
   private void assertNeverAvailable(String jobId) {
     assertThat(
             cluster
-                .records(Topics.JOB_EVENTS)
+                .records(Topics.DEFAULT.jobEvents())
                 .json(event -> event.path("subject").asText().equals(jobId)))
         .extracting(event -> event.path("type").asText())
         .contains("io.sealift.target.cancelled")
@@ -117,7 +117,7 @@ class JobControlIT {
   private Map<String, Integer> sealed(String snapshotId) {
     Map<String, Integer> counts = new TreeMap<>();
     cluster
-        .records(Topics.JOURNAL)
+        .records(Topics.DEFAULT.journal())
         .keysWritten("segment/" + snapshotId + "/")
         .forEach(key -> counts.merge(key.substring(key.lastIndexOf('/') + 1), 1, Integer::sum));
     return counts;

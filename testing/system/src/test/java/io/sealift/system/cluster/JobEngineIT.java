@@ -83,13 +83,13 @@ class JobEngineIT {
   void aStandbyTakesOverAndKnowsWhatWasDecided() throws Exception {
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
-      new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
+      new TopicProvisioner(kafka).provision(List.of(REGION), (short) 1);
       ClusterStateReplica replica = new ClusterStateReplica();
       try (KafkaCommandSender sender = TestEngine.sender(kafka);
           TopicReader reader =
               TopicReader.fromBeginning(
                   kafka,
-                  List.of(Topics.JOURNAL),
+                  List.of(Topics.DEFAULT.journal()),
                   health,
                   new JournalFollower(replica, sender::onEntity))) {
         String first;
@@ -124,7 +124,7 @@ class JobEngineIT {
   void aCoordinatorThatJoinsOrLeavesDoesNotInterruptTheOwner() throws Exception {
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
-      new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
+      new TopicProvisioner(kafka).provision(List.of(REGION), (short) 1);
       try (TestEngine owner = engine(kafka, "coordinator-5")) {
         Awaitility.await().atMost(Duration.ofSeconds(30)).until(owner::isOwner);
         int before = claims(kafka);
@@ -150,10 +150,12 @@ class JobEngineIT {
           .pollInterval(Duration.ofMillis(5))
           .untilAsserted(
               () -> {
-                producer.send(new ProducerRecord<>(Topics.COPY_REQUESTS, new byte[1])).get();
+                producer
+                    .send(new ProducerRecord<>(Topics.DEFAULT.copyRequests(), new byte[1]))
+                    .get();
                 ClassicGroupDescription group =
                     admin
-                        .describeClassicGroups(List.of(Topics.ENGINE_GROUP))
+                        .describeClassicGroups(List.of(Topics.DEFAULT.engineGroup()))
                         .all()
                         .get()
                         .values()
@@ -169,14 +171,18 @@ class JobEngineIT {
   void theLargestRecordThatKafkaTakesHoldsNothingUp() throws Exception {
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
-      new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
+      new TopicProvisioner(kafka).provision(List.of(REGION), (short) 1);
       byte[] garbage = new byte[KafkaSettings.MAX_RECORD_BYTES - 100];
       Map<String, Object> sending = kafka.producer();
       sending.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, 2 * garbage.length);
       try (KafkaProducer<String, byte[]> producer = new KafkaProducer<>(sending)) {
         for (String input :
-            List.of(Topics.COPY_REQUESTS, Topics.agents(REGION), Topics.reports(REGION))) {
-          byte[] value = input.equals(Topics.COPY_REQUESTS) ? garbage : new byte[(1 << 20) - 100];
+            List.of(
+                Topics.DEFAULT.copyRequests(),
+                Topics.DEFAULT.agents(REGION),
+                Topics.DEFAULT.reports(REGION))) {
+          byte[] value =
+              input.equals(Topics.DEFAULT.copyRequests()) ? garbage : new byte[(1 << 20) - 100];
           producer.send(new ProducerRecord<>(input, "garbage", value)).get();
         }
       }
@@ -188,10 +194,12 @@ class JobEngineIT {
             .atMost(Duration.ofSeconds(30))
             .untilAsserted(
                 () ->
-                    assertThat(TopicRecords.read(kafka, Topics.DEAD_LETTERS).records())
+                    assertThat(TopicRecords.read(kafka, Topics.DEFAULT.deadLetters()).records())
                         .extracting(letter -> TopicRecords.header(letter, "sealift-topic"))
                         .containsExactlyInAnyOrder(
-                            Topics.COPY_REQUESTS, Topics.agents(REGION), Topics.reports(REGION)));
+                            Topics.DEFAULT.copyRequests(),
+                            Topics.DEFAULT.agents(REGION),
+                            Topics.DEFAULT.reports(REGION)));
         assertThat(engine.engine().failure()).isEmpty();
       }
     }
@@ -202,7 +210,7 @@ class JobEngineIT {
     Command.CreateKey command = createKey("east");
     EmbeddedKafka broker = new EmbeddedKafka(directory, 0);
     KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
-    new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
+    new TopicProvisioner(kafka).provision(List.of(REGION), (short) 1);
     broker.close();
     try (KafkaCommandSender sender = TestEngine.sender(kafka)) {
       List<CompletableFuture<CommandOutcome>> refused =
@@ -221,8 +229,8 @@ class JobEngineIT {
 
       Awaitility.await()
           .atMost(Duration.ofSeconds(30))
-          .until(() -> !TopicRecords.read(kafka, Topics.COMMANDS).json().isEmpty());
-      assertThat(TopicRecords.read(kafka, Topics.COMMANDS).json()).hasSize(1);
+          .until(() -> !TopicRecords.read(kafka, Topics.DEFAULT.commands()).json().isEmpty());
+      assertThat(TopicRecords.read(kafka, Topics.DEFAULT.commands()).json()).hasSize(1);
     } finally {
       broker.close();
     }
@@ -234,11 +242,11 @@ class JobEngineIT {
     authenticator = (state, headers, value, now) -> signer.join();
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
-      new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
+      new TopicProvisioner(kafka).provision(List.of(REGION), (short) 1);
       try (TestEngine engine = engine(kafka, "coordinator-1")) {
         Awaitility.await().atMost(Duration.ofSeconds(30)).until(engine::isOwner);
         try (KafkaProducer<String, byte[]> producer = new KafkaProducer<>(kafka.producer())) {
-          producer.send(new ProducerRecord<>(Topics.COPY_REQUESTS, new byte[1])).get();
+          producer.send(new ProducerRecord<>(Topics.DEFAULT.copyRequests(), new byte[1])).get();
         }
         Awaitility.await()
             .atMost(Duration.ofSeconds(30))
@@ -260,12 +268,12 @@ class JobEngineIT {
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       KafkaSettings kafka =
           new KafkaSettings(broker.bootstrapServers(), Map.of("max.block.ms", "500"));
-      new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
+      new TopicProvisioner(kafka).provision(List.of(REGION), (short) 1);
       try (Admin admin = Admin.create(kafka.admin())) {
-        admin.deleteTopics(List.of(Topics.JOB_EVENTS)).all().get();
+        admin.deleteTopics(List.of(Topics.DEFAULT.jobEvents())).all().get();
       }
       try (KafkaProducer<String, byte[]> producer = new KafkaProducer<>(kafka.producer())) {
-        producer.send(new ProducerRecord<>(Topics.COPY_REQUESTS, new byte[1])).get();
+        producer.send(new ProducerRecord<>(Topics.DEFAULT.copyRequests(), new byte[1])).get();
       }
       try (TestEngine engine = engine(kafka, "coordinator-1")) {
         Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> health.problem().isPresent());
@@ -274,7 +282,7 @@ class JobEngineIT {
           assertThat(health.problem()).isPresent();
         }
 
-        new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
+        new TopicProvisioner(kafka).provision(List.of(REGION), (short) 1);
 
         Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> health.problem().isEmpty());
         assertThat(engine.isOwner()).isTrue();
@@ -283,7 +291,7 @@ class JobEngineIT {
   }
 
   private static int claims(KafkaSettings kafka) {
-    return TopicRecords.read(kafka, Topics.JOURNAL).keysWritten(EngineClaim.KEY).size();
+    return TopicRecords.read(kafka, Topics.DEFAULT.journal()).keysWritten(EngineClaim.KEY).size();
   }
 
   @Test
@@ -291,10 +299,11 @@ class JobEngineIT {
     Command.CreateKey command = createKey("east");
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
-      new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
+      new TopicProvisioner(kafka).provision(List.of(REGION), (short) 1);
       // Offsets of several inputs are committed together, and there is one that has none.
       try (KafkaProducer<String, byte[]> producer = new KafkaProducer<>(kafka.producer())) {
-        for (String input : List.of(Topics.agents(REGION), Topics.reports(REGION))) {
+        for (String input :
+            List.of(Topics.DEFAULT.agents(REGION), Topics.DEFAULT.reports(REGION))) {
           producer.send(new ProducerRecord<>(input, "unreadable", new byte[1])).get();
         }
       }
@@ -302,7 +311,7 @@ class JobEngineIT {
     }
     TopicDamage damage = new TopicDamage(directory);
     damage.cutLast("__consumer_offsets");
-    damage.cutLast(Topics.JOURNAL);
+    damage.cutLast(Topics.DEFAULT.journal());
 
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       decide(KafkaSettings.of(broker.bootstrapServers()), command);
@@ -313,7 +322,7 @@ class JobEngineIT {
   void aCoordinatorThatIsBackAtOnceWithAnotherRegionHearsItsAgents() throws Exception {
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
-      new TopicProvisioner(kafka.admin()).provision(List.of(REGION, ADDED), (short) 1);
+      new TopicProvisioner(kafka).provision(List.of(REGION, ADDED), (short) 1);
       try (TestEngine engine = engine(kafka, "coordinator-1")) {
         Awaitility.await().atMost(Duration.ofSeconds(30)).until(engine::isOwner);
       }
@@ -323,7 +332,7 @@ class JobEngineIT {
           TopicReader reader =
               TopicReader.fromBeginning(
                   kafka,
-                  List.of(Topics.JOURNAL),
+                  List.of(Topics.DEFAULT.journal()),
                   health,
                   new JournalFollower(replica, sender::onEntity))) {
         Command.CreateKey command = createKey(ADDED.value());
@@ -381,7 +390,7 @@ class JobEngineIT {
         TopicReader reader =
             TopicReader.fromBeginning(
                 kafka,
-                List.of(Topics.JOURNAL),
+                List.of(Topics.DEFAULT.journal()),
                 health,
                 new JournalFollower(replica, sender::onEntity));
         TestEngine engine = engine(kafka, "coordinator-1")) {

@@ -92,7 +92,10 @@ class JournalBackupIT {
       Future<RecordMetadata> unused =
           producer.send(
               new ProducerRecord<>(
-                  Topics.JOURNAL, 0, NEVER_DECIDED, "{}".getBytes(StandardCharsets.UTF_8)));
+                  Topics.DEFAULT.journal(),
+                  0,
+                  NEVER_DECIDED,
+                  "{}".getBytes(StandardCharsets.UTF_8)));
       producer.flush();
       if (abort) {
         producer.abortTransaction();
@@ -125,16 +128,16 @@ class JournalBackupIT {
 
       cluster.stop(Role.COORDINATOR);
       secretsOfAFailedStartAreNotSavedButReplaced(dataDirectory, kafka, backup);
-      new TopicChanges(kafka, JvmCluster.REGIONS).makeAnew(Topics.JOURNAL);
+      new TopicChanges(kafka, JvmCluster.REGIONS).makeAnew(Topics.DEFAULT.journal());
       assertNoBackup(dataDirectory, kafka, "the journal is empty or has lost records");
-      interrupt(kafka, Topics.JOURNAL_TRANSACTIONAL_ID, false);
+      interrupt(kafka, Topics.DEFAULT.journalTransactionalId(), false);
       String oldKey = Files.readString(dataDirectory.administratorFile());
       Terminal.Ended restored = restore(backup);
       assertThat(restored.out())
           .as(restored.err())
           .contains("journal: restored", "confirm-restore");
       String newKey = Files.readString(dataDirectory.administratorFile());
-      assertThat(cluster.records(Topics.JOURNAL).records())
+      assertThat(cluster.records(Topics.DEFAULT.journal()).records())
           .noneMatch(record -> NEVER_DECIDED.equals(record.key()));
 
       // As on another machine, which has seen many owners since the backup.
@@ -159,7 +162,7 @@ class JournalBackupIT {
       assertThat(seriesOfANewBackup(cluster)).isEqualTo(series);
 
       cluster.stop(Role.COORDINATOR);
-      new TopicChanges(kafka, JvmCluster.REGIONS).makeAnew(Topics.JOURNAL);
+      new TopicChanges(kafka, JvmCluster.REGIONS).makeAnew(Topics.DEFAULT.journal());
       Files.delete(dataDirectory.journalMark());
       cluster.start(Role.COORDINATOR);
       assertThat(seriesOfANewBackup(cluster))
@@ -210,7 +213,7 @@ class JournalBackupIT {
   }
 
   private static String lastClaim(JvmCluster cluster) {
-    return cluster.records(Topics.JOURNAL).records().stream()
+    return cluster.records(Topics.DEFAULT.journal()).records().stream()
         .filter(record -> EngineClaim.KEY.equals(record.key()))
         .map(record -> new String(record.value(), StandardCharsets.UTF_8))
         .reduce("", (earlier, later) -> later);

@@ -66,7 +66,7 @@ class KafkaJobJournalIT extends JobJournalContract {
   void startBroker() throws Exception {
     broker = new EmbeddedKafka(directory, 0);
     kafka = KafkaSettings.of(broker.bootstrapServers());
-    new TopicProvisioner(kafka.admin()).provision(REGIONS, (short) 1);
+    new TopicProvisioner(kafka).provision(REGIONS, (short) 1);
   }
 
   @AfterEach
@@ -87,7 +87,7 @@ class KafkaJobJournalIT extends JobJournalContract {
     private final TopicReader reader =
         TopicReader.fromBeginning(
             kafka,
-            List.of(Topics.JOURNAL),
+            List.of(Topics.DEFAULT.journal()),
             new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE),
             record -> {
               read.add(record.offset());
@@ -146,7 +146,7 @@ class KafkaJobJournalIT extends JobJournalContract {
     KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE);
     try (Journal owner = open();
         TopicReader reader =
-            TopicReader.fromBeginning(kafka, List.of(Topics.JOURNAL), health, follower)) {
+            TopicReader.fromBeginning(kafka, List.of(Topics.DEFAULT.journal()), health, follower)) {
       owner.claim("coordinator-1");
       owner.append(many, Outbox.EMPTY);
 
@@ -181,7 +181,7 @@ class KafkaJobJournalIT extends JobJournalContract {
   void aJournalThatWasMadeAnewIsNotGoneOnWith() throws Exception {
     try (Journal owner = open()) {
       mark().recordGeneration(owner.claim("coordinator-1").generation());
-      new TopicChanges(kafka, REGIONS).makeAnew(Topics.JOURNAL);
+      new TopicChanges(kafka, REGIONS).makeAnew(Topics.DEFAULT.journal());
 
       assertThatThrownBy(() -> owner.append(SOMETHING, Outbox.EMPTY))
           .isInstanceOf(UnusableJournalException.class)
@@ -200,14 +200,14 @@ class KafkaJobJournalIT extends JobJournalContract {
     PendingSnapshotDeletion other =
         new PendingSnapshotDeletion(REGIONS.get(0), new SnapshotId("s-2"), false);
     Map<String, Optional<Entity>> more = Map.of(other.key(), Optional.of(other));
-    new TopicChanges(kafka, REGIONS).limitRecords(Topics.DEAD_LETTERS, 1_000);
+    new TopicChanges(kafka, REGIONS).limitRecords(Topics.DEFAULT.deadLetters(), 1_000);
     try (Journal owner = open()) {
       owner.claim("coordinator-1");
       // The first is refused by the client, the second by the broker.
       for (int size : new int[] {9 << 20, 2_000}) {
         Outbox outbox =
             new Outbox(
-                List.of(new ProducerRecord<>(Topics.DEAD_LETTERS, new byte[size])),
+                List.of(new ProducerRecord<>(Topics.DEFAULT.deadLetters(), new byte[size])),
                 List.of(),
                 Map.of(),
                 Instant.MAX);
@@ -226,7 +226,7 @@ class KafkaJobJournalIT extends JobJournalContract {
       owner.claim("coordinator-1");
       owner.append(SOMETHING, Outbox.EMPTY);
     }
-    new TopicChanges(kafka, REGIONS).cutOff(Topics.JOURNAL, 2);
+    new TopicChanges(kafka, REGIONS).cutOff(Topics.DEFAULT.journal(), 2);
     try (Journal next = open()) {
       assertThatThrownBy(() -> next.claim("coordinator-2"))
           .isInstanceOf(UnusableJournalException.class)
@@ -245,7 +245,7 @@ class KafkaJobJournalIT extends JobJournalContract {
         .atMost(Duration.ofSeconds(30))
         .untilAsserted(() -> assertThat(garbageWritten()).containsExactly(GARBAGE.key()));
     broker.close();
-    new TopicDamage(directory).cutLast(Topics.JOURNAL);
+    new TopicDamage(directory).cutLast(Topics.DEFAULT.journal());
     broker = new EmbeddedKafka(directory, 0);
     assertThat(garbageWritten()).isEmpty();
 
@@ -257,7 +257,7 @@ class KafkaJobJournalIT extends JobJournalContract {
   }
 
   private List<String> garbageWritten() {
-    return TopicRecords.read(KafkaSettings.of(kafka.bootstrapServers()), Topics.JOURNAL)
+    return TopicRecords.read(KafkaSettings.of(kafka.bootstrapServers()), Topics.DEFAULT.journal())
         .keysWritten("garbage/");
   }
 }

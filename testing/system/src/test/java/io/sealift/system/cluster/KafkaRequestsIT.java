@@ -105,7 +105,7 @@ class KafkaRequestsIT {
   }
 
   private List<JsonNode> events() {
-    return cluster.records(Topics.JOB_EVENTS).json();
+    return cluster.records(Topics.DEFAULT.jobEvents()).json();
   }
 
   private JsonNode awaitEvent(String type, String token) {
@@ -122,7 +122,7 @@ class KafkaRequestsIT {
   }
 
   private List<ConsumerRecord<String, byte[]>> deadLetters() {
-    return cluster.records(Topics.DEAD_LETTERS).records();
+    return cluster.records(Topics.DEFAULT.deadLetters()).records();
   }
 
   private long jobsOf(String token) {
@@ -158,7 +158,7 @@ class KafkaRequestsIT {
             "io.sealift.target.available",
             "io.sealift.job.succeeded");
     AsyncApi contract = new AsyncApi();
-    for (var record : cluster.records(Topics.JOB_EVENTS).records()) {
+    for (var record : cluster.records(Topics.DEFAULT.jobEvents()).records()) {
       if (record.key().equals(jobId)) {
         assertThat(contract.messagesOf(record))
             .as(new String(record.value(), StandardCharsets.UTF_8))
@@ -277,7 +277,8 @@ class KafkaRequestsIT {
     properties.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 256L << 20);
     try (var producer = new KafkaProducer<String, byte[]>(properties)) {
       Future<?> sent =
-          producer.send(new ProducerRecord<>(Topics.COPY_REQUESTS, "bomb", new byte[64 << 20]));
+          producer.send(
+              new ProducerRecord<>(Topics.DEFAULT.copyRequests(), "bomb", new byte[64 << 20]));
 
       assertThatThrownBy(() -> sent.get(1, TimeUnit.MINUTES))
           .hasCauseInstanceOf(RecordTooLargeException.class);

@@ -72,7 +72,7 @@ class KeptViewIT {
   private void loseTheJournal() throws Exception {
     cluster.stop(Role.COORDINATOR);
     new TopicChanges(KafkaSettings.of(cluster.kafkaServers()), JvmCluster.REGIONS)
-        .makeAnew(Topics.JOURNAL);
+        .makeAnew(Topics.DEFAULT.journal());
   }
 
   private void awaitBehind(String reason) {

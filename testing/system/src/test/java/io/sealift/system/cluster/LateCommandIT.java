@@ -67,7 +67,7 @@ class LateCommandIT {
     CopyRequestAuthenticator authenticator = (state, headers, value, now) -> TestEngine.ACCOUNT;
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
-      new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
+      new TopicProvisioner(kafka).provision(List.of(REGION), (short) 1);
       ClusterStateReplica replica = new ClusterStateReplica();
       try (TestEngine engine =
               TestEngine.start(directory, kafka, "coordinator-1", deciders, health, authenticator);
@@ -75,7 +75,7 @@ class LateCommandIT {
           TopicReader reader =
               TopicReader.fromBeginning(
                   kafka,
-                  List.of(Topics.JOURNAL),
+                  List.of(Topics.DEFAULT.journal()),
                   health,
                   new JournalFollower(replica, sender::onEntity))) {
         try {

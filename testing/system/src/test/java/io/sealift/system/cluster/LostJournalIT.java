@@ -64,7 +64,7 @@ class LostJournalIT {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
       try (Coordinator coordinator = start(kafka, metrics)) {
         Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(mark));
-        new TopicChanges(kafka, REGIONS).makeAnew(Topics.JOURNAL);
+        new TopicChanges(kafka, REGIONS).makeAnew(Topics.DEFAULT.journal());
 
         awaitReadiness(coordinator, "Stop all coordinators, and run sealift restore");
       }

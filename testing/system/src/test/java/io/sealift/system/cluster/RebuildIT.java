@@ -117,7 +117,7 @@ class RebuildIT {
         .until(
             () ->
                 cluster
-                        .records(Topics.reports(new RegionId(NORTH)))
+                        .records(Topics.DEFAULT.reports(new RegionId(NORTH)))
                         .json(
                             message ->
                                 message.path("type").asText().equals("store-inventory")

@@ -210,7 +210,9 @@ class RecipesIT {
     Workplace operator = kafka.tools(directory, Map.of());
     try (var producer =
         new KafkaProducer<String, byte[]>(kafka.clientOf(Principals.PRODUCER).producer())) {
-      producer.send(new ProducerRecord<>(Topics.COPY_REQUESTS, "unsigned", new byte[] {'x'})).get();
+      producer
+          .send(new ProducerRecord<>(Topics.DEFAULT.copyRequests(), "unsigned", new byte[] {'x'}))
+          .get();
     }
 
     follow(

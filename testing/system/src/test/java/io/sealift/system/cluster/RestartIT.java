@@ -100,7 +100,7 @@ class RestartIT {
 
   /** Each time that the journal named a segment's file. */
   private List<String> sealed(String snapshotId) {
-    return cluster.records(Topics.JOURNAL).keysWritten("segment/" + snapshotId + "/");
+    return cluster.records(Topics.DEFAULT.journal()).keysWritten("segment/" + snapshotId + "/");
   }
 
   @Test
@@ -180,19 +180,19 @@ class RestartIT {
     copyThrough(
         () -> {
           topics.makeAnew(
-              Topics.copyTasks(new RegionId(NORTH)),
-              Topics.copyTasks(new RegionId(SOUTH)),
-              Topics.DIRECTIVES,
-              Topics.reports(new RegionId(NORTH)),
-              Topics.reports(new RegionId(SOUTH)),
-              Topics.agents(new RegionId(NORTH)),
-              Topics.agents(new RegionId(SOUTH)),
-              Topics.views(new RegionId(NORTH)),
-              Topics.views(new RegionId(SOUTH)),
-              Topics.ARCHIVE,
-              Topics.COMMANDS,
-              Topics.COPY_REQUESTS,
-              Topics.NONCES);
+              Topics.DEFAULT.copyTasks(new RegionId(NORTH)),
+              Topics.DEFAULT.copyTasks(new RegionId(SOUTH)),
+              Topics.DEFAULT.directives(),
+              Topics.DEFAULT.reports(new RegionId(NORTH)),
+              Topics.DEFAULT.reports(new RegionId(SOUTH)),
+              Topics.DEFAULT.agents(new RegionId(NORTH)),
+              Topics.DEFAULT.agents(new RegionId(SOUTH)),
+              Topics.DEFAULT.views(new RegionId(NORTH)),
+              Topics.DEFAULT.views(new RegionId(SOUTH)),
+              Topics.DEFAULT.archive(),
+              Topics.DEFAULT.commands(),
+              Topics.DEFAULT.copyRequests(),
+              Topics.DEFAULT.nonces());
           // It learns the keys of tickets from the new topic.
           cluster.stop(Role.agent(NORTH));
           cluster.start(Role.agent(NORTH));
@@ -206,20 +206,20 @@ class RestartIT {
         () ->
             topics.partition(
                 2,
-                Topics.copyTasks(new RegionId(SOUTH)),
-                Topics.DIRECTIVES,
-                Topics.reports(new RegionId(SOUTH)),
-                Topics.agents(new RegionId(SOUTH)),
-                Topics.views(new RegionId(SOUTH)),
-                Topics.JOB_EVENTS));
+                Topics.DEFAULT.copyTasks(new RegionId(SOUTH)),
+                Topics.DEFAULT.directives(),
+                Topics.DEFAULT.reports(new RegionId(SOUTH)),
+                Topics.DEFAULT.agents(new RegionId(SOUTH)),
+                Topics.DEFAULT.views(new RegionId(SOUTH)),
+                Topics.DEFAULT.jobEvents()));
     awaitReady();
 
     // The engine's producer soon uses both partitions.
     int copies = 0;
-    while (!topics.isWritten(Topics.copyTasks(new RegionId(SOUTH)), 1) && copies++ < 10) {
+    while (!topics.isWritten(Topics.DEFAULT.copyTasks(new RegionId(SOUTH)), 1) && copies++ < 10) {
       copyThrough(() -> {});
     }
-    assertThat(topics.isWritten(Topics.copyTasks(new RegionId(SOUTH)), 1)).isTrue();
+    assertThat(topics.isWritten(Topics.DEFAULT.copyTasks(new RegionId(SOUTH)), 1)).isTrue();
   }
 
   private void awaitReady() {

@@ -47,9 +47,10 @@ class RestingAgentsIT {
       RegionId region = new RegionId(JvmCluster.NORTH);
       Awaitility.await("registrations")
           .atMost(Duration.ofMinutes(1))
-          .until(() -> records(cluster, Topics.agents(region)) >= 5);
+          .until(() -> records(cluster, Topics.DEFAULT.agents(region)) >= 5);
 
-      assertThat(cluster.records(Topics.DIRECTIVES).keysWritten("address/" + region)).hasSize(1);
+      assertThat(cluster.records(Topics.DEFAULT.directives()).keysWritten("address/" + region))
+          .hasSize(1);
     }
   }
 
@@ -92,7 +93,7 @@ class RestingAgentsIT {
 
   /** Waits until the last registration of the south says this. */
   private static void awaitSouth(JvmCluster cluster, boolean isResting) {
-    String topic = Topics.agents(new RegionId(JvmCluster.SOUTH));
+    String topic = Topics.DEFAULT.agents(new RegionId(JvmCluster.SOUTH));
     Awaitility.await(isResting ? "a rest" : "a wake-up")
         .atMost(ClusterClient.TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))

@@ -243,7 +243,7 @@ class SealedCopyIT {
   private Map<String, JsonNode> prepared() {
     Map<String, JsonNode> snapshots = new LinkedHashMap<>();
     cluster
-        .records(Topics.JOURNAL)
+        .records(Topics.DEFAULT.journal())
         .json(
             entity ->
                 entity.path("type").asText().equals("snapshot") && entity.hasNonNull("prepared"))

@@ -153,7 +153,7 @@ class SiteAloneIT {
       secrets.lookFor(key.secret().getBytes(UTF_8));
     }
     Path topic = Files.createDirectory(work.resolve("topic"));
-    String view = cluster.records(Topics.views(new RegionId(SOUTH))).json().toString();
+    String view = cluster.records(Topics.DEFAULT.views(new RegionId(SOUTH))).json().toString();
     Files.writeString(topic.resolve("view.json"), view);
     Path state = cluster.store(SOUTH).resolve("agents");
 

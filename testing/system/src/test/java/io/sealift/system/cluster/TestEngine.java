@@ -95,14 +95,16 @@ record TestEngine(TopicReader reader, DecisionEngine engine) implements AutoClos
             ids,
             Clock.systemUTC());
     return new TestEngine(
-        TopicReader.fromBeginning(kafka, List.of(Topics.JOURNAL), health, journal),
+        TopicReader.fromBeginning(kafka, List.of(Topics.DEFAULT.journal()), health, journal),
         DecisionEngine.start(
             new BrokerClients(kafka),
             new DecisionEngine.Member(id, Duration.ofSeconds(6)),
             deciders,
             authenticator,
             new OutboxMessageFactory(
-                new UserEventRouter(new ProgressAggregator()::of, new RandomIdSource(), true),
+                Topics.DEFAULT,
+                new UserEventRouter(
+                    Topics.DEFAULT, new ProgressAggregator()::of, new RandomIdSource()),
                 new TicketSigner("tk" + ids.next(), SystemRuntime.INSTANCE.monotonic()),
                 TestSigner.SIGNER,
                 ADMINISTRATOR),

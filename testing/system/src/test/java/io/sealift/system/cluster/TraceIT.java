@@ -86,7 +86,7 @@ class TraceIT {
   }
 
   private List<ConsumerRecord<String, byte[]>> tasks(String jobId) {
-    return records(Topics.copyTasks(new RegionId(SOUTH))).stream()
+    return records(Topics.DEFAULT.copyTasks(new RegionId(SOUTH))).stream()
         .filter(record -> new String(record.value(), UTF_8).contains("\"jobId\":\"" + jobId + "\""))
         .toList();
   }
@@ -107,7 +107,7 @@ class TraceIT {
     assertThat(tasks(jobId))
         .hasSizeGreaterThan(3)
         .allSatisfy(task -> assertThat(traceOf(task)).isEqualTo(traceId));
-    assertThat(records(Topics.reports(new RegionId(SOUTH))))
+    assertThat(records(Topics.DEFAULT.reports(new RegionId(SOUTH))))
         .filteredOn(report -> report.key().equals(jobId))
         .hasSizeGreaterThan(3)
         .allSatisfy(report -> assertThat(traceOf(report)).isEqualTo(traceId));
@@ -141,7 +141,7 @@ class TraceIT {
     String jobId = accepted.json().path("jobId").asText();
     client.awaitSucceeded(jobId);
     requireEverywhere(jobId, given.traceId());
-    assertThat(records(Topics.COMMANDS))
+    assertThat(records(Topics.DEFAULT.commands()))
         // Empty records only ask Kafka for its time.
         .filteredOn(command -> command.value() != null)
         .filteredOn(
@@ -168,7 +168,7 @@ class TraceIT {
     String date = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     AccessKey key = cluster.administratorKey();
     ProducerRecord<String, byte[]> record =
-        new ProducerRecord<>(Topics.COPY_REQUESTS, "token", value);
+        new ProducerRecord<>(Topics.DEFAULT.copyRequests(), "token", value);
     record
         .headers()
         .add("traceparent", header.getBytes(UTF_8))
@@ -176,7 +176,8 @@ class TraceIT {
         .add(KafkaRecordSignature.DATE, date.getBytes(UTF_8))
         .add(
             KafkaRecordSignature.SIGNATURE,
-            KafkaRecordSignature.sign(key.secret(), Topics.COPY_REQUESTS, key.id(), date, value)
+            KafkaRecordSignature.sign(
+                    key.secret(), Topics.DEFAULT.copyRequests(), key.id(), date, value)
                 .getBytes(UTF_8));
     try (var producer =
         new KafkaProducer<String, byte[]>(KafkaSettings.of(cluster.kafkaServers()).producer())) {
@@ -190,7 +191,7 @@ class TraceIT {
         .until(
             () ->
                 cluster
-                    .records(Topics.JOB_EVENTS)
+                    .records(Topics.DEFAULT.jobEvents())
                     .json(event -> event.at("/data/requestToken").asText().equals(token)),
             events -> !events.isEmpty())
         .get(0)

@@ -103,7 +103,8 @@ class ComposeProducerIT {
         new KafkaProducer<>(settings, new StringSerializer(), new ByteArraySerializer())) {
       assertThat(
               producer.send(
-                  new ProducerRecord<>(Topics.COPY_REQUESTS, compression, new byte[1_000])))
+                  new ProducerRecord<>(
+                      Topics.DEFAULT.copyRequests(), compression, new byte[1_000])))
           .succeedsWithin(ComposeCluster.TIMEOUT);
     }
   }

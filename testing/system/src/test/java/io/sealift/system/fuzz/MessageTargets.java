@@ -76,7 +76,8 @@ final class MessageTargets {
             Seeds.texts("agent-1"),
             key ->
                 RegionMessageDecoder.agent(
-                    new ConsumerRecord<>(Topics.reports(SOUTH), 0, 0, Seeds.text(key), key)),
+                    new ConsumerRecord<>(
+                        Topics.DEFAULT.reports(SOUTH), 0, 0, Seeds.text(key), key)),
             MessageFormatException.class),
         FuzzTarget.of(
             "record-header",

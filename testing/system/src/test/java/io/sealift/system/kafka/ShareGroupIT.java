@@ -28,8 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The share group of a region's agents, on a broker with Kafka's interval of heartbeats. */
 class ShareGroupIT {
   private static final RegionId NORTH = new RegionId("north");
-  private static final String GROUP = Topics.agentGroup(NORTH);
-  private static final TopicPartition TASKS = new TopicPartition(Topics.copyTasks(NORTH), 0);
+  private static final String GROUP = Topics.DEFAULT.agentGroup(NORTH);
+  private static final TopicPartition TASKS =
+      new TopicPartition(Topics.DEFAULT.copyTasks(NORTH), 0);
 
   @TempDir Path directory;
   private final List<KafkaShareConsumer<String, byte[]>> agents = new ArrayList<>();
@@ -53,7 +54,7 @@ class ShareGroupIT {
   }
 
   private void prepare() throws InterruptedException {
-    new TopicProvisioner(settings.admin()).provision(List.of(NORTH), (short) 1);
+    new TopicProvisioner(settings).provision(List.of(NORTH), (short) 1);
     new ShareGroup(settings, NORTH).awaitAccess(reason -> {});
   }
 

@@ -73,7 +73,7 @@ class TicketKeyIT {
     reader =
         TopicReader.fromBeginning(
             clientOf(Principals.agent(NORTH)),
-            List.of(Topics.DIRECTIVES),
+            List.of(Topics.DEFAULT.directives()),
             health,
             new DirectiveListener(
                 agent,
@@ -135,7 +135,7 @@ class TicketKeyIT {
 
   private void write(String key, byte[] value) throws Exception {
     try (var producer = new KafkaProducer<String, byte[]>(settings.producer())) {
-      producer.send(new ProducerRecord<>(Topics.DIRECTIVES, key, value)).get();
+      producer.send(new ProducerRecord<>(Topics.DEFAULT.directives(), key, value)).get();
     }
   }
 

@@ -38,7 +38,7 @@ public final class TopicChanges {
           .until(
               () -> admin.listTopics().names().get().stream().noneMatch(List.of(topics)::contains));
     }
-    new TopicProvisioner(kafka.admin()).provision(regions, (short) 1);
+    new TopicProvisioner(kafka).provision(regions, (short) 1);
   }
 
   /** Gives the topics so many partitions. */

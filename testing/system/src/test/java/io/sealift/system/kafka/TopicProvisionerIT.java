@@ -75,27 +75,32 @@ class TopicProvisionerIT {
               "sealift.job-events",
               "sealift.copy-tasks.north",
               "sealift.copy-tasks.south");
-      assertThat(configOf(admin, Topics.JOURNAL))
+      assertThat(configOf(admin, Topics.DEFAULT.journal()))
           .containsEntry("cleanup.policy", "compact")
           .containsEntry("flush.messages", "1")
           .containsEntry("max.message.bytes", "8388608");
-      assertThat(configOf(admin, Topics.COMMANDS))
+      assertThat(configOf(admin, Topics.DEFAULT.commands()))
           .containsEntry("cleanup.policy", "delete")
           .containsEntry("retention.ms", "604800000");
-      assertThat(configOf(admin, Topics.agents(REGIONS.get(0))))
+      assertThat(configOf(admin, Topics.DEFAULT.agents(REGIONS.get(0))))
           .containsEntry("cleanup.policy", "compact,delete")
           .containsEntry("retention.bytes", "67108864");
       assertThat(
-              admin.describeTopics(List.of(Topics.reports(REGIONS.get(0)))).allTopicNames().get())
+              admin
+                  .describeTopics(List.of(Topics.DEFAULT.reports(REGIONS.get(0))))
+                  .allTopicNames()
+                  .get())
           .hasEntrySatisfying(
-              Topics.reports(REGIONS.get(0)), topic -> assertThat(topic.partitions()).hasSize(1));
+              Topics.DEFAULT.reports(REGIONS.get(0)),
+              topic -> assertThat(topic.partitions()).hasSize(1));
     }
   }
 
   @Test
   void accessRulesNeedAnAuthorizer() {
     assertThatExceptionOfType(IOException.class)
-        .isThrownBy(() -> new ClusterProvisioner(settings).remove(List.of()))
+        .isThrownBy(
+            () -> new ClusterProvisioner(settings).remove(List.of(new RegionId("gone")), List.of()))
         .withMessageContaining("no authorizer; set authorizer.class.name");
   }
 
@@ -103,7 +108,11 @@ class TopicProvisionerIT {
   void aWriterWhoseClockIsWrongIsHeard() throws Exception {
     provision();
     long tomorrow = Instant.now().plus(Duration.ofDays(1)).toEpochMilli();
-    for (String topic : List.of(Topics.reports(REGIONS.get(0)), Topics.COMMANDS, Topics.JOURNAL)) {
+    for (String topic :
+        List.of(
+            Topics.DEFAULT.reports(REGIONS.get(0)),
+            Topics.DEFAULT.commands(),
+            Topics.DEFAULT.journal())) {
       try (KafkaProducer<String, byte[]> producer = new KafkaProducer<>(settings.producer())) {
         RecordMetadata taken =
             producer.send(new ProducerRecord<>(topic, 0, tomorrow, "key", new byte[1])).get();
@@ -135,8 +144,8 @@ class TopicProvisionerIT {
       admin
           .createTopics(
               List.of(
-                  new NewTopic(Topics.COMMANDS, 3, (short) 1),
-                  new NewTopic(Topics.JOURNAL, 1, (short) 1)
+                  new NewTopic(Topics.DEFAULT.commands(), 3, (short) 1),
+                  new NewTopic(Topics.DEFAULT.journal(), 1, (short) 1)
                       .configs(Map.of("cleanup.policy", "delete", "flush.messages", "1000"))))
           .all()
           .get();
@@ -150,7 +159,7 @@ class TopicProvisionerIT {
   }
 
   private void provision() throws InterruptedException {
-    new TopicProvisioner(settings.admin()).provision(REGIONS, (short) 1);
+    new TopicProvisioner(settings).provision(REGIONS, (short) 1);
   }
 
   private static Map<String, String> configOf(Admin admin, String topic) throws Exception {

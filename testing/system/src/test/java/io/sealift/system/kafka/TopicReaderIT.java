@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 @ExpectedErrors({"handler failed on a record", "reader stopped"})
 class TopicReaderIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final String AGENTS = Topics.agents(new RegionId("north"));
+  private static final String AGENTS = Topics.DEFAULT.agents(new RegionId("north"));
 
   @TempDir Path directory;
   private final List<String> read = new CopyOnWriteArrayList<>();
@@ -60,7 +60,7 @@ class TopicReaderIT {
   void start() throws Exception {
     kafka = new EmbeddedKafka(directory, 0);
     settings = KafkaSettings.of(kafka.bootstrapServers());
-    new TopicProvisioner(settings.admin()).provision(List.of(new RegionId("north")), (short) 1);
+    new TopicProvisioner(settings).provision(List.of(new RegionId("north")), (short) 1);
   }
 
   @AfterEach
@@ -76,10 +76,10 @@ class TopicReaderIT {
 
   @Test
   void whatStoodInTheTopicsHasBeenHandledOnceTheReaderHasCaughtUp() throws Exception {
-    send(Topics.DIRECTIVES, "k", "1");
+    send(Topics.DEFAULT.directives(), "k", "1");
     try (TopicReader reader =
         TopicReader.fromBeginning(
-            settings, List.of(Topics.DIRECTIVES, AGENTS), health, this::note)) {
+            settings, List.of(Topics.DEFAULT.directives(), AGENTS), health, this::note)) {
       reader.awaitCaughtUp(TIMEOUT);
       assertThat(read).containsExactly("sealift.directives k=1");
 
@@ -91,12 +91,13 @@ class TopicReaderIT {
   /** Whoever waits for a reader would else wait as long as a broker holds a fetch. */
   @Test
   void aReaderHasCaughtUpWithoutNews() throws Exception {
-    send(Topics.DIRECTIVES, "k", "1");
+    send(Topics.DEFAULT.directives(), "k", "1");
     Map<String, String> patient =
         Map.of("fetch.max.wait.ms", "120000", "request.timeout.ms", "180000");
     KafkaSettings holding = new KafkaSettings(kafka.bootstrapServers(), patient);
     try (TopicReader reader =
-        TopicReader.fromBeginning(holding, List.of(Topics.DIRECTIVES), health, this::note)) {
+        TopicReader.fromBeginning(
+            holding, List.of(Topics.DEFAULT.directives()), health, this::note)) {
       awaitRead("sealift.directives k=1");
 
       reader.awaitCaughtUp(TIMEOUT);
@@ -108,14 +109,15 @@ class TopicReaderIT {
     try (var producer = new KafkaProducer<String, byte[]>(settings.transactionalProducer("t"))) {
       producer.initTransactions();
       producer.beginTransaction();
-      producer.send(new ProducerRecord<>(Topics.JOURNAL, "k", bytes("kept"))).get();
+      producer.send(new ProducerRecord<>(Topics.DEFAULT.journal(), "k", bytes("kept"))).get();
       producer.commitTransaction();
       producer.beginTransaction();
-      producer.send(new ProducerRecord<>(Topics.JOURNAL, "k", bytes("aborted"))).get();
+      producer.send(new ProducerRecord<>(Topics.DEFAULT.journal(), "k", bytes("aborted"))).get();
       producer.abortTransaction();
     }
     try (TopicReader reader =
-        TopicReader.fromBeginning(settings, List.of(Topics.JOURNAL), health, this::note)) {
+        TopicReader.fromBeginning(
+            settings, List.of(Topics.DEFAULT.journal()), health, this::note)) {
       reader.awaitCaughtUp(TIMEOUT);
     }
 
@@ -150,13 +152,14 @@ class TopicReaderIT {
 
   @Test
   void aReaderGoesOnAfterTheBrokerWasAwayAndHandlesNothingTwice() throws Exception {
-    send(Topics.DIRECTIVES, "k", "1");
+    send(Topics.DEFAULT.directives(), "k", "1");
     try (TopicReader reader =
-        TopicReader.fromBeginning(settings, List.of(Topics.DIRECTIVES), health, this::note)) {
+        TopicReader.fromBeginning(
+            settings, List.of(Topics.DEFAULT.directives()), health, this::note)) {
       reader.awaitCaughtUp(TIMEOUT);
       kafka.close();
       kafka = new EmbeddedKafka(directory, 0);
-      send(Topics.DIRECTIVES, "k", "2");
+      send(Topics.DEFAULT.directives(), "k", "2");
       awaitRead("sealift.directives k=1", "sealift.directives k=2");
 
       assertThat(reader.failure()).isEmpty();
@@ -166,8 +169,8 @@ class TopicReaderIT {
   @Test
   void aHandlersFailureStopsTheReaderLoudly() throws Exception {
     CompletableFuture<RuntimeException> told = new CompletableFuture<>();
-    send(Topics.DIRECTIVES, "k", "1");
-    send(Topics.DIRECTIVES, "k", "2");
+    send(Topics.DEFAULT.directives(), "k", "1");
+    send(Topics.DEFAULT.directives(), "k", "2");
     RecordHandler broken =
         new RecordHandler() {
           @Override
@@ -182,7 +185,7 @@ class TopicReaderIT {
           }
         };
     try (TopicReader reader =
-        TopicReader.fromBeginning(settings, List.of(Topics.DIRECTIVES), health, broken)) {
+        TopicReader.fromBeginning(settings, List.of(Topics.DEFAULT.directives()), health, broken)) {
       assertThat(told.get(30, TimeUnit.SECONDS)).hasMessage("no disk");
       assertThat(health.problem())
           .hasValueSatisfying(problem -> assertThat(problem).contains("stopped", "no disk"));
@@ -209,20 +212,22 @@ class TopicReaderIT {
             lost.add(topic);
           }
         };
-    send(Topics.DIRECTIVES, "k", "1");
-    send(Topics.DIRECTIVES, "k", "2");
+    send(Topics.DEFAULT.directives(), "k", "1");
+    send(Topics.DEFAULT.directives(), "k", "2");
     try (TopicReader reader =
-        TopicReader.fromBeginning(settings, List.of(Topics.DIRECTIVES), health, handler)) {
+        TopicReader.fromBeginning(
+            settings, List.of(Topics.DEFAULT.directives()), health, handler)) {
       reader.awaitCaughtUp(TIMEOUT);
-      new TopicChanges(settings, List.of(new RegionId("north"))).makeAnew(Topics.DIRECTIVES);
-      send(Topics.DIRECTIVES, "k", "3");
+      new TopicChanges(settings, List.of(new RegionId("north")))
+          .makeAnew(Topics.DEFAULT.directives());
+      send(Topics.DEFAULT.directives(), "k", "3");
       Awaitility.await()
           .atMost(TIMEOUT)
           .untilAsserted(() -> assertThat(read).endsWith("sealift.directives k=3"));
-      assertThat(lost).containsExactly(Topics.DIRECTIVES);
+      assertThat(lost).containsExactly(Topics.DEFAULT.directives());
 
       // Somebody noticed that the reader, at the same position in another topic, could not notice.
-      reader.onTopicRecreated(Topics.DIRECTIVES);
+      reader.onTopicRecreated(Topics.DEFAULT.directives());
       Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(read).hasSize(4));
       assertThat(read).endsWith("sealift.directives k=3", "sealift.directives k=3");
     }
@@ -231,17 +236,18 @@ class TopicReaderIT {
   @ParameterizedTest(name = "byte {0} of the batch")
   @ValueSource(ints = {TopicDamage.MAGIC, TopicDamage.CHECKSUM})
   void aDamagedBatchIsToldAndTriedAgainAfterLongerAndLongerPauses(int damaged) throws Exception {
-    send(Topics.DIRECTIVES, "k", "1");
-    send(Topics.DIRECTIVES, "k", "2");
+    send(Topics.DEFAULT.directives(), "k", "1");
+    send(Topics.DEFAULT.directives(), "k", "2");
     kafka.close();
-    new TopicDamage(directory).damageLast(Topics.DIRECTIVES, damaged);
+    new TopicDamage(directory).damageLast(Topics.DEFAULT.directives(), damaged);
     kafka = new EmbeddedKafka(directory, 0);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     Logger logger = (Logger) LoggerFactory.getLogger(TopicReader.class);
     logger.addAppender(log);
     try (TopicReader reader =
-        TopicReader.fromBeginning(settings, List.of(Topics.DIRECTIVES), health, this::note)) {
+        TopicReader.fromBeginning(
+            settings, List.of(Topics.DEFAULT.directives()), health, this::note)) {
       // Jitter can make a pause shorter than the one before. Only the third or a later one can
       // exceed this limit.
       long limit = Backoff.CONNECTION.delayAfter(3).toMillis();
@@ -272,12 +278,13 @@ class TopicReaderIT {
   void aTopicThatIsNotThereYetIsWaitedFor() throws Exception {
     RegionId south = new RegionId("south");
     try (TopicReader reader =
-        TopicReader.fromBeginning(settings, List.of(Topics.copyTasks(south)), health, this::note)) {
+        TopicReader.fromBeginning(
+            settings, List.of(Topics.DEFAULT.copyTasks(south)), health, this::note)) {
       assertThatThrownBy(() -> reader.awaitCaughtUp(Duration.ofMillis(300)))
           .isInstanceOf(TimeoutException.class);
 
-      new TopicProvisioner(settings.admin()).provision(List.of(south), (short) 1);
-      send(Topics.copyTasks(south), "k", "1");
+      new TopicProvisioner(settings).provision(List.of(south), (short) 1);
+      send(Topics.DEFAULT.copyTasks(south), "k", "1");
 
       Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(read).hasSize(1));
     }
@@ -320,7 +327,7 @@ class TopicReaderIT {
             read.add("end");
           }
         };
-    send(Topics.JOURNAL, "k", "1");
+    send(Topics.DEFAULT.journal(), "k", "1");
     try (TopicReader reader = TopicReader.ofJournal(settings, health, handler, now::get)) {
       awaitRead("k", "end");
 

@@ -168,7 +168,7 @@ class IdleSiteIT {
   private TopicReader directives(RecordHandler handler) throws IOException {
     return TopicReader.fromBeginning(
         kafkaOf(HUB).withLongFetches(),
-        List.of(Topics.DIRECTIVES),
+        List.of(Topics.DEFAULT.directives()),
         new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE),
         handler);
   }

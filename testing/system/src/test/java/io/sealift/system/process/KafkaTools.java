@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
+import org.apache.kafka.tools.AclCommand;
 import org.apache.kafka.tools.ConfigCommand;
 import org.apache.kafka.tools.ConsoleProducer;
 import org.apache.kafka.tools.TopicCommand;
@@ -16,11 +17,18 @@ import org.apache.kafka.tools.consumer.group.ShareGroupCommand;
 public final class KafkaTools {
   private static final Map<String, String> MAIN_CLASSES =
       Map.of(
-          "configs", ConfigCommand.class.getName(),
-          "console-consumer", ConsoleConsumer.class.getName(),
-          "console-producer", ConsoleProducer.class.getName(),
-          "share-groups", ShareGroupCommand.class.getName(),
-          "topics", TopicCommand.class.getName());
+          "acls",
+          AclCommand.class.getName(),
+          "configs",
+          ConfigCommand.class.getName(),
+          "console-consumer",
+          ConsoleConsumer.class.getName(),
+          "console-producer",
+          ConsoleProducer.class.getName(),
+          "share-groups",
+          ShareGroupCommand.class.getName(),
+          "topics",
+          TopicCommand.class.getName());
 
   private KafkaTools() {}
 

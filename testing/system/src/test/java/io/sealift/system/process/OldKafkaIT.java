@@ -12,11 +12,11 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Real older brokers, which Maven fetches: the last release that is too old, and the last one of
- * Kafka 3.
+ * Real brokers that Sealift cannot use, which Maven fetches: the last release that is too old, the
+ * last one of Kafka 3, and a new one whose features were never upgraded.
  */
 class OldKafkaIT {
   private static final String SETTINGS =
@@ -30,14 +30,18 @@ class OldKafkaIT {
       """;
 
   @ParameterizedTest
-  @ValueSource(strings = {"4.3.1", "3.9.1"})
-  void itIsRefusedInOneLineBeforeAnythingIsCreated(String version, @TempDir Path work)
-      throws Exception {
+  @CsvSource({
+    "4.1.2, 4.1, is too old; upgrade it to Kafka 4.2 or newer",
+    "3.9.1, 3.9, is too old; upgrade it to Kafka 4.2 or newer",
+    "4.4.0, 4.0, --command-config FILE upgrade --feature share.version=1"
+  })
+  void itIsRefusedInOneLineBeforeAnythingIsCreated(
+      String version, String features, String advice, @TempDir Path work) throws Exception {
     String address = "127.0.0.1:" + FreePortFinder.any();
     Files.writeString(
         work.resolve("broker.properties"),
         SETTINGS.formatted(address, "127.0.0.1:" + FreePortFinder.any()));
-    Files.copy(Path.of("src/test/resources/old-kafka/pom.xml"), work.resolve("pom.xml"));
+    Files.copy(Path.of("src/test/resources/plain-kafka/pom.xml"), work.resolve("pom.xml"));
     Workplace place = new Workplace(work, Map.of("MAVEN_OPTS", "-XX:TieredStopAtLevel=1"));
     place.run(
         "mvn -q -B org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath"
@@ -45,7 +49,10 @@ class OldKafkaIT {
             + version);
     String java = "java -Xmx512m -XX:TieredStopAtLevel=1 -cp $(cat jars) ";
     place.run(
-        java + "kafka.tools.StorageTool format -t U2VhbGlmdE9sZEthZmthXw -c broker.properties");
+        java
+            + "kafka.tools.StorageTool format -t U2VhbGlmdE9sZEthZmthXw -c broker.properties"
+            + " --release-version "
+            + features);
 
     try (SealiftProcess broker = place.start(java + "kafka.Kafka broker.properties");
         Admin admin = Admin.create(KafkaSettings.of(address).admin(ClusterClient.TIMEOUT))) {
@@ -66,7 +73,7 @@ class OldKafkaIT {
         assertThat(ended.exitCode()).isNotZero();
         assertThat(ended.err())
             .hasLineCount(1)
-            .contains(address + " is too old; upgrade it to Kafka 4.4 or newer")
+            .contains(address + " " + advice)
             .doesNotContain("Exception");
       }
       assertThat(admin.listTopics().names().get()).isEmpty();

@@ -121,7 +121,7 @@ class ProducersIT {
     requireSoftware(
         Shell.exitCode("/usr/bin/python3", "-c", "import confluent_kafka") == 0,
         "confluent-kafka is not installed");
-    int first = TopicRecords.read(admin(), Topics.COPY_REQUESTS).records().size();
+    int first = TopicRecords.read(admin(), Topics.DEFAULT.copyRequests()).records().size();
     Workplace place =
         new Workplace(Files.createDirectory(work.resolve("clone")), cluster.client().environment());
     place.run(PageCommands.of(GUIDE, "Get credentials"));
@@ -140,7 +140,7 @@ class ProducersIT {
     user.assertExportIsSame("web", "south", disk);
     user.assertExportIsSame("web", "west", disk);
     user.awaitExportIsSame("web-2", "south", disk);
-    assertThat(messagesIn(Topics.COPY_REQUESTS, first)).containsExactly("copyRequest");
+    assertThat(messagesIn(Topics.DEFAULT.copyRequests(), first)).containsExactly("copyRequest");
     assertThat(FileTree.files(place.directory().resolve("producer")))
         .filteredOn(file -> !file.endsWith("request.json"))
         .hasSize(6)
@@ -171,7 +171,7 @@ class ProducersIT {
               "job.accepted",
               "target.cancelled",
               "job.cancelled");
-      assertThat(messagesIn(Topics.COPY_REQUESTS, accepted.at("/data/offset").asInt()))
+      assertThat(messagesIn(Topics.DEFAULT.copyRequests(), accepted.at("/data/offset").asInt()))
           .containsExactly("cancelRequest", "copyRequest");
       for (String bad :
           List.of(
@@ -190,10 +190,10 @@ class ProducersIT {
           .toIterable()
           .containsOnly("partition", "offset", "code", "reason");
     }
-    assertThat(messagesIn(Topics.UNAUTHENTICATED, 0)).containsExactly("requestRefused");
-    assertThat(messagesIn(Topics.JOB_EVENTS, 0))
+    assertThat(messagesIn(Topics.DEFAULT.unauthenticated(), 0)).containsExactly("requestRefused");
+    assertThat(messagesIn(Topics.DEFAULT.jobEvents(), 0))
         .hasSize(7)
-        .containsAll(messagesIn(Topics.JOB_EVENTS + "." + ADMINISTRATOR, 0));
+        .containsAll(messagesIn(Topics.DEFAULT.jobEvents() + "." + ADMINISTRATOR, 0));
   }
 
   @Test
@@ -206,16 +206,16 @@ class ProducersIT {
       assertThat(other.ask(cancel(job)).at("/data/code").asText()).isEqualTo("NOT_FOUND");
       for (String topic :
           List.of(
-              Topics.JOB_EVENTS,
-              Topics.JOB_EVENTS + "." + ADMINISTRATOR,
-              Topics.COPY_REQUESTS,
-              Topics.DEAD_LETTERS)) {
+              Topics.DEFAULT.jobEvents(),
+              Topics.DEFAULT.jobEvents() + "." + ADMINISTRATOR,
+              Topics.DEFAULT.copyRequests(),
+              Topics.DEFAULT.deadLetters())) {
         assertThatThrownBy(() -> TopicRecords.read(other.kafka, topic))
             .isInstanceOf(TopicAuthorizationException.class);
       }
-      for (String group : List.of("administrator.1", "admin.invented")) {
+      for (String group : List.of("administrator.1", "administrator.invented")) {
         try (var member = new KafkaConsumer<>(other.kafka.consumer("sealift.accounts." + group))) {
-          member.subscribe(List.of(Topics.UNAUTHENTICATED));
+          member.subscribe(List.of(Topics.DEFAULT.unauthenticated()));
           assertThatThrownBy(() -> member.poll(ClusterClient.TIMEOUT))
               .isInstanceOf(GroupAuthorizationException.class);
         }
@@ -241,7 +241,9 @@ class ProducersIT {
       assertThat(limited.ask(cancel(foreign)).at("/data/code").asText()).isEqualTo("NOT_FOUND");
       assertThat(other.ask(cancel(job)).at("/data/code").asText()).isEqualTo("FORBIDDEN");
       assertThatThrownBy(
-              () -> TopicRecords.read(limited.kafka, Topics.JOB_EVENTS + "." + ADMINISTRATOR))
+              () ->
+                  TopicRecords.read(
+                      limited.kafka, Topics.DEFAULT.jobEvents() + "." + ADMINISTRATOR))
           .isInstanceOf(TopicAuthorizationException.class);
       assertThat(type(limited.ask(cancel(job)))).isEqualTo("cancel.accepted");
       other.ask(cancel(foreign));
@@ -264,7 +266,7 @@ class ProducersIT {
     try (TestProducer old = producer("shop");
         var reader = new KafkaConsumer<>(old.kafka.consumer("sealift.accounts.shop.2"))) {
       old.ask("{}");
-      reader.subscribe(List.of(Topics.JOB_EVENTS + ".shop"));
+      reader.subscribe(List.of(Topics.DEFAULT.jobEvents() + ".shop"));
       Awaitility.await()
           .atMost(ClusterClient.TIMEOUT)
           .until(() -> !reader.poll(Duration.ofSeconds(1)).isEmpty());
@@ -290,7 +292,7 @@ class ProducersIT {
     try (TestProducer producer = producer("tidy");
         Admin admin = Admin.create(admin().admin())) {
       producer.ask("{}");
-      admin.deleteTopics(List.of(Topics.JOB_EVENTS + ".tidy")).all().get();
+      admin.deleteTopics(List.of(Topics.DEFAULT.jobEvents() + ".tidy")).all().get();
 
       assertThat(type(producer.ask("{}"))).isEqualTo("job.refused");
     }
@@ -341,9 +343,9 @@ class ProducersIT {
     new Workplace(directory, Map.of())
         .run(
             "echo %s | kcat -F librdkafka.properties -P -t %s -z %s"
-                .formatted(value, Topics.COPY_REQUESTS, compression));
+                .formatted(value, Topics.DEFAULT.copyRequests(), compression));
 
-    assertThat(TopicRecords.read(admin(), Topics.COPY_REQUESTS).records())
+    assertThat(TopicRecords.read(admin(), Topics.DEFAULT.copyRequests()).records())
         .anyMatch(record -> new String(record.value(), UTF_8).equals(value));
   }
 }

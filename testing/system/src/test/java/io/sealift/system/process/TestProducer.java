@@ -59,14 +59,14 @@ final class TestProducer implements AutoCloseable {
   JsonNode ask(String json, String secret) throws Exception {
     byte[] value = json.replace('\'', '"').getBytes(UTF_8);
     String date = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-    var record = new ProducerRecord<>(Topics.COPY_REQUESTS, "any", value);
+    var record = new ProducerRecord<>(Topics.DEFAULT.copyRequests(), "any", value);
     record
         .headers()
         .add(KafkaRecordSignature.ACCESS_KEY_ID, keyId.getBytes(UTF_8))
         .add(KafkaRecordSignature.DATE, date.getBytes(UTF_8))
         .add(
             KafkaRecordSignature.SIGNATURE,
-            KafkaRecordSignature.sign(secret, Topics.COPY_REQUESTS, keyId, date, value)
+            KafkaRecordSignature.sign(secret, Topics.DEFAULT.copyRequests(), keyId, date, value)
                 .getBytes(UTF_8));
     long offset = producer.send(record).get().offset();
     List<JsonNode> answers = await(event -> event.at("/data/offset").asLong(-1) == offset);

@@ -117,7 +117,7 @@ class WrongClockIT {
     assertCopies();
     terminal.here("image", "verify", "web:1", "--region", SERVER);
     assertThat(terminal.here("key", "list").toString()).contains(key);
-    assertThat(newestTimestamp(Topics.JOURNAL)).isBefore(Instant.now().plusSeconds(60));
+    assertThat(newestTimestamp(Topics.DEFAULT.journal())).isBefore(Instant.now().plusSeconds(60));
   }
 
   @Test
@@ -162,7 +162,7 @@ class WrongClockIT {
                 .doesNotContain("CLOCK_", "RECONNECTING"));
     assertCopies();
     terminal.here("image", "verify", "web:1", "--region", SERVER);
-    assertThat(newestTimestamp(Topics.JOURNAL)).isBefore(Instant.now().plusSeconds(60));
+    assertThat(newestTimestamp(Topics.DEFAULT.journal())).isBefore(Instant.now().plusSeconds(60));
   }
 
   /**

@@ -43,7 +43,8 @@ public final class PatchInvariant {
         .observe(
             record -> {
               if (cluster.sites().stream()
-                  .anyMatch(site -> Topics.copyTasks(site.region()).equals(record.topic()))) {
+                  .anyMatch(
+                      site -> Topics.DEFAULT.copyTasks(site.region()).equals(record.topic()))) {
                 published(record.value());
               }
             });

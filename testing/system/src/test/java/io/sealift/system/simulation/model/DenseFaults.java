@@ -95,7 +95,7 @@ final class DenseFaults {
         coordinator.machine().setClockError(error);
       }
       case 10 -> {
-        broker.compact(Topics.JOURNAL);
+        broker.compact(Topics.DEFAULT.journal());
         cluster.office.failOver();
       }
       default -> {

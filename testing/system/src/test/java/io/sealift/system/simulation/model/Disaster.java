@@ -184,7 +184,7 @@ final class Disaster {
         view.find(EngineClaim.class, EngineClaim.KEY).orElseThrow().generation();
     cluster.office.kill();
     cluster.roles.broker().setDown(false);
-    cluster.roles.broker().recreate(Topics.JOURNAL);
+    cluster.roles.broker().recreate(Topics.DEFAULT.journal());
     cluster.model.restored();
     view.entities().descendingKeySet().forEach(key -> view.apply(key, null));
     try {

@@ -101,7 +101,7 @@ class ReplayTest {
       cluster
           .roles
           .broker()
-          .read(Topics.reports(region), 0)
+          .read(Topics.DEFAULT.reports(region), 0)
           .forEach(record -> decider.report(changes, DenseFaults.decode(record), now));
     }
     undo(changes, untouched);

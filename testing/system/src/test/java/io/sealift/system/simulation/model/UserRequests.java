@@ -129,7 +129,7 @@ final class UserRequests {
           .append(
               input instanceof FromApi api
                   ? new ProducerRecord<>(
-                      Topics.COMMANDS, name(input), COMMANDS.encode(api.message()))
+                      Topics.DEFAULT.commands(), name(input), COMMANDS.encode(api.message()))
                   : signed((FromKafka) input));
     }
   }
@@ -147,8 +147,9 @@ final class UserRequests {
             .truncatedTo(ChronoUnit.SECONDS)
             .toString();
     String signature =
-        KafkaRecordSignature.sign(key.secret(), Topics.COPY_REQUESTS, key.id(), date, value);
-    var record = new ProducerRecord<>(Topics.COPY_REQUESTS, name(input), value);
+        KafkaRecordSignature.sign(
+            key.secret(), Topics.DEFAULT.copyRequests(), key.id(), date, value);
+    var record = new ProducerRecord<>(Topics.DEFAULT.copyRequests(), name(input), value);
     record
         .headers()
         .add(KafkaRecordSignature.ACCESS_KEY_ID, key.id().getBytes(StandardCharsets.UTF_8))
@@ -163,12 +164,12 @@ final class UserRequests {
       return;
     }
     try {
-      if (record.topic().equals(Topics.COMMANDS)) {
+      if (record.topic().equals(Topics.DEFAULT.commands())) {
         commands.put(record.key(), COMMANDS.decode(record.value()));
-      } else if (record.topic().equals(Topics.JOURNAL)
+      } else if (record.topic().equals(Topics.DEFAULT.journal())
           && record.key().startsWith(CommandOutcome.KIND)) {
         open.remove(record.key().substring(CommandOutcome.KIND.length()));
-      } else if (record.topic().equals(Topics.JOB_EVENTS)) {
+      } else if (record.topic().equals(Topics.DEFAULT.jobEvents())) {
         JobEventMessage event =
             StrictJson.mapper().readValue(record.value(), JobEventMessage.class);
         cluster.model.expect(event);

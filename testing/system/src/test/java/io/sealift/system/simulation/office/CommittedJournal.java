@@ -67,7 +67,8 @@ final class CommittedJournal {
         entities.stream()
             .map(
                 entity ->
-                    new ProducerRecord<>(Topics.JOURNAL, entity.key(), JournalCodec.encode(entity)))
+                    new ProducerRecord<>(
+                        Topics.DEFAULT.journal(), entity.key(), JournalCodec.encode(entity)))
             .toList();
     byte[] writer = JournalCodec.encode(fence.current());
     records.forEach(record -> record.headers().add(JournalCodec.GENERATION_HEADER, writer));
@@ -75,14 +76,14 @@ final class CommittedJournal {
   }
 
   private Map<String, Optional<Entity>> readNewRecords() {
-    if (epoch != broker.epoch(Topics.JOURNAL)) {
-      epoch = broker.epoch(Topics.JOURNAL);
+    if (epoch != broker.epoch(Topics.DEFAULT.journal())) {
+      epoch = broker.epoch(Topics.DEFAULT.journal());
       offset = 0;
       state = new ClusterState();
       fence = new GenerationFence();
     }
     Map<String, Optional<Entity>> batch = new LinkedHashMap<>();
-    for (ConsumerRecord<String, byte[]> record : broker.read(Topics.JOURNAL, offset)) {
+    for (ConsumerRecord<String, byte[]> record : broker.read(Topics.DEFAULT.journal(), offset)) {
       offset = record.offset() + 1;
       try {
         Optional<Entity> entity = JournalCodec.decode(record.value());

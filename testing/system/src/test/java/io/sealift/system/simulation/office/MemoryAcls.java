@@ -67,10 +67,10 @@ public record MemoryAcls(MemoryBroker broker, SimulatedProcess process)
             .flatMap(
                 id ->
                     Stream.of(
-                        Topics.copyTasks(id),
-                        Topics.views(id),
-                        Topics.reports(id),
-                        Topics.agents(id)))
+                        Topics.DEFAULT.copyTasks(id),
+                        Topics.DEFAULT.views(id),
+                        Topics.DEFAULT.reports(id),
+                        Topics.DEFAULT.agents(id)))
             .filter(topic -> broker.end(topic) > 0)
             .toList();
     topics.forEach(broker::recreate);

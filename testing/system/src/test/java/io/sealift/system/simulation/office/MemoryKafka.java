@@ -3,6 +3,7 @@ package io.sealift.system.simulation.office;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.engine.KafkaClients;
 import io.sealift.model.RegionId;
+import io.sealift.net.kafka.AccountKafkaAccess;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.system.simulation.runtime.MemoryBroker;
 import io.sealift.system.simulation.runtime.SimulatedProcess;
@@ -93,6 +94,11 @@ final class MemoryKafka {
 
       @Override
       public void createTopics(Collection<RegionId> regions, short replicas) {
+        // The broker creates a topic when it is used.
+      }
+
+      @Override
+      public void createEventTopics(AccountKafkaAccess access, short replicas) {
         // The broker creates a topic when it is used.
       }
     };

@@ -93,7 +93,7 @@ final class SimulatedEnvironment implements CoordinatorEnvironment {
   @Override
   public TopicSubscription readJournal(KafkaHealth health, RecordHandler handler) {
     journal = (JournalFollower) handler;
-    return broker.clients(process).read(Topics.JOURNAL, handler);
+    return broker.clients(process).read(Topics.DEFAULT.journal(), handler);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.sealift.net.kafka.RecordHandler;
 import io.sealift.net.kafka.TopicClients;
 import io.sealift.net.kafka.TopicSubscription;
 import io.sealift.net.kafka.TopicWriter;
+import io.sealift.net.kafka.Topics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -67,6 +68,11 @@ public final class MemoryBroker {
   /** Returns the writers and readers of this process. */
   public TopicClients clients(SimulatedProcess process) {
     return new TopicClients() {
+      @Override
+      public Topics topics() {
+        return Topics.DEFAULT;
+      }
+
       @Override
       public TopicWriter writer(Map<String, Object> tuning) {
         return new MemoryTopicWriter(MemoryBroker.this, process, tuning);

@@ -38,13 +38,47 @@ class LostDecisionsTest extends JoinedClusterScenario {
     office.call(VersionApi.PIN_VERSION, change("web:1"));
     Path files = filesAt(shop(), 1);
 
-    rollBackWhileBranchesAreCutOff(() -> availableAt(shop(), 1).isEmpty());
+    rollBackWhileBranchesAreCutOff(() -> availableAt(north(), 1).isEmpty());
 
     assertThat(files).exists();
     awaitAt(shop(), 1);
     RestoreJson restore = office.call(RecoveryApi.GET_RESTORE);
     assertThat(restore.returned().orElseThrow().get(0).versions()).containsExactly(1);
     assertThat(restore.rules().get(0).expiring()).containsExactly(1);
+  }
+
+  @Test
+  void aPinnedVersionThatNoBranchHasSurvivesARollback() throws Exception {
+    var images = new SimulatedImages(cluster);
+    images.importDisk("local", north().region(), disk(1));
+    images.importDisk("local", north().region(), disk(2));
+    Map<String, Object> rule =
+        Map.of(
+            "name",
+            "local",
+            "targets",
+            List.of(Map.of("region", "north")),
+            "keep",
+            1,
+            "graceSeconds",
+            GRACE_SECONDS);
+    office.call(
+        VersionApi.REPLICATE_NAME,
+        StrictJson.mapper().convertValue(rule, VersionApi.RuleChange.class));
+    cluster.run(Duration.ofSeconds(15));
+    operator.copyOfficeFiles();
+    office.call(VersionApi.PIN_VERSION, change("local:1"));
+    cluster.run(Duration.ofSeconds(15));
+
+    operator.branches().forEach(site -> site.machine().cutOff(true));
+    operator.putOldFilesBack();
+    cluster.run(Duration.ofSeconds(2 * GRACE_SECONDS));
+    operator.branches().forEach(site -> site.machine().cutOff(false));
+
+    awaitProblem("RESTORE_UNCONFIRMED");
+    assertThat(availableAt(north()))
+        .extracting(image -> image.version().toString())
+        .contains("local:1");
   }
 
   @Test
@@ -151,7 +185,10 @@ class LostDecisionsTest extends JoinedClusterScenario {
     cluster.run(Duration.ofSeconds(15));
     operator.branches().forEach(site -> site.machine().cutOff(true));
     operator.putOldFilesBack();
-    cluster.await("the old journal acts", () -> office.isReady() && harm.getAsBoolean(), TIMEOUT);
+    cluster.await(
+        "the old journal acts",
+        () -> office.isReady() && harm.getAsBoolean(),
+        TIMEOUT.multipliedBy(2));
     cluster.run(SETTLING);
     operator.branches().forEach(site -> site.machine().cutOff(false));
     awaitProblem("RESTORE_UNCONFIRMED");

@@ -47,7 +47,7 @@ class SlowCopiesTest extends CopyScenario {
 
   @Test
   void oneReportEveryTwoSecondsCoversAllAttempts() throws Exception {
-    String topic = Topics.reports(south.region());
+    String topic = Topics.DEFAULT.reports(south.region());
     long start = cluster.broker().end(topic);
 
     cluster.run(Duration.ofSeconds(20));

@@ -49,7 +49,7 @@ record MemoryAgentKafka(
   @Override
   public Runnable monitor(
       KafkaHealth health, BooleanSupplier isResting, Consumer<String> recreated) {
-    String topic = Topics.copyTasks(region);
+    String topic = Topics.DEFAULT.copyTasks(region);
     AtomicInteger epoch = new AtomicInteger(broker.epoch(topic));
     AtomicInteger skipped = new AtomicInteger();
     Worker timer = process.worker("topic-monitor");

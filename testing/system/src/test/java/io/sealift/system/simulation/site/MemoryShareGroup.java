@@ -67,7 +67,7 @@ final class MemoryShareGroup {
   MemoryShareGroup(Simulation simulation, MemoryBroker broker, RegionId region) {
     this.simulation = simulation;
     this.broker = broker;
-    this.topic = Topics.copyTasks(region);
+    this.topic = Topics.DEFAULT.copyTasks(region);
   }
 
   void setLossPercent(double percent) {

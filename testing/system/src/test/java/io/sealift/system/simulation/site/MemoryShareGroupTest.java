@@ -29,7 +29,7 @@ class MemoryShareGroupTest {
 
   @BeforeEach
   void publish() {
-    broker.append(new ProducerRecord<>(Topics.copyTasks(SOUTH), "task", new byte[0]));
+    broker.append(new ProducerRecord<>(Topics.DEFAULT.copyTasks(SOUTH), "task", new byte[0]));
   }
 
   @AfterEach

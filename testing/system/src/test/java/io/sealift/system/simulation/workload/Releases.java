@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /** The image's owner changes its rule, and releases, rolls back and pins its versions. */
@@ -172,11 +173,18 @@ final class Releases implements Feature {
     }
     int number = version.get().number();
     String name = VersionList.name(number);
+    AtomicBoolean isDeleted = new AtomicBoolean();
     var request =
         new Requests.Request(
             verb + " " + name,
             field + " of " + name,
-            state -> VersionList.of(state).row(number).stream().allMatch(effect));
+            state -> {
+              // A request ends with its version. A later restore may find that version's files
+              // again.
+              Optional<Row> row = VersionList.of(state).row(number);
+              isDeleted.compareAndSet(false, row.isEmpty());
+              return isDeleted.get() || effect.test(row.orElseThrow());
+            });
     return requests
         .send(
             request,

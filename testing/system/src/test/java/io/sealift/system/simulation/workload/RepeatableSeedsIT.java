@@ -52,7 +52,7 @@ class RepeatableSeedsIT {
       assertThat(other.waitFor()).as("%s", Files.readString(log)).isZero();
       assertThat(Files.readAllLines(own))
           .isNotEqualTo(ofOtherSeed)
-          .anyMatch(line -> line.contains(Topics.JOURNAL));
+          .anyMatch(line -> line.contains(Topics.DEFAULT.journal()));
       assertThat(file).hasSameTextualContentAs(own);
     } finally {
       other.destroyForcibly();

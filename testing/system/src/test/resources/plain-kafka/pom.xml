@@ -2,10 +2,10 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.sealift</groupId>
-  <artifactId>old-kafka</artifactId>
+  <artifactId>plain-kafka</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
-  <description>Names the jars of the brokers in OldKafkaIT; no part of the build.</description>
+  <description>Names the jars of the brokers in OldKafkaIT and OwnKafkaIT; no part of the build.</description>
 
   <dependencies>
     <dependency>
