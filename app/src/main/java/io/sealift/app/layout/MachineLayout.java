@@ -96,11 +96,11 @@ public record MachineLayout(Path settings, Path data) {
   public EffectiveUser.Scope handOverToServices() throws IOException {
     Optional<ServiceUser> serviceUser = serviceUser();
     if (serviceUser.isPresent()) {
-      Directories.list(certificates()).forEach(serviceUser.get()::chownAll);
-      serviceUser.get().chownAll(settings.resolve(KEY_RING_DIRECTORY));
+      Directories.list(certificates()).forEach(serviceUser.get()::chownRecursively);
+      serviceUser.get().chownRecursively(settings.resolve(KEY_RING_DIRECTORY));
       Stream.of("keys", "coordinator", "kafka")
           .map(data::resolve)
-          .forEach(serviceUser.get()::chownAll);
+          .forEach(serviceUser.get()::chownRecursively);
     }
     return actAsServices();
   }

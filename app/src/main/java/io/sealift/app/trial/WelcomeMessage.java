@@ -20,10 +20,10 @@ record WelcomeMessage(
     String program,
     Path directory,
     String endpoint,
-    String metrics,
+    String metricsUrl,
     List<RegionId> regions,
     Optional<String> context) {
-  private static final int MAX_TARGETS = 5;
+  private static final int MAX_EXAMPLE_TARGETS = 5;
 
   WelcomeMessage {
     regions = List.copyOf(regions);
@@ -34,7 +34,7 @@ record WelcomeMessage(
     lines.add("Sealift is running. Stop it with Ctrl-C: your images stay in " + directory + ".");
     lines.add("");
     lines.add("  Console     " + endpoint + "/console/");
-    lines.add("  Metrics     " + metrics);
+    lines.add("  Metrics     " + metricsUrl);
     lines.add("  Access key  " + directory.resolve(ClientSettings.FILE));
     context.ifPresent(name -> lines.add("  Login       context " + name));
     lines.add("  Regions     " + joinNames(regions, ", "));
@@ -53,7 +53,8 @@ record WelcomeMessage(
     }
     lines.add("  %s image import web.qcow2 --region %s".formatted(program, regions.get(0)));
     if (regions.size() > 1) {
-      List<RegionId> targets = regions.subList(1, Math.min(regions.size(), MAX_TARGETS + 1));
+      List<RegionId> targets =
+          regions.subList(1, Math.min(regions.size(), MAX_EXAMPLE_TARGETS + 1));
       lines.add("  %s image copy web --to %s --wait".formatted(program, joinNames(targets, ",")));
     }
     lines.add("");

@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 
 /** A command that calls a coordinator or a site. */
 public abstract class ClientCommand extends InterruptibleCommand {
-  private static final Duration TIMEOUT = Duration.ofSeconds(8);
+  private static final Duration OUTAGE_RETRY_TIMEOUT = Duration.ofSeconds(8);
 
   private ClusterSettingsSource clusterSource =
       new ClusterSettingsSource.Environment(ClientSettings.ENDPOINT);
@@ -49,14 +49,17 @@ public abstract class ClientCommand extends InterruptibleCommand {
     currentCluster = Optional.of(cluster);
     ApiClient client = newClient(cluster);
     run(
-        spec().qualifiedName().matches(".* " + Remedy.OWNERS_COMMANDS)
-            ? clientForOwner(client).orElse(client)
+        spec().qualifiedName().matches(".* " + Remedy.OWNER_ONLY_COMMANDS_REGEX)
+            ? switchToOwnerAccount(client).orElse(client)
             : client);
   }
 
   private ApiClient newClient(ClusterFinder.Cluster cluster) {
     ApiClient client =
-        new ApiClient(cluster.settings().forAccount(hints().account()), TIMEOUT, this::printNote)
+        new ApiClient(
+                cluster.settings().forAccount(hints().account()),
+                OUTAGE_RETRY_TIMEOUT,
+                this::printNote)
             .withProxyOf(environment())
             .failingWhile(cluster.isStopped());
     currentClient = Optional.of(client);
@@ -68,7 +71,7 @@ public abstract class ClientCommand extends InterruptibleCommand {
    * arguments as {@code OWNER/NAME}. Returns empty unless all arguments have the same owner, so
    * that a name without an owner never means another account's image.
    */
-  protected final Optional<ApiClient> clientForOwner(ApiClient client)
+  protected final Optional<ApiClient> switchToOwnerAccount(ApiClient client)
       throws IOException, InterruptedException {
     List<Optional<String>> owners =
         spec().positionalParameters().stream()
@@ -77,7 +80,7 @@ public abstract class ClientCommand extends InterruptibleCommand {
                 text ->
                     ImageName.parse(text)
                         .flatMap(ImageName::account)
-                        .filter(ClientCommand::isAccount))
+                        .filter(ClientCommand::isValidAccountId))
             .distinct()
             .toList();
     if (owners.size() != 1 || owners.get(0).isEmpty() || administratorAccount(client).isEmpty()) {
@@ -123,7 +126,7 @@ public abstract class ClientCommand extends InterruptibleCommand {
    * Describes for the user where the cluster's address was configured, for example {@code context
    * berlin}.
    */
-  protected final String clusterSource() {
+  protected final String describeClusterSource() {
     Path workingDirectory = Path.of("").toAbsolutePath();
     if (isInteractive()
         && clusterSource instanceof ClusterSettingsSource.Directory trial
@@ -146,11 +149,11 @@ public abstract class ClientCommand extends InterruptibleCommand {
    * Returns the web console's URL. A local cluster from {@code sealift up} serves it without TLS,
    * to avoid browser warnings.
    */
-  protected final URI consoleAddress() {
+  protected final URI consoleUrl() {
     return consoleUrl;
   }
 
-  private static boolean isAccount(String text) {
+  private static boolean isValidAccountId(String text) {
     try {
       var unused = new AccountId(text);
       return true;

@@ -35,7 +35,7 @@ public final class ConsoleCommand extends ClientCommand {
     SignInLinkJson response = client.call(AccountApi.CREATE_SIGN_IN_LINK);
     // Put the token into the URL's fragment, which browsers do not send, so no proxy can log it.
     URI link =
-        consoleAddress()
+        consoleUrl()
             .resolve("#/link/" + URLEncoder.encode(response.linkToken(), StandardCharsets.UTF_8));
     boolean isOpening = !noBrowser && !commandOutput.asJson() && open(link);
     printNote(

@@ -60,7 +60,7 @@ public final class StatusCommand extends ClientCommand {
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException {
     StatusScreen screen = new StatusScreen(commandOutput);
-    screen.printLine("Address   %s  (%s)".formatted(client.endpoint(), clusterSource()));
+    screen.printLine("Address   %s  (%s)".formatted(client.endpoint(), describeClusterSource()));
     ApiClient quickClient = client.withTimeout(TIMEOUT);
     SessionJson session = quickClient.call(AccountApi.GET_SESSION);
     RegionApi.RegionsJson cluster = quickClient.call(RegionApi.LIST_REGIONS);
@@ -68,13 +68,13 @@ public final class StatusCommand extends ClientCommand {
     List<Problem> problems = quickClient.call(RegionApi.LIST_PROBLEMS).problems();
     Map<String, Object> result = new LinkedHashMap<>();
     result.put("endpoint", client.endpoint());
-    result.put("source", clusterSource());
+    result.put("source", describeClusterSource());
     result.put("problems", problems);
     result.put("regions", regions);
     result.put("program", cluster.program());
     boolean isSummary =
         !showAll && !commandOutput.asJson() && regions.size() > MAX_REGIONS_IN_TABLES;
-    screen.printLine("Console   " + consoleAddress());
+    screen.printLine("Console   " + consoleUrl());
     if (isSummary) {
       screen.printReleases(cluster);
     } else {

@@ -34,7 +34,7 @@ public interface PullConnection extends AutoCloseable {
    *
    * @throws FailureException with {@code SOURCE_UNREACHABLE} on a disconnect or a timeout
    */
-  void send(String heads, StopSignal stop) throws FailureException;
+  void send(String requestHeads, StopSignal stop) throws FailureException;
 
   /**
    * Reads the status line and headers of the next response. Read the previous body first.
@@ -44,8 +44,9 @@ public interface PullConnection extends AutoCloseable {
   ResponseHead readHead(StopSignal stop) throws FailureException;
 
   /**
-   * Fills the buffer from the response's body. @throws FailureException with {@code
-   * SOURCE_UNREACHABLE} if the body ends early or stalls
+   * Fills the buffer from the response's body.
+   *
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} if the body ends early or stalls
    */
   void readFully(ByteBuffer target, StopSignal stop) throws FailureException;
 

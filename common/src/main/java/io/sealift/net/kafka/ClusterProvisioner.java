@@ -78,24 +78,24 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
   /**
    * Creates what is missing, and waits until it has reached the brokers.
    *
-   * @param named the requirements with the users that the caller has chosen; see {@link
+   * @param requested the requirements with the users that the caller has chosen; see {@link
    *     KafkaRequirements#withDefaultUsers} for the others
    * @param agentRegions the regions whose agents get access even if no user is named for them
    * @throws IOException if Kafka lacks a feature, refuses or does not answer, or if an existing
    *     topic is not as required
    */
-  public Outcome provision(KafkaRequirements named, Collection<RegionId> agentRegions)
+  public Outcome provision(KafkaRequirements requested, Collection<RegionId> agentRegions)
       throws IOException, InterruptedException {
     try (Admin admin = Admin.create(kafka.admin())) {
-      TopicProvisioner.Result topics = TopicProvisioner.provision(admin, named);
+      TopicProvisioner.Result topics = TopicProvisioner.provision(admin, requested);
       List<String> warnings = new ArrayList<>(topics.warnings());
-      warnings.addAll(ShareGroupLimits.problems(admin, named.regions().size()));
+      warnings.addAll(ShareGroupLimits.problems(admin, requested.regions().size()));
       List<String> created = new ArrayList<>();
       List<String> unneeded = List.of();
       try {
         AclClient acls = new AclClient(admin, kafka.topics());
         ExistingAcls existing = acls.read();
-        KafkaRequirements required = withOwnUsers(named, agentRegions, existing, warnings);
+        KafkaRequirements required = withOwnUsers(requested, agentRegions, existing, warnings);
         warnings.addAll(required.warnings());
         created.addAll(acls.createMissing(required.acls(), existing));
         unneeded = unneededAcls(admin, required, existing);
@@ -135,15 +135,15 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
 
   /** Adds the default users, except for optional ones whose name belongs to another team. */
   private static KafkaRequirements withOwnUsers(
-      KafkaRequirements named,
+      KafkaRequirements requested,
       Collection<RegionId> agentRegions,
       ExistingAcls existing,
       List<String> warnings) {
     List<KafkaUser> users =
-        new ArrayList<>(named.withDefaultUsers(agentRegions, existing::usersOf).users());
+        new ArrayList<>(requested.withDefaultUsers(agentRegions, existing::usersOf).users());
     users.removeIf(
         user ->
-            !named.users().contains(user)
+            !requested.users().contains(user)
                 && Set.of(KafkaRole.SHARED_PRODUCER, KafkaRole.MONITOR).contains(user.role())
                 && existing.hasOtherRights(user.name()));
     users.stream()
@@ -154,8 +154,8 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
             user ->
                 warnings.add(
                     "%s also has rights outside %s; if another installation uses it, choose another with --user coordinator=NAME"
-                        .formatted(user.principal(), named.topics())));
-    return named.withUsers(users);
+                        .formatted(user.principal(), requested.topics())));
+    return requested.withUsers(users);
   }
 
   private static List<String> createQuotas(

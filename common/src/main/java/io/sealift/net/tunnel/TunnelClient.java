@@ -45,7 +45,7 @@ public record TunnelClient(
     URI url, Authorities authorities, ProxySettings proxies, TunnelCredentials credentials) {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-  /** The timeout for each answer. It includes the time in which a branch must dial back. */
+  /** The timeout for each answer. It includes the time in which a remote site must dial back. */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
   /**
@@ -146,13 +146,13 @@ public record TunnelClient(
   public Optional<NetworkPathFault> findFault(TunnelTarget target) {
     try {
       TunnelPath unused = check(target);
-      return pathFault();
+      return probeNetworkPath();
     } catch (TunnelException e) {
-      return Optional.of(e.isAnswered() ? e.fault() : pathFault().orElse(e.fault()));
+      return Optional.of(e.isAnswered() ? e.fault() : probeNetworkPath().orElse(e.fault()));
     }
   }
 
-  private Optional<NetworkPathFault> pathFault() {
+  private Optional<NetworkPathFault> probeNetworkPath() {
     try {
       // Tunnels try both IP versions, so one is enough.
       return proxy().isPresent()
@@ -190,8 +190,8 @@ public record TunnelClient(
       pendingSocket = Optional.of(socket);
       long responseNanos = request(socket, target, proxy.isPresent() || path.endsTlsEarly());
       pendingSocket = Optional.empty();
-      // The head office's own agent is close to the coordinator, but far from a branch that dials
-      // back.
+      // The head office's own agent is close to the coordinator, but far from a remote site that
+      // dials back.
       return new OpenTunnel(
           socket,
           path,
@@ -216,11 +216,12 @@ public record TunnelClient(
     TunnelAnswer answer =
         ForwardCompatibleJson.read(text.getBytes(StandardCharsets.UTF_8), TunnelAnswer.class);
     if (answer.problem().isPresent()) {
-      boolean mustJoin = answer.denied() && proof.filter(TunnelProof::hasCertificate).isPresent();
+      boolean isCertificateRejected =
+          answer.denied() && proof.filter(TunnelProof::hasCertificate).isPresent();
       throw new TunnelException(
           server(),
           new NetworkPathFault(
-              mustJoin ? Cause.NOT_ADMITTED : Cause.TUNNEL_FAILED,
+              isCertificateRejected ? Cause.NOT_ADMITTED : Cause.TUNNEL_FAILED,
               new UntrustedText(answer.problem().get()).text()),
           null);
     }

@@ -21,14 +21,14 @@ public record Remedy(String purpose, String command, List<String> arguments) {
    * A regular expression for the commands that only an image's owner runs. It lacks {@code copy}
    * and {@code follow}, because other accounts run them on a shared image.
    */
-  public static final String OWNERS_COMMANDS =
+  public static final String OWNER_ONLY_COMMANDS_REGEX =
       "image (replicate|rollback|withdraw|release|pin|unpin|verify|repair|delete)";
 
   private static final Pattern TAKES_ACCOUNT =
       Pattern.compile(
           String.join(
               "|",
-              OWNERS_COMMANDS,
+              OWNER_ONLY_COMMANDS_REGEX,
               "image (list|show|copy|follow)",
               "key (list|show|enable|cancel-deletion)",
               "(job|operation) [a-z]+"));

@@ -20,8 +20,8 @@ public record ServiceUser(EffectiveUser user) {
   public static final String NAME = "sealift";
 
   /**
-   * The depth limit of {@link #chownAll}. It is enough for Kafka's files, and keeps the service
-   * user from making the walk endless.
+   * The depth limit of {@link #chownRecursively}. It is enough for Kafka's files, and keeps the
+   * service user from making the walk endless.
    */
   private static final int MAX_DEPTH = 4;
 
@@ -83,11 +83,11 @@ public record ServiceUser(EffectiveUser user) {
    * file that an operator has copied there. Silently skips links and files that cannot be changed,
    * because a later access reports such a file by name.
    */
-  public void chownAll(Path path) {
-    chownAll(path, 0);
+  public void chownRecursively(Path path) {
+    chownRecursively(path, 0);
   }
 
-  private void chownAll(Path path, int depth) {
+  private void chownRecursively(Path path, int depth) {
     try {
       if (Files.isSymbolicLink(path)
           || path.endsWith("lost+found")
@@ -100,7 +100,7 @@ public record ServiceUser(EffectiveUser user) {
             depth < MAX_DEPTH && Files.isDirectory(openFile.path()) ? namesIn(openFile) : List.of();
         chown(openFile);
       }
-      names.forEach(name -> chownAll(path.resolve(name), depth + 1));
+      names.forEach(name -> chownRecursively(path.resolve(name), depth + 1));
     } catch (IOException e) {
       // Skip the file: it is missing or read-only, or a running service has just replaced it.
     }

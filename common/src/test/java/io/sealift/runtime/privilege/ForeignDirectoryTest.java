@@ -88,7 +88,7 @@ class ForeignDirectoryTest {
   void aHardLinkIsNotGivenAway() throws IOException {
     Files.createLink(foreign.resolve("hard"), secret);
 
-    new ServiceUser(OTHER).chownAll(foreign);
+    new ServiceUser(OTHER).chownRecursively(foreign);
 
     assertThat(ownerOf(secret)).isEqualTo(0);
     assertThat(ownerOf(foreign.resolve("real/file"))).isEqualTo(OTHER.uid());
@@ -106,7 +106,7 @@ class ForeignDirectoryTest {
             });
     new Thread(swaps).start();
     while (!swaps.isDone()) {
-      new ServiceUser(OTHER).chownAll(foreign);
+      new ServiceUser(OTHER).chownRecursively(foreign);
     }
 
     assertThat(swaps.get()).isTrue();

@@ -47,7 +47,7 @@ public final class BackupRotation {
    * @param isReceiving whether it has a part of a backup
    * @param isReady whether it is online, and accepts the head office's backups
    */
-  public record Branch(
+  public record RemoteSite(
       RegionId id, Optional<HeldBackup> held, boolean isReceiving, boolean isReady) {
     boolean holds(SealedBackup.Label backup) {
       return held.filter(heldBackup -> heldBackup.state().equals(backup.state())).isPresent();
@@ -78,7 +78,7 @@ public final class BackupRotation {
       return Set.of();
     }
     SealedBackup newest = headOfficeBackups.get(0).backup();
-    List<Branch> remoteSites =
+    List<RemoteSite> remoteSites =
         regions.stream().flatMap(region -> region.asRemoteSite(key).stream()).toList();
     return recipients(newest.label(), newest.size(), remoteSites, clock);
   }
@@ -91,13 +91,13 @@ public final class BackupRotation {
   public Set<RegionId> recipients(
       SealedBackup.Label newest,
       long backupBytes,
-      List<Branch> remoteSites,
+      List<RemoteSite> remoteSites,
       BackupClockReadings clock) {
     Instant now = clock.monotonic();
     Map<RegionId, Transfer> previousTransfers = Map.copyOf(transfers);
     transfers.clear();
-    List<Branch> candidates = new ArrayList<>();
-    for (Branch remoteSite : remoteSites) {
+    List<RemoteSite> candidates = new ArrayList<>();
+    for (RemoteSite remoteSite : remoteSites) {
       if (!remoteSite.isReady() || isUpToDate(remoteSite, newest, backupBytes)) {
         continue;
       }
@@ -115,8 +115,8 @@ public final class BackupRotation {
             + transfers.values().stream()
                 .filter(transfer -> transfer.deadline().isAfter(now))
                 .count();
-    candidates.sort(Comparator.comparing(Branch::heldAt));
-    for (Branch remoteSite : candidates) {
+    candidates.sort(Comparator.comparing(RemoteSite::heldAt));
+    for (RemoteSite remoteSite : candidates) {
       if (copyCount == 0
           || (copyCount < TARGET_COPIES
               && allowanceUsedUntil(remoteSite, now).isBefore(now.plus(BURST_ALLOWANCE)))) {
@@ -129,7 +129,7 @@ public final class BackupRotation {
 
   /** An equivalent backup is renewed at an interval that grows with its size. */
   private static boolean isUpToDate(
-      Branch remoteSite, SealedBackup.Label newest, long backupBytes) {
+      RemoteSite remoteSite, SealedBackup.Label newest, long backupBytes) {
     long renewalSeconds =
         Math.max(
             BackupClockReadings.BACKUP_INTERVAL.toSeconds(), backupBytes / IDLE_BYTES_PER_SECOND);
@@ -139,14 +139,14 @@ public final class BackupRotation {
 
   /** Whether the site gets the backup however many other sites have it. */
   private static boolean isDue(
-      Branch remoteSite, SealedBackup.Label newest, BackupClockReadings clock) {
+      RemoteSite remoteSite, SealedBackup.Label newest, BackupClockReadings clock) {
     return remoteSite.isReceiving()
         || remoteSite.held().isEmpty()
         || BackupTriggers.differUrgently(remoteSite.held().get().state(), newest.state())
         || clock.isOlderThan(remoteSite.heldAt(), BackupClockReadings.BACKUP_INTERVAL);
   }
 
-  private void startTransfer(Branch remoteSite, long backupBytes, Instant now) {
+  private void startTransfer(RemoteSite remoteSite, long backupBytes, Instant now) {
     transfers.put(remoteSite.id(), new Transfer(remoteSite.held(), now.plus(TRANSFER_TIMEOUT)));
     allowanceUsedUntil.put(
         remoteSite.id(),
@@ -154,7 +154,7 @@ public final class BackupRotation {
   }
 
   /** Caps a site's debt, so that a busy day does not reduce the number of copies for months. */
-  private Instant allowanceUsedUntil(Branch remoteSite, Instant now) {
+  private Instant allowanceUsedUntil(RemoteSite remoteSite, Instant now) {
     Instant until =
         Collections.max(List.of(now, allowanceUsedUntil.getOrDefault(remoteSite.id(), now)));
     return Collections.min(List.of(until, now.plus(BURST_ALLOWANCE.multipliedBy(2))));

@@ -269,7 +269,7 @@ public final class ClusterBackupService implements AutoCloseable {
             .ifPresent(piece -> sites.sender().accept(region.id(), piece));
       }
     }
-    joinKeyRings().expire(clock.now());
+    joinKeyRings().deleteExpired(clock.now());
     Optional<BackupDirectoryMirror.Result> mirrorResult =
         isConfirmed && !stored.isEmpty()
             ? mirror.map(directoryMirror -> directoryMirror.update(stored.get(0), clock))
@@ -344,7 +344,10 @@ public final class ClusterBackupService implements AutoCloseable {
     return result.regions().stream().anyMatch(one -> one.id().equals(region) && one.isLocal());
   }
 
-  /** Whether backups exist, but neither a branch nor a directory can take them off this machine. */
+  /**
+   * Whether backups exist, but neither a remote site nor a directory can take them off this
+   * machine.
+   */
   public boolean lacksOffMachineStorage() {
     return result.lacksOffMachineStorage();
   }
@@ -354,7 +357,7 @@ public final class ClusterBackupService implements AutoCloseable {
     return result.isReadyForRemoteSites();
   }
 
-  /** The size in bytes of the newest backup, or 0 if it does not depend on the branches. */
+  /** The size in bytes of the newest backup, or 0 if it does not depend on the remote sites. */
   public long bytesForRemoteSites() {
     return result.bytesForRemoteSites();
   }

@@ -38,8 +38,8 @@ public record JoinKeyRingStore(Path directory) {
   }
 
   /**
-   * Returns the encrypted key ring stored for this join token, or empty if there is none or it has
-   * expired.
+   * Returns the encrypted key ring stored for this join token, or empty if there is none or {@link
+   * #deleteExpired} has removed it.
    */
   public Optional<String> find(JoinToken token) {
     try {
@@ -49,7 +49,7 @@ public record JoinKeyRingStore(Path directory) {
     }
   }
 
-  void expire(Instant now) throws IOException {
+  void deleteExpired(Instant now) throws IOException {
     for (Path file : Directories.list(directory)) {
       if (Instant.ofEpochMilli(file.toFile().lastModified()).plus(RETENTION).isBefore(now)) {
         Files.deleteIfExists(file);

@@ -91,12 +91,12 @@ record RegionBackupStatus(
   }
 
   /** Empty if the region runs on the coordinator's machine, or has never reported. */
-  Optional<BackupRotation.Branch> asRemoteSite(PublicRecoveryKey key) {
+  Optional<BackupRotation.RemoteSite> asRemoteSite(PublicRecoveryKey key) {
     return report
         .filter(ignored -> !isLocal)
         .map(
             lastReport ->
-                new BackupRotation.Branch(
+                new BackupRotation.RemoteSite(
                     id,
                     lastReport.held(),
                     lastReport.receiving().isPresent(),

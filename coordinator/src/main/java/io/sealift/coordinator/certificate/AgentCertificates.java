@@ -44,7 +44,7 @@ final class AgentCertificates {
   }
 
   /** Returns the earliest-expiring agent certificate of each region, including offline regions. */
-  synchronized List<PresentedCertificate> earliest() {
+  synchronized List<PresentedCertificate> earliestExpiringPerRegion() {
     return List.copyOf(earliestByRegion.values());
   }
 

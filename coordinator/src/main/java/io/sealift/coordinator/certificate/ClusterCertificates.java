@@ -313,7 +313,8 @@ public final class ClusterCertificates implements AutoCloseable {
         .forEach(
             (name, certificate) ->
                 certificates.add(describe(Holder.BROKER, name, Optional.empty(), certificate)));
-    for (AgentCertificates.PresentedCertificate presented : agentCertificates.earliest()) {
+    for (AgentCertificates.PresentedCertificate presented :
+        agentCertificates.earliestExpiringPerRegion()) {
       RegionId region = presented.agent().region();
       if (replica.read(state -> state.regions().contains(region))) {
         certificates.add(

@@ -113,7 +113,8 @@ final class EngineOwnerSession implements AutoCloseable {
     ClaimResult claim = Objects.requireNonNull(claimResult);
     claim.lock().lock();
     try {
-      Instant now = Objects.requireNonNull(engineClock).at(clock.nanoTime(), isKafkaReachable);
+      Instant now =
+          Objects.requireNonNull(engineClock).advanceTo(clock.nanoTime(), isKafkaReachable);
       BatchChanges changes = new BatchChanges(claim.state(), now);
       try {
         return work.run(changes);

@@ -70,7 +70,7 @@ final class CapacityChecks {
   /**
    * Adds at most one warning for each kind of limit.
    *
-   * @param backupBytes the size of the backup that the branches must take, or 0
+   * @param backupBytes the size of the backup that the remote sites must take, or 0
    */
   void check(
       ClusterState state,

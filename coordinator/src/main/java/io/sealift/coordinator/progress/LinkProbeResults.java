@@ -85,7 +85,8 @@ public final class LinkProbeResults {
   }
 
   /**
-   * Whether users seem to reach an agent of the region. The head office relays no branch for them.
+   * Whether users seem to reach an agent of the region. The head office relays no remote site for
+   * them.
    */
   public boolean isOpen(RegionId source, Instant now) {
     return ofSource(source, now).seemsOpen();

@@ -77,11 +77,11 @@ class BackupRotationTest {
   }
 
   private Set<RegionId> recipients() {
-    List<BackupRotation.Branch> branches =
+    List<BackupRotation.RemoteSite> branches =
         sites.stream()
             .map(
                 id ->
-                    new BackupRotation.Branch(
+                    new BackupRotation.RemoteSite(
                         id, Optional.ofNullable(held.get(id)), false, !offline.contains(id)))
             .toList();
     return rotation.recipients(newest, BYTES, branches, new BackupClockReadings(now, now, now));

@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  * cannot replay a request. Safe for use by many threads.
  */
 final class PendingTransferRegistry {
-  static final Duration TIMEOUT = Duration.ofMinutes(1);
+  static final Duration START_TIMEOUT = Duration.ofMinutes(1);
   private static final int MAX_PENDING = 1024;
 
   /**
@@ -67,7 +67,7 @@ final class PendingTransferRegistry {
     }
     pending.put(
         SegmentTransferHandshake.SCHEME + id,
-        new Entry(transfer, nanoTime.getAsLong() + TIMEOUT.toNanos()));
+        new Entry(transfer, nanoTime.getAsLong() + START_TIMEOUT.toNanos()));
   }
 
   /**
@@ -76,7 +76,7 @@ final class PendingTransferRegistry {
    *
    * @param authorization the request's {@code Authorization} header, which identifies the transfer
    */
-  synchronized Optional<AnnouncedTransfer> start(String authorization, String requestPath) {
+  synchronized Optional<AnnouncedTransfer> claim(String authorization, String requestPath) {
     removeExpired();
     Optional<AnnouncedTransfer> removed =
         Optional.ofNullable(pending.remove(authorization)).map(Entry::transfer);

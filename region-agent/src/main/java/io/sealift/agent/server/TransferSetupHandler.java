@@ -132,7 +132,7 @@ public final class TransferSetupHandler {
    * registered the transfer at the control port.
    */
   Optional<AnnouncedTransfer> start(HttpServerRequest request) {
-    return pendingTransfers.start(
+    return pendingTransfers.claim(
         String.valueOf(request.getHeader(HttpHeaders.AUTHORIZATION)), request.path());
   }
 

@@ -35,13 +35,13 @@ final class ManifestReportBatcher {
   /**
    * Creates an empty batcher.
    *
-   * @param after the last snapshot that an earlier attempt at this task has reported, after which
-   *     this attempt resumes; empty to start at the beginning
+   * @param resumeAfter the last snapshot that an earlier attempt at this task has reported, after
+   *     which this attempt resumes; empty to start at the beginning
    */
-  ManifestReportBatcher(AttemptContext context, Optional<SnapshotId> after) {
+  ManifestReportBatcher(AttemptContext context, Optional<SnapshotId> resumeAfter) {
     this.context = context;
-    this.lastSent = after;
-    this.lastAdded = after;
+    this.lastSent = resumeAfter;
+    this.lastAdded = resumeAfter;
   }
 
   void add(KeyDescription key) throws ReportFailedException {

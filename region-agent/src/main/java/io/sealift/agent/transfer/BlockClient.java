@@ -69,7 +69,8 @@ public final class BlockClient implements AutoCloseable {
   }
 
   /**
-   * The address alone is no key, because branches behind NAT often have the same private address.
+   * The address alone is no key, because remote sites behind NAT often have the same private
+   * address.
    */
   private record PoolKey(QualifiedAgentId agent, Endpoint endpoint) {}
 

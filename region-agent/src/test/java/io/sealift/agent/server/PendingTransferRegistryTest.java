@@ -45,18 +45,18 @@ class PendingTransferRegistryTest {
     announce("a", "acme");
     announce("b", "acme");
 
-    assertThat(transfers.start("Sealift-Transfer a", GET)).isPresent();
-    assertThat(transfers.start("Sealift-Transfer a", GET)).isEmpty();
-    assertThat(transfers.start("Sealift-Transfer b", "GET /v1/downloads/s-1/1")).isEmpty();
-    assertThat(transfers.start("Sealift-Transfer c", GET)).isEmpty();
+    assertThat(transfers.claim("Sealift-Transfer a", GET)).isPresent();
+    assertThat(transfers.claim("Sealift-Transfer a", GET)).isEmpty();
+    assertThat(transfers.claim("Sealift-Transfer b", "GET /v1/downloads/s-1/1")).isEmpty();
+    assertThat(transfers.claim("Sealift-Transfer c", GET)).isEmpty();
   }
 
   @Test
   void aTransferThatDoesNotStartIsForgotten() throws Exception {
     announce("a", "acme");
-    now.addAndGet(PendingTransferRegistry.TIMEOUT.toNanos());
+    now.addAndGet(PendingTransferRegistry.START_TIMEOUT.toNanos());
 
-    assertThat(transfers.start("Sealift-Transfer a", GET)).isEmpty();
+    assertThat(transfers.claim("Sealift-Transfer a", GET)).isEmpty();
   }
 
   @Test
@@ -71,7 +71,7 @@ class PendingTransferRegistryTest {
         .hasMessage("too many transfers at once");
 
     announce("b", "other");
-    now.addAndGet(PendingTransferRegistry.TIMEOUT.toNanos());
+    now.addAndGet(PendingTransferRegistry.START_TIMEOUT.toNanos());
     announce("c", "acme");
   }
 }

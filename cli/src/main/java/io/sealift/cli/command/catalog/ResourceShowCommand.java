@@ -63,7 +63,7 @@ public final class ResourceShowCommand extends ClientCommand {
       if (kind != ResourceResolver.Kind.IMAGE || e.exitCode() != ExitCode.NOT_FOUND) {
         throw e;
       }
-      return argument.find(clientForOwner(client).orElseThrow(() -> e), kind).answer();
+      return argument.find(switchToOwnerAccount(client).orElseThrow(() -> e), kind).answer();
     }
   }
 }

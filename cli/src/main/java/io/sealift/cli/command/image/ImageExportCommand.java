@@ -113,7 +113,7 @@ public final class ImageExportCommand extends ClientCommand {
     List<DiskDownload> downloads = chooseDisks(settings, resolvedImage.imageId().value(), kind);
     ClusterAndAccount cluster =
         new ClusterAndAccount(client.endpoint(), sites.session().accountId());
-    printNote(cluster.line(clusterSource()));
+    printNote(cluster.line(describeClusterSource()));
     long startNanos = System.nanoTime();
     switch (kind) {
       case FILES -> exportToFiles(downloads, new ArrayList<>());

@@ -272,7 +272,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
       ApiClient client, ImportRequest request, ImportAnswer response)
       throws IOException, InterruptedException, CommandFailure {
     ClusterAndAccount cluster =
-        ClusterAndAccount.announce(client, clusterSource(), this::printNote);
+        ClusterAndAccount.announce(client, describeClusterSource(), this::printNote);
     ImportMessages messages = new ImportMessages(response, request, hints());
     if (response.jobId().isPresent()) {
       String jobId = response.jobId().get().value();
@@ -299,7 +299,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
       throws IOException, InterruptedException, CommandFailure {
     markResumable();
     ClusterAndAccount cluster =
-        ClusterAndAccount.announce(client, clusterSource(), this::printNote);
+        ClusterAndAccount.announce(client, describeClusterSource(), this::printNote);
     long startNanos = System.nanoTime();
     ImageUpload upload =
         new ImageUpload(disks, connections.count, JobWatcher.TIMEOUT, options.transfer(response));

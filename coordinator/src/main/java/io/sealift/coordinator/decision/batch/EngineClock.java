@@ -51,12 +51,12 @@ public final class EngineClock {
   }
 
   /**
-   * Returns the current time.
+   * Advances the clock to this reading, and returns the current time.
    *
    * @param nanos the current value of the monotonic clock that was used to create this instance
    * @param isKafkaReachable whether Kafka is reachable; if not, the clock stands still
    */
-  public Instant at(long nanos, boolean isKafkaReachable) {
+  public Instant advanceTo(long nanos, boolean isKafkaReachable) {
     Duration elapsed = Duration.ofNanos(nanos - lastReadNanos);
     lastReadNanos = nanos;
     if (isKafkaReachable) {

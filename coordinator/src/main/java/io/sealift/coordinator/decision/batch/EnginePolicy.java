@@ -99,7 +99,7 @@ public record EnginePolicy(
 
   /**
    * Returns the registration without a claim to run at the head office, unless the settings name
-   * its region. A branch could otherwise make itself the preferred source.
+   * its region. A remote site could otherwise make itself the preferred source.
    */
   public AgentMessage.AgentRegistered withoutUntrustedClaim(AgentMessage.AgentRegistered agent) {
     return knownRegions.contains(Region.configured(agent.region()))

@@ -271,8 +271,7 @@ record CatalogEntryRestorer(
     }
     if (wasDeleted || (isNewVersion && isRenumbered)) {
       // Withdraw a deleted or renumbered version, so that it cannot become the latest. The sites
-      // keep
-      // that withdrawal like a user's, so that another restore does not forget it.
+      // keep that withdrawal like a user's, so that another restore does not forget it.
       versionLifecycle().changeStatus(Version.of(state(), version), Version.Status.WITHDRAWN);
       new RevocationLog(context).recordVersion(version, true);
     } else if (isNewVersion) {

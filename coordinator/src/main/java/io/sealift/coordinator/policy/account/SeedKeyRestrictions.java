@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /**
  * Restricts an access key that was created with {@code --allow seed}. The key may only upload
  * existing, finished versions of the names in its scope, into the regions in its scope. Such keys
- * travel to branch sites, so they must not be able to change what hosts boot.
+ * travel to remote sites, so they must not be able to change what hosts boot.
  */
 public record SeedKeyRestrictions(ClusterState state, AccountId account, AccessScope scope) {
   private static final String FIELD = "authorization";

@@ -31,7 +31,7 @@ public final class HoldValidator {
 
   /**
    * The maximum total size of one access key's hold records, enough for about 1,500 holds. Holds
-   * are part of each backup, and a branch site accepts only backups up to 4 MiB.
+   * are part of each backup, and a remote site accepts only backups up to 4 MiB.
    */
   private static final int MAX_BYTES_PER_KEY = 256 << 10;
 

@@ -50,8 +50,8 @@ public record PeerPlan(
     return new PeerPlan(probed, recentSources, wellKnown);
   }
 
-  // The settings name the head office's region, whereas branches join later. If the settings name
-  // several regions or none, the source of the most regions takes this role.
+  // The settings name the head office's region, whereas remote sites join later. If the settings
+  // name several regions or none, the source of the most regions takes this role.
   private static RegionId headOffice(
       ClusterState state, Map<RegionId, Set<RegionId>> recentSources) {
     Map<RegionId, Integer> targetCounts = new HashMap<>();

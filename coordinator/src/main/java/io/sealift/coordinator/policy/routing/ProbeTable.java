@@ -72,8 +72,9 @@ public final class ProbeTable {
   }
 
   /**
-   * Predicts how a caller without a probe of its own reaches the source. A branch that has a tunnel
-   * counts as relayed until a probe finds its ports open, because most branches are behind NAT.
+   * Predicts how a caller without a probe of its own reaches the source. A remote site that has a
+   * tunnel counts as relayed until a probe finds its ports open, because most remote sites are
+   * behind NAT.
    */
   public Reachability predictForSource(
       RegionId source, boolean callerHasTunnel, BiPredicate<RegionId, LinkProbeResult> isValid) {

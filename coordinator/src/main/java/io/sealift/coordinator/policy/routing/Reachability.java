@@ -14,7 +14,10 @@ public enum Reachability {
    */
   INTERRUPTED,
 
-  /** The head office relays a branch. That loads two uplinks, and the branch's is often metered. */
+  /**
+   * The head office relays a remote site. That loads two uplinks, and the remote site's is often
+   * metered.
+   */
   RELAYED,
 
   CLOSED;

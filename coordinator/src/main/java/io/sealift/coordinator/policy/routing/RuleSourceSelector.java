@@ -30,7 +30,8 @@ public record RuleSourceSelector(
     RegionId target,
     Function<RegionId, Reachability> links) {
   /**
-   * Longer than a restart or an upgrade, which must not move a release to the branches' uplinks.
+   * Longer than a restart or an upgrade, which must not move a release to the remote sites'
+   * uplinks.
    */
   private static final Duration OPEN_SOURCE_WAIT = Duration.ofHours(1);
 

@@ -21,15 +21,17 @@ class EngineClockTest {
   void itRunsWithTheMonotonicClock() {
     EngineClock clock = EngineClock.resume(state, START, 17);
 
-    assertThat(clock.at(after(Duration.ofMillis(200)), true)).isEqualTo(START.plusMillis(200));
-    assertThat(clock.at(after(Duration.ofMillis(500)), true)).isEqualTo(START.plusMillis(500));
+    assertThat(clock.advanceTo(after(Duration.ofMillis(200)), true))
+        .isEqualTo(START.plusMillis(200));
+    assertThat(clock.advanceTo(after(Duration.ofMillis(500)), true))
+        .isEqualTo(START.plusMillis(500));
   }
 
   @Test
   void aPauseIsNoMoreThanOneStep() {
     EngineClock clock = EngineClock.resume(state, START, 17);
 
-    assertThat(clock.at(after(Duration.ofDays(2)), true))
+    assertThat(clock.advanceTo(after(Duration.ofDays(2)), true))
         .isEqualTo(START.plus(EngineClock.MAX_STEP));
   }
 
@@ -38,9 +40,10 @@ class EngineClockTest {
     EngineClock clock = EngineClock.resume(state, START, 17);
 
     for (int second = 1; second <= 100; second++) {
-      assertThat(clock.at(after(Duration.ofSeconds(second)), false)).isEqualTo(START);
+      assertThat(clock.advanceTo(after(Duration.ofSeconds(second)), false)).isEqualTo(START);
     }
-    assertThat(clock.at(after(Duration.ofMillis(100_100)), true)).isEqualTo(START.plusMillis(100));
+    assertThat(clock.advanceTo(after(Duration.ofMillis(100_100)), true))
+        .isEqualTo(START.plusMillis(100));
   }
 
   @Test
@@ -48,7 +51,8 @@ class EngineClockTest {
     state.apply("outcome/c", new CommandOutcome("c", Optional.of("j-1"), Optional.empty(), START));
 
     for (Duration error : new Duration[] {Duration.ofDays(400), Duration.ofDays(-400)}) {
-      assertThat(EngineClock.resume(state, START.plus(error), 17).at(17, true)).isEqualTo(START);
+      assertThat(EngineClock.resume(state, START.plus(error), 17).advanceTo(17, true))
+          .isEqualTo(START);
     }
   }
 }

@@ -123,7 +123,7 @@ class StackTest {
 
     cluster.pass(Duration.ofMinutes(14));
     assertThat(stack(stack.stackId()).map(RosStack::isDeleted)).contains(true);
-    assertThat(EngineClock.resume(cluster.state, Instant.EPOCH, 0).at(0, true))
+    assertThat(EngineClock.resume(cluster.state, Instant.EPOCH, 0).advanceTo(0, true))
         .as("a new owner does not show the stack for longer")
         .isEqualTo(cluster.now.minus(Duration.ofMinutes(14)));
     cluster.pass(Duration.ofMinutes(2));

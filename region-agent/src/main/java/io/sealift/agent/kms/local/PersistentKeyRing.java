@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>Safe for use by many threads: this object guards everything that changes.
  */
 final class PersistentKeyRing {
-  private static final Logger LOG = LoggerFactory.getLogger(PersistentKeyRing.class);
+  private static final Logger LOGGER = LoggerFactory.getLogger(PersistentKeyRing.class);
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
 
   /** Computes the changed key ring. It is called again if another agent has written first. */
@@ -190,7 +190,8 @@ final class PersistentKeyRing {
         new DecryptedKeyRing(new Content(sealed, ""), previous.passwords(), updatedRing, false);
     if (previous.needsReseal()) {
       locator.passwords().deleteIfObsolete();
-      LOG.atInfo()
+      LOGGER
+          .atInfo()
           .addKeyValue("region", updatedRing.region())
           .addKeyValue("file", fileName())
           .log("key ring sealed under its new password");
@@ -234,7 +235,7 @@ final class PersistentKeyRing {
     } catch (IOException e) {
       throw local.unavailable(e);
     }
-    LOG.atInfo().addKeyValue("region", localRing.region()).log("key ring moved into the bucket");
+    LOGGER.atInfo().addKeyValue("region", localRing.region()).log("key ring moved into the bucket");
   }
 
   @GuardedBy("this")

@@ -77,11 +77,11 @@ final class SimulatedBackups {
         BackupTriggers.stateHash(
             BackupTriggers.triggerEntities(state), Map.of(), List.of(), key, new byte[0]);
     var label = new SealedBackup.Label(Optional.empty(), "begun-1", hash, now);
-    List<BackupRotation.Branch> branches =
+    List<BackupRotation.RemoteSite> branches =
         sites.stream()
             .map(
                 site ->
-                    new BackupRotation.Branch(
+                    new BackupRotation.RemoteSite(
                         site, Optional.ofNullable(held.get(site)), false, true))
             .toList();
     YearMonth month = YearMonth.from(now.atZone(ZoneOffset.UTC));

@@ -77,8 +77,8 @@ final class TenantInstallation implements AutoCloseable {
             regions,
             "factor = 3",
             "factor = 1");
-    start("head", "coordinator", scram(user) + own + "\ncoordinator.port = " + port);
-    roles.get("head").awaitLine(SealiftProcess.READY);
+    start("head", "coordinator", scram(user) + own + "\ncoordinator.port = " + port)
+        .awaitLine(SealiftProcess.READY);
   }
 
   void startAgent(String region, String kafkaSettings) throws IOException {
@@ -120,10 +120,12 @@ final class TenantInstallation implements AutoCloseable {
         PlainKafka.password(user));
   }
 
-  private void start(String name, String role, String settings) throws IOException {
+  private SealiftProcess start(String name, String role, String settings) throws IOException {
     Path file = Files.createDirectories(directory().resolve(name)).resolve(role + ".properties");
     Files.writeString(file, settings + "\n");
-    roles.put(name, place.start("sealift %s --json --config %s".formatted(role, file)));
+    SealiftProcess process = place.start("sealift %s --json --config %s".formatted(role, file));
+    roles.put(name, process);
+    return process;
   }
 
   void awaitAgents(int count) {
