@@ -2,6 +2,41 @@
 groups:
   - name: sealift-alerts
     rules:
+      # These two rules cover every problem of "sealift status", also those of later releases. The message is no
+      # label of the alert, because it can change while the problem lasts. The count is for problems beyond the 100
+      # that have a series of their own.
+      - alert: SealiftProblem
+        expr: >-
+          max by (code, subject) (sealift_problem_age_seconds{severity!="WARNING"})
+          or on (code) max by (code) (sealift_problems{severity!="WARNING"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            {{ with printf "topk(1, sealift_problem_age_seconds{code=%q,subject=%q})" $labels.code $labels.subject | query
+            }}{{ . | first | label "message" }}{{ else }}Sealift reports {{ $labels.code }}{{ end }}
+          description: >-
+            {{ with printf "topk(1, sealift_problem_age_seconds{code=%q,subject=%q})" $labels.code $labels.subject | query
+            }}{{ . | first | label "advice" }}{{ else }}Run sealift status --all.{{ end }}
+          runbook: docs/reference/alerts.md#sealiftproblem
+      - alert: SealiftWarning
+        expr: >-
+          max by (code, subject) (sealift_problem_age_seconds{severity="WARNING"})
+          or on (code) max by (code) (sealift_problems{severity="WARNING"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ with printf "topk(1, sealift_problem_age_seconds{code=%q,subject=%q})" $labels.code $labels.subject | query
+            }}{{ . | first | label "message" }}{{ else }}Sealift reports {{ $labels.code }}{{ end }}
+          description: >-
+            {{ with printf "topk(1, sealift_problem_age_seconds{code=%q,subject=%q})" $labels.code $labels.subject | query
+            }}{{ . | first | label "advice" }}{{ else }}Run sealift status --all.{{ end }}
+          runbook: docs/reference/alerts.md#sealiftwarning
+
+      # The other rules find what a coordinator cannot report: its own failure, and slow trends.
       - alert: SealiftTargetDown
         expr: >-
           up{job=~"sealift-.*"} == 0 unless (up{job="sealift-region-agent"}
@@ -40,16 +75,6 @@ groups:
           summary: >-
             {{ $labels.job }} at {{ $labels.instance }} has problems with Kafka
           runbook: docs/reference/alerts.md#sealiftkafkaproblem
-      - alert: SealiftKafkaUnderReplicated
-        expr: max(sealift_kafka_underreplicated_partitions) > 0
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          summary: >-
-            {{ $value }} Kafka partitions have too few replicas in sync: a broker is down or too
-            slow
-          runbook: docs/reference/alerts.md#sealiftkafkaunderreplicated
       - alert: SealiftKafkaDiskNearlyFull
         expr: min(sealift_kafka_disk_free_bytes) < 2147483648
         for: 5m
@@ -76,58 +101,6 @@ groups:
             not decide
           runbook: docs/reference/alerts.md#sealiftsetaside
 
-      - alert: SealiftHeadOfficeCutOff
-        expr: max(sealift_problems{code="HEAD_OFFICE_CUT_OFF"}) > 0
-        for: 1m
-        labels:
-          severity: critical
-        annotations:
-          summary: >-
-            The head office is cut off from its sites
-          runbook: docs/reference/alerts.md#sealiftheadofficecutoff
-      - alert: SealiftRegionWithoutAgents
-        expr: >-
-          max by (region) (sealift_agents{state="alive"}) == 0
-          unless on () max(sealift_problems{code="KAFKA_UNAVAILABLE"}) > 0
-          unless on (region) max by (region) (sealift_region_offline) == 0
-        for: 1m
-        labels:
-          severity: critical
-        annotations:
-          summary: >-
-            Region {{ $labels.region }} has no live agent
-          runbook: docs/reference/alerts.md#sealiftregionwithoutagents
-      - alert: SealiftSiteBehind
-        expr: max(sealift_problems{code="SITE_BEHIND"}) > 0
-        for: 15m
-        labels:
-          severity: warning
-        annotations:
-          summary: >-
-            A site is behind, so withdrawn rights may still work there
-          runbook: docs/reference/alerts.md#sealiftsitebehind
-      - alert: SealiftAgentCloned
-        expr: max(sealift_problems{code="AGENT_CLONED"}) > 0
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          summary: >-
-            Two machines run the same agent
-          runbook: docs/reference/alerts.md#sealiftagentcloned
-      - alert: SealiftHostLate
-        expr: >-
-          max by (subject) (sealift_problem_age_seconds{code=~"HOST_LATE|HOST_SILENT|HOST_WITHDRAWN|RELEASE_HELD",severity="NEEDS_PERSON"})
-          or on () max(sealift_problems{code=~"HOST_LATE|HOST_SILENT|HOST_WITHDRAWN|RELEASE_HELD",severity="NEEDS_PERSON"}) > 0
-        for: 15m
-        labels:
-          severity: warning
-        annotations:
-          summary: >-
-            A host may lack the latest version of {{ or $labels.subject "an image" }}
-            {{- range printf "topk(1, sealift_problem_age_seconds{code=~'HOST_.*|RELEASE_HELD',subject=%q})" $labels.subject | query }}:
-            {{ .Labels.message }}{{ end }}
-          runbook: docs/reference/alerts.md#sealifthostlate
       # Compares with the last hour, so that an agent that never returns causes only one alert.
       - alert: SealiftAgentSilent
         expr: >-
@@ -268,16 +241,6 @@ groups:
             One of a hundred calls to the key service of region {{ $labels.region }} takes more
             than {{ $value | humanizeDuration }}
           runbook: docs/reference/alerts.md#sealiftkeyserviceslow
-      - alert: SealiftKeysMissing
-        expr: max by (region, problem) (sealift_key_ring_problem) > 0
-        for: 1m
-        labels:
-          severity: critical
-        annotations:
-          summary: >-
-            The key ring of region {{ $labels.region }} is {{ $labels.problem }}, so images there
-            cannot be decrypted
-          runbook: docs/reference/alerts.md#sealiftkeysmissing
       - alert: SealiftKeySoonDeleted
         expr: min by (region) (sealift_key_deletion_seconds) < 3 * 86400
         for: 1m
@@ -288,52 +251,6 @@ groups:
             A key of region {{ $labels.region }} will be deleted in
             {{ $value | humanizeDuration }}, and its images can then never be decrypted
           runbook: docs/reference/alerts.md#sealiftkeysoondeleted
-      - alert: SealiftStoreUnavailable
-        expr: max by (region) (sealift_store_problem) > 0
-        for: 2m
-        labels:
-          severity: critical
-        annotations:
-          summary: >-
-            An agent of region {{ $labels.region }} cannot use its store
-          runbook: docs/reference/alerts.md#sealiftstoreunavailable
-      - alert: SealiftSiteCannotWrite
-        expr: max by (region, reason) (sealift_write_problem) > 0
-        for: 2m
-        labels:
-          severity: critical
-        annotations:
-          summary: >-
-            Region {{ $labels.region }} still serves, but cannot write: {{ $labels.reason }}
-          runbook: docs/reference/alerts.md#sealiftsitecannotwrite
-      - alert: SealiftKeyProtectionUnavailable
-        expr: max by (region) (sealift_key_protection_problem) > 0
-        for: 2m
-        labels:
-          severity: critical
-        annotations:
-          summary: >-
-            An agent of region {{ $labels.region }} cannot use Vault or its password source
-          runbook: docs/reference/alerts.md#sealiftkeyprotectionunavailable
-      - alert: SealiftImagesUnprotected
-        expr: max by (region) (sealift_snapshots_unprotected) > 0
-        for: 1d
-        labels:
-          severity: warning
-        annotations:
-          summary: >-
-            Region {{ $labels.region }} has older disks that Vault does not protect
-          runbook: docs/reference/alerts.md#sealiftimagesunprotected
-      - alert: SealiftStoreNearlyFull
-        expr: min by (region) (sealift_store_free_bytes / sealift_store_size_bytes) < 0.1
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          summary: >-
-            Only {{ $value | humanizePercentage }} of the store of region {{
-            $labels.region }} is free
-          runbook: docs/reference/alerts.md#sealiftstorenearlyfull
       - alert: SealiftStoreFull
         expr: min by (region) (sealift_store_free_bytes / sealift_store_size_bytes) < 0.02
         for: 1m
@@ -344,45 +261,6 @@ groups:
             Only {{ $value | humanizePercentage }} of the store of region {{
             $labels.region }} is free
           runbook: docs/reference/alerts.md#sealiftstorefull
-      # A new machine has a day for its first backup, because that needs a recovery key and a second machine.
-      - alert: SealiftKeysNotBackedUp
-        expr: >-
-          max by (machine) (sealift_backup_safe) == 0 and on (machine)
-          (max_over_time(sealift_backup_safe[1d]) == 1 or last_over_time(sealift_backup_safe[1d] offset 1d))
-        for: 2h
-        labels:
-          severity: warning
-        annotations:
-          summary: >-
-            No other machine has a current backup of {{ $labels.machine }}
-          runbook: docs/reference/alerts.md#sealiftkeysnotbackedup
-      - alert: SealiftRestoreUnfinished
-        expr: max by (step) (sealift_restore_pending) > 0
-        for: 30m
-        labels:
-          severity: warning
-        annotations:
-          summary: >-
-            A restore, or a loss of decisions, still waits for its {{ $labels.step }}
-          runbook: docs/reference/alerts.md#sealiftrestoreunfinished
-      - alert: SealiftImageDamaged
-        expr: max by (region) (sealift_snapshots_damaged) > 0
-        for: 1m
-        labels:
-          severity: critical
-        annotations:
-          summary: >-
-            Region {{ $labels.region }} has {{ $value }} damaged snapshots that are not repaired yet
-          runbook: docs/reference/alerts.md#sealiftimagedamaged
-      - alert: SealiftSourceFaulty
-        expr: max(sealift_problems{code="SOURCE_FAULTY",severity="NEEDS_PERSON"}) > 0
-        for: 5m
-        labels:
-          severity: critical
-        annotations:
-          summary: >-
-            A region is reported to send bytes that do not match their digest
-          runbook: docs/reference/alerts.md#sealiftsourcefaulty
       - alert: SealiftDamageFound
         expr: sum by (region) (increase(sealift_damage_found_total[1h])) > 0
         for: 1m

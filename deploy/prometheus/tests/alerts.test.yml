@@ -4,6 +4,78 @@ rule_files:
   - ../rules/alerts.yml
 evaluation_interval: 1m
 tests:
+  - name: SealiftProblem
+    interval: 1m
+    input_series:
+      - series: 'sealift_problem_age_seconds{instance="c:1",code="IMAGES_LOST",severity="NEEDS_PERSON",subject="acme/south",message="south has lost an image",advice="Repair it."}'
+        values: '0+60x40'
+      - series: 'sealift_problem_age_seconds{instance="c:2",code="IMAGES_LOST",severity="NEEDS_PERSON",subject="acme/south",message="south has lost an image",advice="Repair it."}'
+        values: '0+60x40'
+      - series: 'sealift_problems{code="IMAGES_LOST",severity="NEEDS_PERSON"}'
+        values: '1x40'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SealiftProblem
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              code: "IMAGES_LOST"
+              subject: "acme/south"
+            exp_annotations:
+              summary: "south has lost an image"
+              description: "Repair it."
+              runbook: "docs/reference/alerts.md#sealiftproblem"
+  - name: SealiftProblem fires for a code and a severity of a later release, and without a series of its own
+    interval: 1m
+    input_series:
+      - series: 'sealift_problems{code="NEW",severity="NEWER"}'
+        values: '1x40'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SealiftProblem
+        exp_alerts:
+          - exp_labels:
+              severity: "critical"
+              code: "NEW"
+            exp_annotations:
+              summary: "Sealift reports NEW"
+              description: "Run sealift status --all."
+              runbook: "docs/reference/alerts.md#sealiftproblem"
+  - name: SealiftProblem is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_problem_age_seconds{instance="c:1",code="IMAGES_LOST",severity="WARNING",subject="acme/south",message="south is behind",advice="Repair it."}'
+        values: '0+60x40'
+      - series: 'sealift_problems{code="IMAGES_LOST",severity="NEEDS_PERSON"}'
+        values: '0x40'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: SealiftProblem
+  - name: SealiftWarning
+    interval: 1m
+    input_series:
+      - series: 'sealift_problem_age_seconds{instance="c:1",code="SITE_BEHIND",severity="WARNING",subject="acme/south",message="south is behind",advice="Repair it."}'
+        values: '0+60x40'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: SealiftWarning
+        exp_alerts:
+          - exp_labels:
+              severity: "warning"
+              code: "SITE_BEHIND"
+              subject: "acme/south"
+            exp_annotations:
+              summary: "south is behind"
+              description: "Repair it."
+              runbook: "docs/reference/alerts.md#sealiftwarning"
+  - name: SealiftWarning is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_problem_age_seconds{instance="c:1",code="SITE_BEHIND",severity="WARNING",subject="acme/south",message="south is behind",advice="Repair it."}'
+        values: '0+60x9 stale'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: SealiftWarning
   - name: SealiftTargetDown
     interval: 1m
     input_series:
@@ -104,30 +176,6 @@ tests:
     alert_rule_test:
       - eval_time: 5m
         alertname: SealiftKafkaProblem
-  - name: SealiftKafkaUnderReplicated
-    interval: 1m
-    input_series:
-      - series: 'sealift_kafka_underreplicated_partitions{instance="c:1"}'
-        values: '0 0 12x40'
-      - series: 'sealift_kafka_underreplicated_partitions{instance="c:2"}'
-        values: '0 0 12x40'
-    alert_rule_test:
-      - eval_time: 10m
-        alertname: SealiftKafkaUnderReplicated
-        exp_alerts:
-          - exp_labels:
-              severity: warning
-            exp_annotations:
-              summary: "12 Kafka partitions have too few replicas in sync: a broker is down or too slow"
-              runbook: "docs/reference/alerts.md#sealiftkafkaunderreplicated"
-  - name: SealiftKafkaUnderReplicated is quiet
-    interval: 1m
-    input_series:
-      - series: 'sealift_kafka_underreplicated_partitions{instance="c:1"}'
-        values: '0 0 12 12 0x40'
-    alert_rule_test:
-      - eval_time: 10m
-        alertname: SealiftKafkaUnderReplicated
   - name: SealiftKafkaDiskNearlyFull
     interval: 1m
     input_series:
@@ -199,33 +247,6 @@ tests:
     alert_rule_test:
       - eval_time: 5m
         alertname: SealiftSetAside
-  - name: SealiftRegionWithoutAgents
-    interval: 1m
-    input_series:
-      - series: 'sealift_agents{region="west",state="alive"}'
-        values: '0x40'
-      - series: 'sealift_agents{region="east",state="alive"}'
-        values: '2x40'
-    alert_rule_test:
-      - eval_time: 5m
-        alertname: SealiftRegionWithoutAgents
-        exp_alerts:
-          - exp_labels:
-              severity: critical
-              region: "west"
-            exp_annotations:
-              summary: "Region west has no live agent"
-              runbook: "docs/reference/alerts.md#sealiftregionwithoutagents"
-  - name: SealiftRegionWithoutAgents is quiet
-    interval: 1m
-    input_series:
-      - series: 'sealift_agents{region="west",state="alive"}'
-        values: '1x40'
-      - series: 'sealift_agents{region="west",state="silent"}'
-        values: '0x40'
-    alert_rule_test:
-      - eval_time: 5m
-        alertname: SealiftRegionWithoutAgents
   - name: SealiftAgentSilent
     interval: 1m
     input_series:
@@ -519,30 +540,6 @@ tests:
     alert_rule_test:
       - eval_time: 30m
         alertname: SealiftKeyServiceSlow
-  - name: SealiftKeysMissing
-    interval: 1m
-    input_series:
-      - series: 'sealift_key_ring_problem{region="west",problem="outdated",instance="c:1"}'
-        values: '1x40'
-    alert_rule_test:
-      - eval_time: 5m
-        alertname: SealiftKeysMissing
-        exp_alerts:
-          - exp_labels:
-              severity: critical
-              region: "west"
-              problem: "outdated"
-            exp_annotations:
-              summary: "The key ring of region west is outdated, so images there cannot be decrypted"
-              runbook: "docs/reference/alerts.md#sealiftkeysmissing"
-  - name: SealiftKeysMissing is quiet
-    interval: 1m
-    input_series:
-      - series: 'sealift_key_ring_problem{region="west",problem="outdated"}'
-        values: '0x40'
-    alert_rule_test:
-      - eval_time: 5m
-        alertname: SealiftKeysMissing
   - name: SealiftKeySoonDeleted
     interval: 1m
     input_series:
@@ -566,126 +563,6 @@ tests:
     alert_rule_test:
       - eval_time: 5m
         alertname: SealiftKeySoonDeleted
-  - name: SealiftStoreUnavailable
-    interval: 1m
-    input_series:
-      - series: 'sealift_store_problem{region="west"}'
-        values: '1x40'
-    alert_rule_test:
-      - eval_time: 5m
-        alertname: SealiftStoreUnavailable
-        exp_alerts:
-          - exp_labels:
-              severity: critical
-              region: "west"
-            exp_annotations:
-              summary: "An agent of region west cannot use its store"
-              runbook: "docs/reference/alerts.md#sealiftstoreunavailable"
-  - name: SealiftStoreUnavailable is quiet
-    interval: 1m
-    input_series:
-      - series: 'sealift_store_problem{region="west"}'
-        values: '0x40'
-    alert_rule_test:
-      - eval_time: 5m
-        alertname: SealiftStoreUnavailable
-  - name: SealiftSiteCannotWrite
-    interval: 1m
-    input_series:
-      - series: 'sealift_write_problem{region="west",reason="read-only"}'
-        values: '1x40'
-    alert_rule_test:
-      - eval_time: 5m
-        alertname: SealiftSiteCannotWrite
-        exp_alerts:
-          - exp_labels:
-              severity: critical
-              region: "west"
-              reason: "read-only"
-            exp_annotations:
-              summary: "Region west still serves, but cannot write: read-only"
-              runbook: "docs/reference/alerts.md#sealiftsitecannotwrite"
-  - name: SealiftSiteCannotWrite is quiet
-    interval: 1m
-    input_series:
-      - series: 'sealift_write_problem{region="west",reason="read-only"}'
-        values: '0x40'
-    alert_rule_test:
-      - eval_time: 5m
-        alertname: SealiftSiteCannotWrite
-  - name: SealiftKeyProtectionUnavailable
-    interval: 1m
-    input_series:
-      - series: 'sealift_key_protection_problem{region="west"}'
-        values: '1x40'
-    alert_rule_test:
-      - eval_time: 5m
-        alertname: SealiftKeyProtectionUnavailable
-        exp_alerts:
-          - exp_labels:
-              severity: critical
-              region: "west"
-            exp_annotations:
-              summary: "An agent of region west cannot use Vault or its password source"
-              runbook: "docs/reference/alerts.md#sealiftkeyprotectionunavailable"
-  - name: SealiftKeyProtectionUnavailable is quiet
-    interval: 1m
-    input_series:
-      - series: 'sealift_key_protection_problem{region="west"}'
-        values: '0x40'
-    alert_rule_test:
-      - eval_time: 5m
-        alertname: SealiftKeyProtectionUnavailable
-  - name: SealiftImagesUnprotected
-    interval: 1m
-    input_series:
-      - series: 'sealift_snapshots_unprotected{region="west"}'
-        values: '1x1500'
-    alert_rule_test:
-      - eval_time: 25h
-        alertname: SealiftImagesUnprotected
-        exp_alerts:
-          - exp_labels:
-              severity: warning
-              region: "west"
-            exp_annotations:
-              summary: "Region west has older disks that Vault does not protect"
-              runbook: "docs/reference/alerts.md#sealiftimagesunprotected"
-  - name: SealiftImagesUnprotected is quiet
-    interval: 1m
-    input_series:
-      - series: 'sealift_snapshots_unprotected{region="west"}'
-        values: '0x1500'
-    alert_rule_test:
-      - eval_time: 25h
-        alertname: SealiftImagesUnprotected
-  - name: SealiftStoreNearlyFull
-    interval: 1m
-    input_series:
-      - series: 'sealift_store_free_bytes{region="west"}'
-        values: '5x40'
-      - series: 'sealift_store_size_bytes{region="west"}'
-        values: '100x40'
-    alert_rule_test:
-      - eval_time: 10m
-        alertname: SealiftStoreNearlyFull
-        exp_alerts:
-          - exp_labels:
-              severity: warning
-              region: "west"
-            exp_annotations:
-              summary: "Only 5% of the store of region west is free"
-              runbook: "docs/reference/alerts.md#sealiftstorenearlyfull"
-  - name: SealiftStoreNearlyFull is quiet
-    interval: 1m
-    input_series:
-      - series: 'sealift_store_free_bytes{region="west"}'
-        values: '50x40'
-      - series: 'sealift_store_size_bytes{region="west"}'
-        values: '100x40'
-    alert_rule_test:
-      - eval_time: 10m
-        alertname: SealiftStoreNearlyFull
   - name: SealiftStoreFull
     interval: 1m
     input_series:
@@ -713,163 +590,6 @@ tests:
     alert_rule_test:
       - eval_time: 5m
         alertname: SealiftStoreFull
-  - name: SealiftKeysNotBackedUp
-    interval: 1m
-    input_series:
-      - series: 'sealift_backup_safe{machine="north",instance="c:1"}'
-        values: '1 0x130'
-    alert_rule_test:
-      - eval_time: 125m
-        alertname: SealiftKeysNotBackedUp
-        exp_alerts:
-          - exp_labels:
-              severity: warning
-              machine: "north"
-            exp_annotations:
-              summary: "No other machine has a current backup of north"
-              runbook: "docs/reference/alerts.md#sealiftkeysnotbackedup"
-  - name: SealiftKeysNotBackedUp is quiet
-    interval: 1m
-    input_series:
-      - series: 'sealift_backup_safe{machine="north"}'
-        values: '0x65 1x65'
-    alert_rule_test:
-      - eval_time: 125m
-        alertname: SealiftKeysNotBackedUp
-  - name: SealiftRestoreUnfinished
-    interval: 1m
-    input_series:
-      - series: 'sealift_restore_pending{step="confirmation",instance="c:1"}'
-        values: '1x40'
-    alert_rule_test:
-      - eval_time: 35m
-        alertname: SealiftRestoreUnfinished
-        exp_alerts:
-          - exp_labels:
-              severity: warning
-              step: "confirmation"
-            exp_annotations:
-              summary: "A restore, or a loss of decisions, still waits for its confirmation"
-              runbook: "docs/reference/alerts.md#sealiftrestoreunfinished"
-  - name: SealiftRestoreUnfinished is quiet
-    interval: 1m
-    input_series:
-      - series: 'sealift_restore_pending{step="comparison"}'
-        values: '3x10 0x30'
-    alert_rule_test:
-      - eval_time: 35m
-        alertname: SealiftRestoreUnfinished
-  - name: SealiftImageDamaged
-    interval: 1m
-    input_series:
-      - series: 'sealift_snapshots_damaged{region="west",instance="c:1"}'
-        values: '2x40'
-    alert_rule_test:
-      - eval_time: 5m
-        alertname: SealiftImageDamaged
-        exp_alerts:
-          - exp_labels:
-              severity: critical
-              region: "west"
-            exp_annotations:
-              summary: "Region west has 2 damaged snapshots that are not repaired yet"
-              runbook: "docs/reference/alerts.md#sealiftimagedamaged"
-  - name: SealiftImageDamaged is quiet
-    interval: 1m
-    input_series:
-      - series: 'sealift_snapshots_damaged{region="west"}'
-        values: '0x40'
-    alert_rule_test:
-      - eval_time: 5m
-        alertname: SealiftImageDamaged
-  - name: SealiftSiteBehind
-    interval: 1m
-    input_series:
-      - series: 'sealift_problems{code="SITE_BEHIND",severity="WARNING",instance="c:1"}'
-        values: '1x40'
-    alert_rule_test:
-      - eval_time: 20m
-        alertname: SealiftSiteBehind
-        exp_alerts:
-          - exp_labels:
-              severity: warning
-            exp_annotations:
-              summary: "A site is behind, so withdrawn rights may still work there"
-              runbook: "docs/reference/alerts.md#sealiftsitebehind"
-  - name: SealiftSiteBehind is quiet
-    interval: 1m
-    input_series:
-      - series: 'sealift_problems{code="SITE_BEHIND",severity="WARNING"}'
-        values: '1x10 0x30'
-    alert_rule_test:
-      - eval_time: 20m
-        alertname: SealiftSiteBehind
-  - name: SealiftAgentCloned
-    interval: 1m
-    input_series:
-      - series: 'sealift_problems{code="AGENT_CLONED",severity="NEEDS_PERSON",instance="c:1"}'
-        values: '1x40'
-    alert_rule_test:
-      - eval_time: 10m
-        alertname: SealiftAgentCloned
-        exp_alerts:
-          - exp_labels:
-              severity: warning
-            exp_annotations:
-              summary: "Two machines run the same agent"
-              runbook: "docs/reference/alerts.md#sealiftagentcloned"
-  - name: SealiftAgentCloned is quiet
-    interval: 1m
-    input_series:
-      - series: 'sealift_problems{code="AGENT_CLONED",severity="NEEDS_PERSON"}'
-        values: '0x40'
-    alert_rule_test:
-      - eval_time: 10m
-        alertname: SealiftAgentCloned
-  - name: SealiftHostLate
-    interval: 1m
-    input_series:
-      - series: 'sealift_problems{code="HOST_SILENT",severity="NEEDS_PERSON",instance="c:1"}'
-        values: '1x40'
-    alert_rule_test:
-      - eval_time: 20m
-        alertname: SealiftHostLate
-        exp_alerts:
-          - exp_labels:
-              severity: warning
-            exp_annotations:
-              summary: "A host may lack the latest version of an image"
-              runbook: "docs/reference/alerts.md#sealifthostlate"
-  - name: SealiftHostLate is quiet
-    interval: 1m
-    input_series:
-      - series: 'sealift_problems{code="HOST_LATE",severity="WARNING"}'
-        values: '1x40'
-    alert_rule_test:
-      - eval_time: 20m
-        alertname: SealiftHostLate
-  - name: SealiftSourceFaulty
-    interval: 1m
-    input_series:
-      - series: 'sealift_problems{code="SOURCE_FAULTY",severity="NEEDS_PERSON",instance="c:1"}'
-        values: '1x40'
-    alert_rule_test:
-      - eval_time: 10m
-        alertname: SealiftSourceFaulty
-        exp_alerts:
-          - exp_labels:
-              severity: critical
-            exp_annotations:
-              summary: "A region is reported to send bytes that do not match their digest"
-              runbook: "docs/reference/alerts.md#sealiftsourcefaulty"
-  - name: SealiftSourceFaulty is quiet
-    interval: 1m
-    input_series:
-      - series: 'sealift_problems{code="SOURCE_FAULTY",severity="WARNING"}'
-        values: '1x40'
-    alert_rule_test:
-      - eval_time: 10m
-        alertname: SealiftSourceFaulty
   - name: SealiftDamageFound
     interval: 1m
     input_series:
@@ -948,29 +668,11 @@ tests:
         values: '0x20'
     alert_rule_test:
       - eval_time: 15m
-        alertname: SealiftHeadOfficeCutOff
-        exp_alerts:
-          - exp_labels:
-              severity: critical
-            exp_annotations:
-              summary: "The head office is cut off from its sites"
-              runbook: "docs/reference/alerts.md#sealiftheadofficecutoff"
-      - eval_time: 15m
-        alertname: SealiftRegionWithoutAgents
-      - eval_time: 15m
         alertname: SealiftAgentSilent
       - eval_time: 15m
         alertname: SealiftJobStalled
       - eval_time: 15m
         alertname: SealiftTargetDown
-  - name: SealiftHeadOfficeCutOff is quiet
-    interval: 1m
-    input_series:
-      - series: 'sealift_problems{code="HEAD_OFFICE_CUT_OFF"}'
-        values: '0x20'
-    alert_rule_test:
-      - eval_time: 15m
-        alertname: SealiftHeadOfficeCutOff
   - name: A cause silences its consequences
     interval: 1m
     input_series:
@@ -981,8 +683,6 @@ tests:
       - series: 'sealift_replication_lag_seconds{region="south"}'
         values: '90000x90'
     alert_rule_test:
-      - eval_time: 80m
-        alertname: SealiftRegionWithoutAgents
       - eval_time: 80m
         alertname: SealiftRegionLags
   - name: SealiftRegionLags is quiet
@@ -1121,43 +821,3 @@ tests:
     alert_rule_test:
       - eval_time: 40m
         alertname: SealiftAgentStopped
-  - name: A new machine has a day for its first backup
-    interval: 4m
-    input_series:
-      - series: 'sealift_backup_safe{machine="north"}'
-        values: '0x420'
-    alert_rule_test:
-      - eval_time: 5h
-        alertname: SealiftKeysNotBackedUp
-  - name: A machine never had a backup
-    interval: 4m
-    input_series:
-      - series: 'sealift_backup_safe{machine="north"}'
-        values: '0x420'
-    alert_rule_test:
-      - eval_time: 27h
-        alertname: SealiftKeysNotBackedUp
-        exp_alerts:
-          - exp_labels:
-              severity: warning
-              machine: "north"
-            exp_annotations:
-              summary: "No other machine has a current backup of north"
-              runbook: "docs/reference/alerts.md#sealiftkeysnotbackedup"
-  - name: A late host is named
-    interval: 1m
-    input_series:
-      - series: 'sealift_problems{code="HOST_LATE",severity="NEEDS_PERSON"}'
-        values: '1x30'
-      - series: 'sealift_problem_age_seconds{code="HOST_LATE",severity="NEEDS_PERSON",subject="ci/web",message="web is outdated on host pve1"}'
-        values: '60+60x30'
-    alert_rule_test:
-      - eval_time: 20m
-        alertname: SealiftHostLate
-        exp_alerts:
-          - exp_labels:
-              severity: warning
-              subject: "ci/web"
-            exp_annotations:
-              summary: "A host may lack the latest version of ci/web: web is outdated on host pve1"
-              runbook: "docs/reference/alerts.md#sealifthostlate"

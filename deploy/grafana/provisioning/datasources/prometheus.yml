@@ -1,7 +1,6 @@
 apiVersion: 1
 datasources:
   - name: Sealift Prometheus
-    # The dashboards name it so.
     uid: sealift-prometheus
     type: prometheus
     access: proxy

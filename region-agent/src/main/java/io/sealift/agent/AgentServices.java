@@ -201,7 +201,12 @@ final class AgentServices implements AutoCloseable {
             new RunningAttempts(metricsRegistry.registry()));
     this.sweeper = createSweeper(snapshots, reporter);
     AgentGauges.register(
-        metricsRegistry.registry(), storeMonitor::space, certificate, selfTest, runtime);
+        metricsRegistry.registry(),
+        settings.agentId(),
+        storeMonitor::space,
+        certificate,
+        selfTest,
+        runtime);
     this.endpoints = new AgentEndpoints(network.addresses(), settings);
     var uploads = new UploadHandler(unfinished, new DeltaBaseProvider(snapshots), pool, runner);
     var content = createHandlers(dependencies, snapshots, uploads);

@@ -6,6 +6,7 @@ import io.sealift.runtime.schedule.Time;
 import io.sealift.runtime.telemetry.MetricNames;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,6 +26,7 @@ public final class KafkaHealth {
 
   private final Time time;
   private Optional<NetworkPathFault> pathFault = Optional.empty();
+  private volatile List<Integer> laggingBrokers = List.of();
 
   private record Problem(String reason, long reportedAtNanos, boolean isPersistent) {}
 
@@ -86,6 +88,16 @@ public final class KafkaHealth {
   public synchronized void markReachable() {
     pathFault = Optional.empty();
     markResolved(KAFKA);
+  }
+
+  /** Records the brokers that are missing from the in-sync replicas of this process's topics. */
+  public void recordLaggingBrokers(List<Integer> ids) {
+    laggingBrokers = List.copyOf(ids);
+  }
+
+  /** Returns the ids of the brokers with a replica that is not in sync. Kafka still works then. */
+  public List<Integer> laggingBrokers() {
+    return laggingBrokers;
   }
 
   /** Whether no broker has answered lately. */

@@ -5,6 +5,8 @@ import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.schedule.Worker;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +18,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -55,6 +59,7 @@ public final class TopicMonitor implements AutoCloseable {
   private final Consumer<String> recreationListener;
   private final Map<String, Uuid> topicIds = new HashMap<>();
   private final Map<String, Long> underreplicatedByTopic = new ConcurrentHashMap<>();
+  private final Map<String, Set<Integer>> laggingBrokersByTopic = new HashMap<>();
   private final ClockStepSafeKafkaClient<Admin> admin;
   private final Worker topicWorker = SystemRuntime.INSTANCE.worker("topic-monitor");
   private volatile BooleanSupplier isResting = () -> false;
@@ -128,6 +133,7 @@ public final class TopicMonitor implements AutoCloseable {
     topics = requiredTopics.get();
     topicIds.keySet().retainAll(topics.keySet());
     underreplicatedByTopic.keySet().retainAll(topics.keySet());
+    laggingBrokersByTopic.keySet().retainAll(topics.keySet());
     Admin client;
     try {
       client = admin.get();
@@ -150,6 +156,7 @@ public final class TopicMonitor implements AutoCloseable {
             .ifPresentOrElse(
                 problem -> health.report(component, problem), () -> health.markResolved(component));
         recordTopicId(topic, description.topicId());
+        laggingBrokersByTopic.put(topic, laggingBrokers(description.partitions()));
         underreplicatedByTopic.put(
             topic,
             description.partitions().stream()
@@ -163,6 +170,21 @@ public final class TopicMonitor implements AutoCloseable {
         health.report(component, e.toString());
       }
     }
+    health.recordLaggingBrokers(
+        laggingBrokersByTopic.values().stream().flatMap(Set::stream).distinct().sorted().toList());
+  }
+
+  /** Returns the ids of the brokers whose replica of a partition is not in sync. */
+  private static Set<Integer> laggingBrokers(List<TopicPartitionInfo> partitions) {
+    Set<Integer> ids = new HashSet<>();
+    for (TopicPartitionInfo partition : partitions) {
+      List<Integer> inSync = partition.isr().stream().map(Node::id).toList();
+      partition.replicas().stream()
+          .map(Node::id)
+          .filter(id -> !inSync.contains(id))
+          .forEach(ids::add);
+    }
+    return ids;
   }
 
   /** Number of partitions with too few replicas in sync, according to Kafka's last answer. */

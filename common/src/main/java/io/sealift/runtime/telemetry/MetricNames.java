@@ -150,6 +150,12 @@ public final class MetricNames {
 
   @MetricDescription(
       kind = GAUGE,
+      tags = "agent",
+      meaning = "Always 1. It gives the agent's id to the address that Prometheus scrapes.")
+  public static final String AGENT_INFO = "sealift.agent.id";
+
+  @MetricDescription(
+      kind = GAUGE,
       tags = "region; state: alive, silent",
       meaning = "Registered agents. Every region of the cluster has a series.")
   public static final String AGENTS = "sealift.agents";

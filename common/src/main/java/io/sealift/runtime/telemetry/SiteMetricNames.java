@@ -72,7 +72,7 @@ public final class SiteMetricNames {
   @MetricDescription(
       kind = GAUGE,
       unit = "seconds",
-      tags = "code; severity; subject; region; message",
+      tags = "code; severity; subject; region; message; advice",
       meaning = "Age of each problem of `sealift status`, for at most 100, the urgent ones first.")
   public static final String PROBLEM_AGE = "sealift.problem.age";
 

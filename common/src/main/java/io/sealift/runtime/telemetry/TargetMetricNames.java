@@ -11,7 +11,7 @@ public final class TargetMetricNames {
   @MetricDescription(
       kind = GAUGE,
       unit = "bytes",
-      tags = "region; position",
+      tags = "region; position; image",
       meaning =
           "Size of a running target. Position 1 is the target that has been in its state the"
               + " longest in its region. Only the 200 oldest targets have metrics.")
@@ -20,21 +20,21 @@ public final class TargetMetricNames {
   @MetricDescription(
       kind = GAUGE,
       unit = "bytes",
-      tags = "region; position",
+      tags = "region; position; image",
       meaning = "Copied bytes of a running target.")
   public static final String DONE = "sealift.target.done";
 
   @MetricDescription(
       kind = GAUGE,
       unit = "bytes",
-      tags = "region; position",
+      tags = "region; position; image",
       meaning = "Bytes of a running target that are encrypted and durable in its region.")
   public static final String SEALED = "sealift.target.sealed";
 
   @MetricDescription(
       kind = GAUGE,
       unit = "bytes",
-      tags = "region; position",
+      tags = "region; position; image",
       meaning =
           "Bytes that the region has received for the finished segments of a running target. Less"
               + " than their size if the region had an older version, or if blocks were"
@@ -56,28 +56,28 @@ public final class TargetMetricNames {
   @MetricDescription(
       kind = GAUGE,
       unit = "bytes per second",
-      tags = "region; position",
+      tags = "region; position; image",
       meaning = "Speed of a running target. Absent while it is unknown.")
   public static final String SPEED = "sealift.target.speed";
 
   @MetricDescription(
       kind = GAUGE,
       unit = "bytes per second",
-      tags = "region; position",
+      tags = "region; position; image",
       meaning = "Rate limit of a running target. Absent without a limit.")
   public static final String LIMIT = "sealift.target.limit";
 
   @MetricDescription(
       kind = GAUGE,
       unit = "seconds",
-      tags = "region; position",
+      tags = "region; position; image",
       meaning = "Estimated remaining time of a running target. Absent while it is unknown.")
   public static final String REMAINING = "sealift.target.remaining";
 
   @MetricDescription(
       kind = GAUGE,
       unit = "seconds",
-      tags = "region; position",
+      tags = "region; position; image",
       meaning =
           "Time that a running copy has spent in its current state: preflight, creating or"
               + " committing.")
@@ -86,7 +86,7 @@ public final class TargetMetricNames {
   @MetricDescription(
       kind = GAUGE,
       unit = "seconds",
-      tags = "region; position",
+      tags = "region; position; image",
       meaning = "Time without a change in the bytes or the state of a running copy.")
   public static final String STALLED = "sealift.target.stalled";
 

@@ -19,8 +19,10 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountApi.StorageUsage;
 import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.TargetStateName;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.runtime.json.StrictJson;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.runtime.telemetry.SiteMetricNames;
@@ -29,11 +31,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.YearMonth;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The gauges that are computed from the cluster's state for each scrape. */
 public final class ClusterGauges {
@@ -102,28 +107,33 @@ public final class ClusterGauges {
   }
 
   private void addJobs(ClusterState state, Instant now) {
-    state
-        .counts()
-        .jobs()
-        .forEach(
-            (jobState, count) ->
-                gauges.count(MetricNames.JOBS, Tags.of("state", jobState.name()), count));
+    // Export the zeros, because a missing series would look like a coordinator that is down.
+    for (JobState jobState : JobState.values()) {
+      gauges.count(
+          MetricNames.JOBS,
+          Tags.of("state", jobState.name()),
+          state.counts().jobs().getOrDefault(jobState, 0L));
+    }
     Map<RegionId, Instant> oldest = new HashMap<>();
     for (TargetCopy target : state.openWork().openTargets()) {
       if (target.state() instanceof TargetState.Waiting waiting) {
         oldest.merge(target.region(), waiting.since(), (a, b) -> a.isBefore(b) ? a : b);
       }
     }
-    for (var counts : state.counts().targets().entrySet()) {
-      Tags tags = Tags.of("region", counts.getKey().value());
-      Map<Class<?>, Long> byState = counts.getValue();
-      byState.forEach(
-          (type, count) ->
-              gauges.count(
-                  MetricNames.TARGETS, tags.and("state", TargetStateName.of(type).name()), count));
-      gauges.count(
-          MetricNames.QUEUE_DEPTH, tags, byState.getOrDefault(TargetState.Waiting.class, 0L));
-      gauges.between(MetricNames.QUEUE_AGE, tags, oldest.getOrDefault(counts.getKey(), now), now);
+    for (RegionId region : state.regions()) {
+      Tags tags = Tags.of("region", region.value());
+      Map<TargetStateName, Long> counts = new EnumMap<>(TargetStateName.class);
+      state
+          .counts()
+          .targets()
+          .getOrDefault(region, Map.of())
+          .forEach((type, count) -> counts.put(TargetStateName.of(type), count));
+      for (TargetStateName name : TargetStateName.values()) {
+        gauges.count(
+            MetricNames.TARGETS, tags.and("state", name.name()), counts.getOrDefault(name, 0L));
+      }
+      gauges.count(MetricNames.QUEUE_DEPTH, tags, counts.getOrDefault(TargetStateName.WAITING, 0L));
+      gauges.between(MetricNames.QUEUE_AGE, tags, oldest.getOrDefault(region, now), now);
     }
   }
 
@@ -170,8 +180,27 @@ public final class ClusterGauges {
         Tags.of("code", problem.code(), "severity", problem.severity().text())
             .and("subject", problem.subject())
             .and("region", problem.region().map(RegionId::value).orElse(""))
-            .and("message", problem.message());
+            .and("message", problem.message())
+            .and("advice", advice(problem));
     gauges.between(SiteMetricNames.PROBLEM_AGE, tags, problem.since(), now);
+  }
+
+  /**
+   * Returns the problem's detail and then its command, without the text that a site has written.
+   */
+  private static String advice(Problem problem) {
+    Stream<String> command =
+        problem.remedy().stream()
+            .map(
+                remedy ->
+                    "Remedy (%s): sealift %s %s"
+                        .formatted(
+                            remedy.purpose(),
+                            remedy.command(),
+                            String.join(" ", remedy.arguments()))
+                        .strip());
+    return Stream.concat(problem.detail().stream().map(UntrustedText::withoutQuotedText), command)
+        .collect(Collectors.joining(" "));
   }
 
   /**

@@ -21,9 +21,9 @@ import java.util.Map;
 
 /**
  * Gauges of each running target, for at most 200 targets. A target is tagged with its position in
- * its region, because a tag with the job's id would create new time series for each copy. An import
- * waits for uploads from its user, so it has no gauges for running and stalled time. Used by one
- * thread at a time.
+ * its region and with its image's version, and not with the job's id, which would create new time
+ * series for each retry. An import waits for uploads from its user, so it has no gauges for running
+ * and stalled time. Used by one thread at a time.
  */
 final class TargetGauges {
   private static final int MAX_TARGETS = 200;
@@ -62,7 +62,11 @@ final class TargetGauges {
   }
 
   private void add(ClusterState state, TargetCopy target, int position, Instant now) {
-    Tags tags = Tags.of("position", Integer.toString(position), "region", target.region().value());
+    Tags tags =
+        Tags.of("position", Integer.toString(position), "region", target.region().value())
+            .and(
+                "image",
+                target.image(state).map(image -> image.version().toString()).orElse("snapshot"));
     TargetProgress targetProgress = progress.of(state, target, now);
     SegmentIndex segments = state.segments();
     gauges.bytes(TargetMetricNames.SIZE, tags, targetProgress.bytesTotal());

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -95,6 +96,17 @@ public final class CoordinatorHealth {
                   "The reason: %s. Run 'sealift doctor' on its machine.".formatted(reason.get()))
               .since(notReadySince.get())
               .causedBy(failure.get().isPresent() ? RootCauseAnalysis.NONE : causes));
+    }
+    List<Integer> laggingBrokers = kafka.laggingBrokers();
+    if (!laggingBrokers.isEmpty() && !kafka.isUnreachable()) {
+      findings.add(
+          finding(ProblemCode.KAFKA_DEGRADED, "Kafka has lost redundancy")
+              .detail(
+                  "Broker %s is down or too slow, so topics lack a replica. Another failure can stop all changes. Start it again, and stop no other broker until then."
+                      .formatted(
+                          laggingBrokers.stream()
+                              .map(String::valueOf)
+                              .collect(Collectors.joining(" and ")))));
     }
     shortage
         .get()

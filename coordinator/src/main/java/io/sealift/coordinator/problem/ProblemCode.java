@@ -4,6 +4,7 @@ package io.sealift.coordinator.problem;
 public enum ProblemCode {
   KAFKA_UNAVAILABLE,
   KAFKA_DISK_FULL,
+  KAFKA_DEGRADED,
   COORDINATOR_NOT_READY,
   COORDINATOR_MEMORY_LOW,
   HEAD_OFFICE_CUT_OFF,

@@ -23,7 +23,10 @@ final class ProblemHysteresis {
 
   private static final Predicate<ProblemFinding> NOISY =
       RootCauseAnalysis.any(
-          ProblemCode.SITE_BEHIND, ProblemCode.LINK_CLOSED, ProblemCode.SOURCE_CLOSED);
+          ProblemCode.SITE_BEHIND,
+          ProblemCode.LINK_CLOSED,
+          ProblemCode.SOURCE_CLOSED,
+          ProblemCode.KAFKA_DEGRADED);
 
   /** Only heartbeats carry these problems, so a late heartbeat must not end them. */
   private static final Predicate<ProblemFinding> FROM_HEARTBEATS =

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  */
 record RegionChecks(
     ClusterState state, RegionJson region, boolean isAtHeadOffice, List<ProblemFinding> findings) {
-  /** A store is nearly full below this free fraction, as in the alert SealiftStoreNearlyFull. */
+  /** A store is nearly full below this free fraction. */
   private static final double NEARLY_FULL_FRACTION = 0.1;
 
   /**

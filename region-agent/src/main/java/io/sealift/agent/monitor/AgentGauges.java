@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.envelope.CipherSelfTest;
 import io.sealift.agent.store.StoreSpace;
+import io.sealift.model.AgentId;
 import io.sealift.runtime.telemetry.CertificateGauges;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.security.tls.TlsCertificate;
@@ -16,10 +17,12 @@ public final class AgentGauges {
 
   public static void register(
       MeterRegistry registry,
+      AgentId agentId,
       Supplier<StoreSpace> space,
       TlsCertificate certificate,
       CipherSelfTest selfTest,
       InstantSource clock) {
+    Gauge.builder(MetricNames.AGENT_INFO, () -> 1).tag("agent", agentId.value()).register(registry);
     Gauge.builder(MetricNames.STORE_FREE, () -> space.get().freeBytes())
         .baseUnit("bytes")
         .register(registry);

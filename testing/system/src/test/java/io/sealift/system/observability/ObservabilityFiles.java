@@ -52,6 +52,7 @@ public final class ObservabilityFiles {
         .flatMap(panel -> elements(panel.path("targets")))
         .forEach(target -> queries.add(target.path("expr").asText()));
     elements(root.path("templating").path("list"))
+        .filter(variable -> variable.path("type").asText().equals("query"))
         .forEach(variable -> queries.add(variable.path("query").path("query").asText()));
     return queries;
   }

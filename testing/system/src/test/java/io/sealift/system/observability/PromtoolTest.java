@@ -4,9 +4,11 @@ import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.testing.InstalledProgram;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What Prometheus itself says of its configuration and rules. */
 @Tag("gate")
@@ -47,6 +50,35 @@ class PromtoolTest {
   @Test
   void everyAlertSoundsWhenItMustAndOnlyThen() throws Exception {
     assertThat(promtool("test", "rules", "tests/alerts.test.yml")).contains("SUCCESS");
+  }
+
+  @Test
+  void everyProblemCodeFiresAnAlert(@TempDir Path work) throws Exception {
+    StringBuilder test =
+        new StringBuilder(
+            """
+            rule_files: [%s]
+            tests:
+              - interval: 1m
+                promql_expr_test:
+                  - expr: count(count by (code) (ALERTS{alertstate="firing", severity="critical"}))
+                    eval_time: 5m
+                    exp_samples: [{value: %d}]
+                input_series:
+                  - {series: sealift_engine_owner, values: 1x9}
+            """
+                .formatted(
+                    ObservabilityFiles.PROMETHEUS.resolve("rules/alerts.yml").toRealPath(),
+                    ProblemCode.values().length));
+    for (ProblemCode code : ProblemCode.values()) {
+      test.append(
+          "      - {series: 'sealift_problems{code=\"%s\",severity=\"NEEDS_PERSON\"}', values: 1x9}\n"
+              .formatted(code));
+    }
+
+    Path file = Files.writeString(work.resolve("codes.yml"), test);
+
+    assertThat(promtool("test", "rules", file.toString())).contains("SUCCESS");
   }
 
   /** Runs promtool where it is installed; elsewhere the test is reported as skipped. */

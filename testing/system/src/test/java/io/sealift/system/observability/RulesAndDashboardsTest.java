@@ -3,6 +3,7 @@ package io.sealift.system.observability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sealift.system.documentation.MetricsPage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,6 +89,34 @@ class RulesAndDashboardsTest {
       assertThat(query).matches("(?s).*(sealift_|jvm_|ALERTS).*");
       speaksOfWhatThereIs(query);
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("dashboards")
+  void aBigNumberIsCurrentAndHasNoColourByAccident(Path dashboard) throws IOException {
+    JsonNode panels = new ObjectMapper().readTree(dashboard.toFile()).path("panels");
+
+    assertThat(
+            ObservabilityFiles.elements(panels)
+                .filter(panel -> panel.path("type").asText().matches("stat|table")))
+        .allSatisfy(
+            panel ->
+                assertThat(panel.path("targets"))
+                    .allMatch(target -> target.path("instant").asBoolean()))
+        .filteredOn(panel -> panel.path("type").asText().equals("stat"))
+        .allSatisfy(
+            panel -> {
+              assertThat(panel.at("/fieldConfig/defaults/thresholds/steps")).isNotEmpty();
+              assertThat(panel.at("/fieldConfig/defaults/noValue").asText()).isEqualTo("Unknown");
+            });
+  }
+
+  @ParameterizedTest
+  @MethodSource("dashboards")
+  void everyQueryUsesTheChosenDataSource(Path dashboard) throws IOException {
+    assertThat(new ObjectMapper().readTree(dashboard.toFile()).findValues("datasource"))
+        .isNotEmpty()
+        .allMatch(source -> source.path("uid").asText().equals("${datasource}"));
   }
 
   @Test
