@@ -33,14 +33,20 @@ class PromtoolTest {
   /** The containers' configuration is the one with which a test scrapes a real cluster. */
   @Test
   void thePackageScrapesWithTlsAsTheContainersDo() throws IOException {
-    assertThat(tlsOfJobs(ObservabilityFiles.PROMETHEUS))
-        .hasSize(2)
-        .isEqualTo(tlsOfJobs(Path.of("../../deploy/compose")));
+    Path compose = Path.of("../../deploy/compose");
+    for (String agents : List.of("prometheus-agents.yml", "prometheus-own-agents.yml")) {
+      List<String> ofContainers = new ArrayList<>(tlsOfJobs(compose.resolve("prometheus.yml")));
+      ofContainers.addAll(tlsOfJobs(compose.resolve(agents)));
+
+      assertThat(tlsOfJobs(ObservabilityFiles.PROMETHEUS.resolve("prometheus.yml")))
+          .hasSize(2)
+          .isEqualTo(ofContainers);
+    }
   }
 
-  private static List<String> tlsOfJobs(Path directory) throws IOException {
+  private static List<String> tlsOfJobs(Path file) throws IOException {
     return new YAMLMapper()
-        .readTree(directory.resolve("prometheus.yml").toFile())
+        .readTree(file.toFile())
         .path("scrape_configs")
         .valueStream()
         .map(job -> job.path("scheme") + " " + job.at("/tls_config/server_name"))
