@@ -99,7 +99,7 @@ public record BackupDownloader(
         throw new IOException(name + ": belongs to another machine");
       }
       String signer = file.region().isPresent() ? file.signer() : key.publicHalf().headOffice();
-      try (InputStream plaintext = backup.open(keys.keyFor(backup, key), signer)) {
+      try (InputStream plaintext = backup.open(keys.keyFor(backup::isFor, key), signer)) {
         plaintext.transferTo(content);
       }
       return backup.label();

@@ -9,6 +9,7 @@ import io.sealift.model.RegionId;
 import io.sealift.net.kafka.ClusterProvisioner;
 import io.sealift.net.kafka.KafkaFeatureCheck;
 import io.sealift.net.kafka.KafkaRequirements;
+import io.sealift.net.kafka.KafkaRequirementsPrinter;
 import io.sealift.net.kafka.KafkaRole;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.KafkaUser;

@@ -107,7 +107,7 @@ public final class JoinCommand extends Subcommand {
       Optional<List<String>> start,
       Optional<String> context) {}
 
-  private record Saved(SiteLoginStore loginStore, ClientSettings settings, AccountId account) {}
+  private record Saved(SiteLoginStore login, ClientSettings settings, AccountId account) {}
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
@@ -251,14 +251,14 @@ public final class JoinCommand extends Subcommand {
     List<String> lostParts =
         store.check(
             1, new JoinPreconditions(agent, status, force, oneTimeKey.isPresent())::lostParts);
-    Optional<SiteLoginStore> loginStore = Optional.empty();
+    Optional<SiteLoginStore> login = Optional.empty();
     if (status.imagesOf().isPresent()) {
       try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
-        loginStore =
+        login =
             Optional.of(
                 SiteLoginStore.of(
                     route.environment(), layout, status.region().value(), commandOutput::line));
-        client = client.withLogin(loginStore.get().prepare(token));
+        client = client.withLogin(login.get().prepare(token));
       }
     }
 
@@ -269,8 +269,8 @@ public final class JoinCommand extends Subcommand {
     }
 
     Optional<Saved> savedLogin =
-        loginStore.isPresent()
-            ? saveLogin(loginStore.get(), server, client, status.imagesOf().orElseThrow())
+        login.isPresent()
+            ? saveLogin(login.get(), server, client, status.imagesOf().orElseThrow())
             : Optional.empty();
     store.save(commandOutput::line);
     if (oneTimeKey.isPresent()) {
@@ -298,7 +298,7 @@ public final class JoinCommand extends Subcommand {
   }
 
   private Optional<Saved> saveLogin(
-      SiteLoginStore loginStore, URI server, JoinClient client, AccountId account)
+      SiteLoginStore login, URI server, JoinClient client, AccountId account)
       throws IOException, InterruptedException, CommandFailure {
     Optional<String> id = client.accessKeyId();
     if (id.isEmpty()) {
@@ -311,8 +311,8 @@ public final class JoinCommand extends Subcommand {
     AccessKey key = new AccessKey(id.get(), client.login().orElseThrow().secret());
     return Optional.of(
         new Saved(
-            loginStore,
-            EffectiveUser.asRoot(() -> loginStore.save(server, client.authorities(), key)),
+            login,
+            EffectiveUser.asRoot(() -> login.save(server, client.authorities(), key)),
             account));
   }
 
@@ -370,12 +370,12 @@ public final class JoinCommand extends Subcommand {
     }
     Optional<String> context = Optional.empty();
     if (savedLogin.isPresent()) {
-      SiteLoginStore loginStore = savedLogin.get().loginStore();
+      SiteLoginStore login = savedLogin.get().login();
       if (isRunning) {
-        loginStore.awaitSite(savedLogin.get().settings());
+        login.awaitSite(savedLogin.get().settings());
       }
-      loginStore.describe(savedLogin.get().account());
-      context = Optional.of(loginStore.contextName());
+      login.describe(savedLogin.get().account());
+      context = Optional.of(login.contextName());
     }
     commandOutput.result(
         new Joined(region, agentId, address, isRunning, links, startCommands, context));

@@ -8,6 +8,7 @@ import io.sealift.model.digest.DiskDigest;
 import io.sealift.model.digest.Hashes;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.security.cipher.BlockHash;
+import io.sealift.security.signature.Hmacs;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -139,7 +140,7 @@ public final class DiskHashes {
    * @param purpose a label; different labels give independent secrets
    */
   public byte[] secret(String purpose) {
-    return Hashes.hmacSha256(Hashes.newSha256().digest(encode()), "sealift secret 1", purpose);
+    return Hmacs.hmacSha256(Hashes.newSha256().digest(encode()), "sealift secret 1", purpose);
   }
 
   /** Returns one set of non-zero blocks for each segment that holds data, in segment order. */

@@ -9,9 +9,9 @@ import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
-import io.sealift.model.digest.Hashes;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.security.signature.Hmacs;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -76,7 +76,7 @@ public record BlockReadRequest(String sessionId, long number, int segment, Strin
   }
 
   private byte[] derive(byte[] sessionKey, String purpose) {
-    return Hashes.hmacSha256(sessionKey, purpose, path(), bitmap);
+    return Hmacs.hmacSha256(sessionKey, purpose, path(), bitmap);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.sealift.net.kafka;
 
 import io.sealift.model.RegionId;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -68,11 +69,11 @@ public final class KafkaRightsCheck {
    * Checks a coordinator or an agent.
    *
    * @param regions the regions that a coordinator needs, in addition to those that have topics
-   * @throws KafkaException if the login fails, or Kafka does not answer
+   * @throws IOException if the login fails, or Kafka does not answer
    */
   public static Findings run(
       KafkaSettings kafka, KafkaRole role, Collection<RegionId> regions, short replicationFactor)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     try (Admin admin = Admin.create(kafka.admin(TIMEOUT))) {
       KafkaRightsCheck check = new KafkaRightsCheck(admin, kafka.topics());
       try {
@@ -86,6 +87,8 @@ public final class KafkaRightsCheck {
           KafkaAcls.of(kafka.topics(), allRegions, KafkaUser.of(role)), replicationFactor);
       check.checkSettings(TopicDescription.all(kafka.topics(), allRegions, replicationFactor));
       return new Findings(List.copyOf(check.problems), List.copyOf(check.warnings));
+    } catch (KafkaException e) {
+      throw new IOException(AdminFutures.reasonOf(e), e);
     }
   }
 

@@ -1,7 +1,7 @@
 package io.sealift.net.tunnel;
 
-import io.sealift.model.digest.Hashes;
 import io.sealift.security.signature.AccessKey;
+import io.sealift.security.signature.Hmacs;
 import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
@@ -26,7 +26,7 @@ public record TunnelProof(String signer, String signature) {
 
   static TunnelProof of(AccessKey key, String challenge, TunnelTarget target) {
     byte[] mac =
-        Hashes.hmacSha256(
+        Hmacs.hmacSha256(
             key.secret().getBytes(StandardCharsets.UTF_8), target.textToSign(challenge));
     return new TunnelProof(key.id(), Base64.getEncoder().encodeToString(mac));
   }

@@ -13,7 +13,6 @@ import io.sealift.net.dial.NetworkPathProbe;
 import io.sealift.net.dial.PortKind;
 import io.sealift.net.dial.ProxyException;
 import io.sealift.net.dial.ProxySettings;
-import io.sealift.net.kafka.AdminFutures;
 import io.sealift.net.kafka.KafkaPathProbe;
 import io.sealift.net.kafka.KafkaRightsCheck;
 import io.sealift.net.kafka.KafkaRole;
@@ -38,7 +37,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
-import org.apache.kafka.common.KafkaException;
 
 /**
  * The network checks of {@code sealift doctor}: whether a server's name resolves, its port answers,
@@ -126,12 +124,11 @@ public final class NetworkChecks {
       for (String warning : findings.warnings()) {
         results.add(CheckResult.ok("kafka", "optional: " + warning));
       }
-    } catch (KafkaException e) {
+    } catch (IOException e) {
       results.add(
           CheckResult.failed(
               "kafka",
-              "cannot use Kafka at %s: %s"
-                  .formatted(kafka.bootstrapServers(), AdminFutures.reasonOf(e)),
+              "cannot use Kafka at %s: %s".formatted(kafka.bootstrapServers(), e.getMessage()),
               "check the kafka.client.* settings, and the addresses that the brokers advertise"));
     }
     return results;

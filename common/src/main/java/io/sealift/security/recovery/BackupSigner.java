@@ -1,6 +1,6 @@
 package io.sealift.security.recovery;
 
-import io.sealift.model.digest.Hashes;
+import io.sealift.security.signature.Hmacs;
 import io.sealift.security.signature.TextSigner;
 import io.sealift.security.signature.TextVerifier;
 import java.util.HexFormat;
@@ -27,7 +27,7 @@ public record BackupSigner(String secret) {
    */
   public static BackupSigner derive(byte[] secret, String role) {
     return new BackupSigner(
-        HexFormat.of().formatHex(Hashes.hmacSha256(secret, "sealift/1/backup-signer", role)));
+        HexFormat.of().formatHex(Hmacs.hmacSha256(secret, "sealift/1/backup-signer", role)));
   }
 
   /** Returns the public key in X.509 encoding, as base64. */

@@ -2,6 +2,7 @@ package io.sealift.security.recovery;
 
 import io.sealift.model.digest.Hashes;
 import io.sealift.security.cipher.PublicKeyCipher;
+import io.sealift.security.signature.Hmacs;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -96,7 +97,7 @@ public final class RecoveryKey {
   }
 
   public byte[] decryptionSecret() {
-    return Hashes.hmacSha256(secret, "sealift/1/backup-encryption");
+    return Hmacs.hmacSha256(secret, "sealift/1/backup-encryption");
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.sealift.security.recovery;
 
-import io.sealift.operations.backup.SealedBackup;
 import io.sealift.security.cipher.PublicKeyCipher;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -10,6 +9,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -88,14 +88,17 @@ public record RecoveryKeys(PublicRecoveryKey first, List<Successor> successors) 
   }
 
   /**
-   * Returns the recovery key that decrypts the backup. Each key can decrypt its predecessor, so
-   * this walks back from {@code suppliedKey} through the older keys. Returns {@code suppliedKey} if
-   * no key fits.
+   * Returns the recovery key that decrypts a backup. Each key can decrypt its predecessor, so this
+   * walks back from {@code suppliedKey} through the older keys. Returns {@code suppliedKey} if no
+   * key fits.
+   *
+   * @param isRecipient tests whether the backup was encrypted to a key
    */
-  public RecoveryKey keyFor(SealedBackup backup, RecoveryKey suppliedKey) throws IOException {
+  public RecoveryKey keyFor(Predicate<PublicRecoveryKey> isRecipient, RecoveryKey suppliedKey)
+      throws IOException {
     RecoveryKey key = suppliedKey;
     for (int index = successors.size() - 1;
-        index >= 0 && !backup.isFor(key.publicHalf());
+        index >= 0 && !isRecipient.test(key.publicHalf());
         index--) {
       Successor successor = successors.get(index);
       if (successor.key().equals(key.publicHalf())) {
@@ -112,7 +115,7 @@ public record RecoveryKeys(PublicRecoveryKey first, List<Successor> successors) 
         }
       }
     }
-    return backup.isFor(key.publicHalf()) ? key : suppliedKey;
+    return isRecipient.test(key.publicHalf()) ? key : suppliedKey;
   }
 
   private static byte[] context() {

@@ -43,7 +43,7 @@ public final class Acs3Signature {
 
   /** Returns the signature of a canonical request, in lower-case hexadecimal. */
   public static String sign(String secret, String canonicalRequest) {
-    return Hashes.hmacSha256Hex(secret, stringToSign(canonicalRequest));
+    return Hmacs.hmacSha256Hex(secret, stringToSign(canonicalRequest));
   }
 
   /** Returns the text to sign: the scheme and the hash of the canonical request. */
@@ -53,7 +53,7 @@ public final class Acs3Signature {
 
   /** Whether the given signature is correct for the request. Compares in constant time. */
   public static boolean matches(String secret, String canonicalRequest, String signature) {
-    return Hashes.equal(sign(secret, canonicalRequest), signature);
+    return Hmacs.equal(sign(secret, canonicalRequest), signature);
   }
 
   /**

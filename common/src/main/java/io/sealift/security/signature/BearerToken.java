@@ -1,6 +1,5 @@
 package io.sealift.security.signature;
 
-import io.sealift.model.digest.Hashes;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -35,7 +34,7 @@ public record BearerToken(String accessKeyId, Instant expires, String signature)
 
   /** Whether the token was signed with this secret. Compares in constant time. */
   public boolean isSignedWith(String secret) {
-    return Hashes.equal(FORMAT.sign(secret, accessKeyId, expires), signature);
+    return Hmacs.equal(FORMAT.sign(secret, accessKeyId, expires), signature);
   }
 
   @Override

@@ -22,12 +22,12 @@ public final class KafkaRecordSignature {
 
   public static String sign(
       String secret, String topic, String accessKeyId, String date, byte[] value) {
-    return Hashes.hmacSha256Hex(
+    return Hmacs.hmacSha256Hex(
         secret, "SEALIFT-RECORD-V1", topic, accessKeyId, date, Hashes.sha256Hex(value));
   }
 
   /** Whether two signatures are equal. Compares in constant time. */
   public static boolean equal(String expected, String actual) {
-    return Hashes.equal(expected, actual);
+    return Hmacs.equal(expected, actual);
   }
 }

@@ -1,6 +1,5 @@
 package io.sealift.security.signature;
 
-import io.sealift.model.digest.Hashes;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,7 +38,7 @@ public final class RpcSignature {
 
   /** Returns the signature in base64. */
   public static String sign(String secret, String stringToSign) {
-    return Hashes.hmacSha1Base64(secret + "&", stringToSign);
+    return Hmacs.hmacSha1Base64(secret + "&", stringToSign);
   }
 
   /**
@@ -49,7 +48,7 @@ public final class RpcSignature {
   public static boolean matches(String secret, Set<String> stringsToSign, String signature) {
     boolean matches = false;
     for (String text : stringsToSign) {
-      matches |= Hashes.equal(sign(secret, text), signature);
+      matches |= Hmacs.equal(sign(secret, text), signature);
     }
     return matches;
   }

@@ -1,6 +1,5 @@
 package io.sealift.security.signature;
 
-import io.sealift.model.digest.Hashes;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -73,7 +72,7 @@ public record SessionToken(
    * but not this secret. Renewing the token does not change this secret.
    */
   public String pageSecret(String secret) {
-    return Hashes.hmacSha256Hex(
+    return Hmacs.hmacSha256Hex(
         secret,
         "SEALIFT-PAGE-V1",
         accessKeyId,
@@ -87,13 +86,12 @@ public record SessionToken(
    * @param secret the secret of the session's access key
    */
   public boolean hasPageSecret(String secret, String candidate) {
-    return Hashes.equal(pageSecret(secret), candidate);
+    return Hmacs.equal(pageSecret(secret), candidate);
   }
 
   /** Whether the token was signed with this secret. Compares in constant time. */
   public boolean isSignedWith(String secret) {
-    return Hashes.equal(
-        FORMAT.sign(secret, accessKeyId, sessionId, signedInAt, expires), signature);
+    return Hmacs.equal(FORMAT.sign(secret, accessKeyId, sessionId, signedInAt, expires), signature);
   }
 
   @Override

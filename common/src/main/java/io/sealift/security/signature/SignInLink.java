@@ -1,6 +1,5 @@
 package io.sealift.security.signature;
 
-import io.sealift.model.digest.Hashes;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -43,7 +42,7 @@ public record SignInLink(String accessKeyId, String linkId, Instant expires, Str
 
   /** Whether the link was signed with this secret. Compares in constant time. */
   public boolean isSignedWith(String secret) {
-    return Hashes.equal(FORMAT.sign(secret, accessKeyId, linkId, expires), signature);
+    return Hmacs.equal(FORMAT.sign(secret, accessKeyId, linkId, expires), signature);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.sealift.security.signature;
 
-import io.sealift.model.digest.Hashes;
 import java.security.KeyPair;
 import java.util.Base64;
 import java.util.List;
@@ -20,7 +19,7 @@ public final class TextSigner {
   public TextSigner(List<byte[]> secrets) {
     this.keyPairs =
         secrets.stream()
-            .map(secret -> Ed25519.keyPairOf(Hashes.hmacSha256(secret, "sealift/1/signing-key")))
+            .map(secret -> Ed25519.keyPairOf(Hmacs.hmacSha256(secret, "sealift/1/signing-key")))
             .toList();
   }
 

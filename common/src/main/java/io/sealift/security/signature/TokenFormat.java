@@ -1,6 +1,5 @@
 package io.sealift.security.signature;
 
-import io.sealift.model.digest.Hashes;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -53,7 +52,7 @@ final class TokenFormat {
   }
 
   String sign(String secret, Object... fields) {
-    return Hashes.hmacSha256Hex(secret, join("\n", purpose, fields));
+    return Hmacs.hmacSha256Hex(secret, join("\n", purpose, fields));
   }
 
   private static String join(String separator, String first, Object... fields) {

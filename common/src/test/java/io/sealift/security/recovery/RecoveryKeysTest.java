@@ -39,7 +39,7 @@ class RecoveryKeysTest {
     RecoveryKeys keys = RecoveryKeys.of(first).replacing(first, second).replacing(second, third);
     SealedBackup old = SealedBackup.read("old", SealedBackupTest.file("a"));
 
-    assertThat(old.content(keys.keyFor(old, third), old.signer())).containsExactly(7);
+    assertThat(old.content(keys.keyFor(old::isFor, third), old.signer())).containsExactly(7);
   }
 
   @Test

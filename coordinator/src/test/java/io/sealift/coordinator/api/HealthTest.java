@@ -77,7 +77,7 @@ final class HealthTest {
               "sealift_targets{region=\"east\",state=\"AVAILABLE\"} 1.0",
               "sealift_queue_depth{region=\"east\"} 0.0",
               "sealift_queue_age_seconds{region=\"east\"} 0.0")
-          .doesNotContain("state=\"WAITING\"");
+          .contains("sealift_targets{region=\"east\",state=\"WAITING\"} 0.0");
     }
   }
 

@@ -1,7 +1,7 @@
 package io.sealift.agent.site;
 
 import io.sealift.agent.envelope.Salts;
-import io.sealift.model.digest.Hashes;
+import io.sealift.security.signature.Hmacs;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -47,6 +47,6 @@ final class ChallengeIssuer {
   }
 
   private String withMac(String text) {
-    return text + "." + HexFormat.of().formatHex(Hashes.hmacSha256(secret, text));
+    return text + "." + HexFormat.of().formatHex(Hmacs.hmacSha256(secret, text));
   }
 }

@@ -86,7 +86,7 @@ public record VerifiedHeadOfficeBackup(
     // Accept the signer that the ring names: the head office verified it when it made this backup.
     return Optional.of(
         ForwardCompatibleJson.read(
-            ring.content(recovery().keys().keyFor(ring, key), ring.signer()),
+            ring.content(recovery().keys().keyFor(ring::isFor, key), ring.signer()),
             BackupContents.class));
   }
 }

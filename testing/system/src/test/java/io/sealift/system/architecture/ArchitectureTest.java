@@ -116,13 +116,14 @@ class ArchitectureTest {
             "AccessKeyRecords.mismatchReports", // These reports, when an access key ends.
             "AccessKeyRecords.versions", // One account's versions, when its key is changed.
             // Accounts, until it finds an administrator.
-            "AccountCommandValidator.isAdministeredWith",
-            "EngineClock.after", // Tasks, once at a takeover.
+            "AccountCommandValidator.hasAdministratorAfter",
+            "EngineClock.resume", // Tasks, once at a takeover.
             "HostSilenceDetector.check", // The hosts' reports, once a minute.
             "JoinedMachineAccessKeys.accounts", // Accounts, when a region is replaced or removed.
             "KeyDirectiveFactory.all", // Keys, once at a takeover.
             "KeyDirectiveFactory.changed", // Regions, at each step of a restore.
             "JournalLossDetector.suspend", // Everything, once for each loss.
+            "LostRevocationRestorer.disable", // Accounts, for a key that a restore has lost.
             "VersionNumbering.hasReadAll", // Regions, for a new version after a restore.
             "RegionDecider.matching", // Tasks and others, when a region is removed.
             "StoreAssignmentDecider.accept"); // Regions, once for each new one.

@@ -53,7 +53,7 @@ class ConstantTimeTest {
   private static boolean takesConstantTime(MethodCallTarget target) {
     String owner = target.getOwner().getName();
     return (owner.equals("java.security.MessageDigest") && target.getName().equals("isEqual"))
-        || (owner.equals(SIGNATURES + ".Hashes") && target.getName().equals("equal"));
+        || (owner.equals(SIGNATURES + ".Hmacs") && target.getName().equals("equal"));
   }
 
   @Test
@@ -85,14 +85,14 @@ class ConstantTimeTest {
             "ChallengeIssuer.isValid",
             "FrameMac.matches",
             "TunnelProof.isSignedWith",
-            "VerifiedBlockBuffer.hasHash",
+            "VerifiedBlockBuffer.matchesHash",
             "DiskHashes.changedSince",
             "DiskHashes.contains",
-            "Hashes.equal",
-            "ReadSessions.admit",
+            "Hmacs.equal",
+            "ReadSessions.authenticate",
             "KafkaRecordSignature.equal",
             "RpcSignature.matches",
-            "SegmentDecryptor.table",
+            "SegmentDecryptor.openTable",
             "SessionToken.hasPageSecret",
             "SessionToken.isSignedWith",
             "FingerprintReply.answers",

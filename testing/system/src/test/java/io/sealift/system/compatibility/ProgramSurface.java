@@ -37,7 +37,7 @@ final class ProgramSurface {
       Pattern.compile("Result|Checked|Entry|Joined|Link|Report|Saved|SetUp");
 
   private static final Pattern PRINTED =
-      Pattern.compile("(printout\\.result|result\\.put)\\([^;]+");
+      Pattern.compile("(commandOutput\\.result|result\\.put)\\([^;]+");
   private static final Pattern KEY = Pattern.compile("\"(\\w+)\",");
 
   private ProgramSurface() {}

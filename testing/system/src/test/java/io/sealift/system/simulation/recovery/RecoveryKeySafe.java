@@ -95,7 +95,8 @@ final class RecoveryKeySafe {
         RecoveryKeys chain = listed.recoveryKeys().orElseThrow();
         try {
           SealedBackup backup = SealedBackup.decode("the key ring of " + region, data);
-          byte[] content = backup.content(chain.keyFor(backup, current(chain)), file.signer());
+          byte[] content =
+              backup.content(chain.keyFor(backup::isFor, current(chain)), file.signer());
           return Optional.of(
               new KeyRingBackup(
                   backup.label(), ForwardCompatibleJson.read(content, BackupContents.class)));

@@ -1,8 +1,5 @@
-package io.sealift.app.setup;
+package io.sealift.net.kafka;
 
-import io.sealift.net.kafka.KafkaFeatureCheck;
-import io.sealift.net.kafka.KafkaRequirements;
-import io.sealift.net.kafka.TopicDescription;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -16,7 +13,7 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Describes what an installation needs in Kafka, for the team that runs Kafka. */
-record KafkaRequirementsPrinter(KafkaRequirements required) {
+public record KafkaRequirementsPrinter(KafkaRequirements required) {
   private static final String CONNECTION =
       " --bootstrap-server \"$BROKERS\" --command-config \"$ADMIN_CONFIG\"";
 
@@ -24,7 +21,7 @@ record KafkaRequirementsPrinter(KafkaRequirements required) {
   private static final String NEWEST_SETTING = TopicConfig.MAX_DECOMPRESSED_MESSAGE_BYTES_CONFIG;
 
   /** The output of {@code --json}. */
-  record Requirements(
+  public record Requirements(
       List<Topic> topics, List<Acl> acls, List<Quota> quotas, List<String> warnings) {}
 
   /**
@@ -32,7 +29,7 @@ record KafkaRequirementsPrinter(KafkaRequirements required) {
    *
    * @param optionalConfig the settings that may be left out if Kafka refuses them
    */
-  record Topic(
+  public record Topic(
       String name,
       int partitions,
       int replicationFactor,
@@ -40,7 +37,7 @@ record KafkaRequirementsPrinter(KafkaRequirements required) {
       Map<String, String> optionalConfig) {}
 
   /** An ACL that allows an operation from any host. Types and operations have Kafka's names. */
-  record Acl(
+  public record Acl(
       String principal,
       String resourceType,
       String patternType,
@@ -48,14 +45,14 @@ record KafkaRequirementsPrinter(KafkaRequirements required) {
       String operation) {}
 
   /** An optional write quota, in bytes per second and broker. */
-  record Quota(String user, long producerByteRate) {}
+  public record Quota(String user, long producerByteRate) {}
 
-  Requirements json() {
+  public Requirements json() {
     return new Requirements(topics(), acls(), quotas(), required.warnings());
   }
 
   /** Returns the lines of a shell script, which can run any number of times. */
-  List<String> commands() {
+  public List<String> commands() {
     List<String> lines = new ArrayList<>();
     lines.add(
         "# Set BROKERS, and ADMIN_CONFIG to a file with the client properties of an"
