@@ -311,9 +311,12 @@ groups:
             Certificate {{ $labels.certificate }} of {{ $labels.instance }} expires in
             {{ $value | humanizeDuration }}
           runbook: docs/reference/alerts.md#sealiftcertificateexpires
+      # Tunnels and buckets cannot use sendfile, so their bytes are no reason for this alert.
       - alert: SealiftSendfileShareFallen
         expr: >-
-          cluster:sealift_sendfile:ratio_rate5m < 0.9 and
+          cluster:sealift_sendfile:ratio_rate5m and
+          sum(rate(sealift_bytes_total{path=~"sendfile|tunnelled|relayed"}[5m]))
+          / sum(rate(sealift_bytes_total{path="user-copy"}[5m])) < 0.9 and
           sum(rate(sealift_bytes_total{path="user-copy"}[5m])) > 1e6
         for: 10m
         labels:

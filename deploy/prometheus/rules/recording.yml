@@ -23,7 +23,7 @@ groups:
       - record: region:sealift_store_free:ratio
         expr: min by (region) (sealift_store_free_bytes / sealift_store_size_bytes)
       # Bytes sent by sendfile, divided by the bytes that other agents received. It is 1
-      # if the source copied no other byte in memory. Senders count earlier, so it needs a cap.
+      # if no byte was copied in memory on its way, as in a tunnel. Senders count earlier, so it needs a cap.
       - record: cluster:sealift_sendfile:ratio_rate5m
         expr: >-
           clamp_max(sum(rate(sealift_bytes_total{path="sendfile"}[5m]))

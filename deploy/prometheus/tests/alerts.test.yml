@@ -760,6 +760,22 @@ tests:
             exp_annotations:
               summary: "Only 50% of the blocks are sent by sendfile"
               runbook: "docs/reference/alerts.md#sealiftsendfilesharefallen"
+  - name: Tunnelled bytes are not zero-copy, and raise no alert
+    interval: 1m
+    input_series:
+      - series: 'sealift_bytes_total{path="sendfile"}'
+        values: '0+150000000x40'
+      - series: 'sealift_bytes_total{path="tunnelled"}'
+        values: '0+450000000x40'
+      - series: 'sealift_bytes_total{path="user-copy"}'
+        values: '0+600000000x40'
+    promql_expr_test:
+      - eval_time: 30m
+        expr: cluster:sealift_sendfile:ratio_rate5m
+        exp_samples: [{ labels: "cluster:sealift_sendfile:ratio_rate5m", value: 0.25 }]
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: SealiftSendfileShareFallen
   - name: SealiftSendfileShareFallen is quiet
     interval: 1m
     input_series:

@@ -9,9 +9,9 @@ import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.account.KafkaRecordAuthenticator;
 import io.sealift.coordinator.account.NonceCache;
-import io.sealift.coordinator.account.NonceLog;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.api.ApiServices;
+import io.sealift.coordinator.audit.ClusterAuditLog;
 import io.sealift.coordinator.audit.CoordinatorAuditLogger;
 import io.sealift.coordinator.audit.KeyRegionLookup;
 import io.sealift.coordinator.backup.ClusterBackupService;
@@ -34,12 +34,14 @@ import io.sealift.coordinator.engine.SpaceCheckingCommandSender;
 import io.sealift.coordinator.engine.TicketKeyAnnouncer;
 import io.sealift.coordinator.engine.UserEventRouter;
 import io.sealift.coordinator.problem.CoordinatorHealth;
+import io.sealift.coordinator.progress.CoordinatorRoster;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.ProgressReportConsumer;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.query.JobArchive;
+import io.sealift.coordinator.request.KafkaAuditExchange;
 import io.sealift.coordinator.request.KafkaNonceLog;
 import io.sealift.coordinator.site.KafkaSiteMessenger;
 import io.sealift.coordinator.state.Account;
@@ -101,6 +103,8 @@ public final class Coordinator implements AutoCloseable {
   private final AdministratorAccountBootstrap administrator;
   private final SecretSealer sealer;
   private final JournalHighWaterMark highWaterMark;
+  private final CoordinatorDataDirectory dataDirectory;
+  private final CoordinatorRoster roster;
   private final CoordinatorEnvironment environment;
   private final CoordinatorAuditLogger auditLogger;
   private final EnginePolicy policy;
@@ -120,13 +124,14 @@ public final class Coordinator implements AutoCloseable {
     this.ids = runtime.ids();
     this.waiter = new CompletionWaiter(replica, runtime);
     Directories.create(settings.dataDirectory());
-    CoordinatorDataDirectory dataDirectory = new CoordinatorDataDirectory(settings.dataDirectory());
+    this.dataDirectory = new CoordinatorDataDirectory(settings.dataDirectory());
     // Do this before writing any file: it fails if the cluster has an unsupported data format.
     this.highWaterMark = JournalHighWaterMark.open(dataDirectory.journalMark());
     this.coordinatorId =
         settings.coordinatorId().isPresent()
             ? settings.coordinatorId().get()
             : dataDirectory.readOrCreateId(ids);
+    this.roster = new CoordinatorRoster(coordinatorId, dataDirectory.coordinators());
     this.sealer = SecretSealer.open(dataDirectory.secretsFile());
     this.administrator =
         new AdministratorAccountBootstrap(dataDirectory.administratorFile(), ids, sealer, runtime);
@@ -195,7 +200,6 @@ public final class Coordinator implements AutoCloseable {
         registerCloseable(new KafkaSiteMessenger(kafka, follower, engine, runtime));
     announcer.publishAddresses(
         agents, replica, () -> engine.isOwner() && !health.isUnreachable(), messenger::send);
-    var dataDirectory = new CoordinatorDataDirectory(settings.dataDirectory());
     registerCloseable(agents.diagnoses().persistIn(dataDirectory.diagnoses(), runtime));
     var listener = new AgentRegistrationListener(agents, runtime, runtime);
     listener.withCorrection(policy::withoutUntrustedClaim).withObserver(this::onAgentMessage);
@@ -219,7 +223,8 @@ public final class Coordinator implements AutoCloseable {
           nonceLog.onTopicRecreated(topic);
           archive.onTopicRecreated(topic);
         };
-    var diskShortage = environment.watchKafka(health, regions, onTopicRecreated, closers::push);
+    var diskShortage =
+        environment.watchKafka(health, roster, regions, onTopicRecreated, closers::push);
     Supplier<Optional<String>> failure =
         () ->
             journal
@@ -235,7 +240,7 @@ public final class Coordinator implements AutoCloseable {
     messenger.start(policy.catalog(), sealer, agents);
     registerCloseable(backups).start(messenger.forBackups(agents));
     registerCloseable(PeriodicCommands.start(replica, sender, keyUses, agents.hosts(), runtime));
-    var coordinatorHealth = new CoordinatorHealth(health, failure, diskShortage);
+    var coordinatorHealth = new CoordinatorHealth(health, roster, failure, diskShortage);
     var commands =
         new SpaceCheckingCommandSender(coordinatorHealth.watching(sender), diskShortage, runtime);
     startApi(commands, archive, nonceLog, ticketSigner, coordinatorHealth, messenger);
@@ -351,14 +356,18 @@ public final class Coordinator implements AutoCloseable {
   private void startApi(
       CommandSender sender,
       JobArchive archive,
-      NonceLog nonceLog,
+      KafkaNonceLog nonceLog,
       TicketSigner ticketSigner,
       CoordinatorHealth health,
       KafkaSiteMessenger messenger)
       throws IOException, InterruptedException {
+    Optional<AuditReader> ownAuditLog = AuditReader.of(settings.audit());
+    var otherAuditLogs =
+        registerCloseable(new KafkaAuditExchange(nonceLog, coordinatorId, ownAuditLog, runtime));
     ApiServices services =
         new ApiServices(
             coordinatorId,
+            dataDirectory,
             sender,
             replica,
             archive,
@@ -378,7 +387,7 @@ public final class Coordinator implements AutoCloseable {
             settings.maxTargets(),
             waiter,
             auditLogger,
-            AuditReader.of(settings.audit()),
+            new ClusterAuditLog(ownAuditLog, roster, otherAuditLogs),
             health,
             kafkaAccess,
             certificates,

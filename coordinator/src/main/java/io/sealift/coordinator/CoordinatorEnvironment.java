@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.coordinator.api.ApiServices;
 import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.coordinator.engine.KafkaClients;
+import io.sealift.coordinator.progress.CoordinatorRoster;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaAdministration;
 import io.sealift.net.kafka.KafkaHealth;
@@ -37,12 +38,14 @@ public interface CoordinatorEnvironment {
   TopicSubscription readJournal(KafkaHealth health, RecordHandler handler);
 
   /**
-   * Starts to report Kafka's health, and topics that were deleted and created again.
+   * Starts to report Kafka's health, the running coordinators, and topics that were deleted and
+   * created again.
    *
    * @return describes the shortage, while a broker's disk is nearly full
    */
   Supplier<Optional<String>> watchKafka(
       KafkaHealth health,
+      CoordinatorRoster roster,
       Supplier<Set<RegionId>> regions,
       Consumer<String> onTopicRecreated,
       Consumer<AutoCloseable> registerResource)

@@ -5,7 +5,8 @@ import io.sealift.coordinator.api.ApiServices;
 import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.coordinator.engine.BrokerClients;
 import io.sealift.coordinator.engine.KafkaClients;
-import io.sealift.coordinator.engine.TaskLagMonitor;
+import io.sealift.coordinator.engine.KafkaGroupMonitor;
+import io.sealift.coordinator.progress.CoordinatorRoster;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.BrokerDiskMonitor;
 import io.sealift.net.kafka.ClusterProvisioner;
@@ -67,6 +68,7 @@ record SystemEnvironment(
   @Override
   public Supplier<Optional<String>> watchKafka(
       KafkaHealth health,
+      CoordinatorRoster roster,
       Supplier<Set<RegionId>> regions,
       Consumer<String> onTopicRecreated,
       Consumer<AutoCloseable> registerResource)
@@ -76,7 +78,7 @@ record SystemEnvironment(
         TopicMonitor.start(kafka, health, KafkaRole.COORDINATOR, regions, onTopicRecreated);
     registerResource.accept(topicMonitor);
     meters().gauge(MetricNames.KAFKA_UNDERREPLICATED, topicMonitor, TopicMonitor::underreplicated);
-    registerResource.accept(TaskLagMonitor.start(kafka, regions, meters()));
+    registerResource.accept(KafkaGroupMonitor.start(kafka, regions, roster, meters()));
     var diskMonitor = BrokerDiskMonitor.start(kafka, settings.diskReserve().bytes(), meters());
     registerResource.accept(diskMonitor);
     return diskMonitor::shortage;

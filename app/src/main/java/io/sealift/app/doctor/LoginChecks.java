@@ -5,6 +5,7 @@ import io.sealift.client.ClientSettings;
 import io.sealift.client.RestFailure;
 import io.sealift.client.site.KnownSitesCache;
 import io.sealift.client.site.SiteClient;
+import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.model.RegionId;
 import io.sealift.net.dial.DialRoute;
 import io.sealift.net.dial.DialedConnection;
@@ -41,6 +42,8 @@ import java.util.TreeMap;
 record LoginChecks(
     ClientSettings settings, Map<String, String> environment, Optional<RegionId> requiredRegion) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Set<String> LOST_REDUNDANCY =
+      Set.of(ProblemCode.KAFKA_DEGRADED.name(), ProblemCode.STANDBY_MISSING.name());
 
   List<CheckResult> run() throws IOException, InterruptedException {
     ApiClient client = new ApiClient(settings, TIMEOUT).withProxyOf(environment);
@@ -64,6 +67,7 @@ record LoginChecks(
                 "login",
                 "%s works for account %s".formatted(keyLabel, response.session().accountId())));
         results.add(CheckResult.ok("clock", "is close enough to the API's for signed requests"));
+        results.addAll(checkRedundancy(client));
       } catch (IOException e) {
         results.add(
             e instanceof RestFailure refusal && refusal.is(RefusalReason.OUT_OF_TIME)
@@ -95,6 +99,18 @@ record LoginChecks(
                 }));
     results.addAll(runner.results());
     return results;
+  }
+
+  /** Reports lost redundancy, which no check of a single machine could see. */
+  private static List<CheckResult> checkRedundancy(ApiClient client)
+      throws IOException, InterruptedException {
+    return client.callWithin(TIMEOUT.multipliedBy(2), RegionApi.LIST_PROBLEMS).problems().stream()
+        .filter(problem -> LOST_REDUNDANCY.contains(problem.code()))
+        .map(
+            problem ->
+                CheckResult.failed(
+                    "cluster", problem.message(), problem.detail().orElse("run: sealift status")))
+        .toList();
   }
 
   private List<CheckResult> checkApi(ApiClient client) throws IOException {

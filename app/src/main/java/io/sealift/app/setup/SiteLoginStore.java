@@ -43,7 +43,7 @@ import java.util.regex.Pattern;
  *     the site, so a saved login that refers to this file is known to come from {@code join}
  */
 record SiteLoginStore(
-    Map<String, String> environment, String region, Path authorities, Consumer<String> messages) {
+    Map<String, String> environment, String region, Path authorities, Consumer<String> lines) {
   private static final int HASH_CHARACTERS = 12;
   private static final Duration SITE_TIMEOUT = Duration.ofSeconds(20);
 
@@ -52,13 +52,10 @@ record SiteLoginStore(
    * When run as root, refuses a directory that another Unix user, such as the one that runs the
    * agent, could modify.
    *
-   * @param messages receives messages for the user
+   * @param lines receives lines for the user
    */
   static SiteLoginStore of(
-      Map<String, String> environment,
-      MachineLayout layout,
-      String region,
-      Consumer<String> messages)
+      Map<String, String> environment, MachineLayout layout, String region, Consumer<String> lines)
       throws IOException, CommandFailure {
     Path directory =
         SavedContexts.directory(environment)
@@ -75,7 +72,7 @@ record SiteLoginStore(
         environment,
         region,
         directory.resolve("%s-%s.pem".formatted(region, siteHash.substring(0, HASH_CHARACTERS))),
-        messages);
+        lines);
   }
 
   /**
@@ -112,7 +109,7 @@ record SiteLoginStore(
         .filter(old -> !old.equals(key))
         .ifPresent(
             old ->
-                messages.accept(
+                lines.accept(
                     "A new access key replaces %s from the earlier join. Repeat each 'image follow' that uses it."
                         .formatted(old.id())));
     return settings;
@@ -131,7 +128,7 @@ record SiteLoginStore(
 
   void describe(AccountId account) throws CommandFailure {
     String name = contextName();
-    messages.accept(
+    lines.accept(
         "You can pull the images of account %s in %s. Saved as context '%s'."
             .formatted(account, region, name));
     Optional<String> otherContext =
@@ -144,7 +141,7 @@ record SiteLoginStore(
                     current ->
                         "Here, commands still use context '%s', unless you add --context %s."
                             .formatted(current, name)))
-        .ifPresent(messages);
+        .ifPresent(lines);
   }
 
   /**
@@ -164,7 +161,7 @@ record SiteLoginStore(
         return;
       } catch (IOException e) {
         if (retries.isTimedOut()) {
-          messages.accept("warning: the login does not work at this site yet: " + e.getMessage());
+          lines.accept("warning: the login does not work at this site yet: " + e.getMessage());
           return;
         }
         retries.pause();

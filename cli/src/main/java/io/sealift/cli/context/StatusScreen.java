@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -120,7 +119,9 @@ final class StatusScreen {
   }
 
   /**
-   * Names up to five problems. The remaining rows go to their remedies, and then to their details.
+   * Names up to five problems. The remaining rows go to their advice, and then to their
+   * consequences. A problem's advice is shown whole or not at all: its text has the harmless cure,
+   * and its command may be the last resort.
    */
   void printProblems(List<Problem> problems, Instant now) {
     CommandHintFormatter hints = commandOutput.hints();
@@ -139,9 +140,6 @@ final class StatusScreen {
     }
     List<Function<Problem, List<String>>> detailLevels =
         List.of(
-            problem ->
-                ProblemFormatter.of(
-                    problem.withConsequences(List.of()).withDetail(Optional.empty()), hints, now),
             problem -> ProblemFormatter.of(problem.withConsequences(List.of()), hints, now),
             problem -> ProblemFormatter.of(problem, hints, now, 1),
             problem -> ProblemFormatter.of(problem, hints, now, ShortList.MAX_LISTED));

@@ -1,12 +1,14 @@
 package io.sealift.cli.terminal;
 
 import io.sealift.client.report.QuantityFormat;
-import io.sealift.model.FailureCode;
 import io.sealift.protocol.api.JobJson;
 import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.api.TargetJson;
+import io.sealift.protocol.api.TargetStateName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -43,12 +45,34 @@ public final class DisplayText {
    * mislead users.
    */
   public static String state(JobJson job) {
-    if (job.targets().stream()
-        .flatMap(target -> target.waitingReason().stream())
-        .anyMatch(reason -> reason.code().is(FailureCode.NO_DATA))) {
+    List<TargetJson> open =
+        job.targets().stream()
+            .filter(
+                target ->
+                    !target
+                        .state()
+                        .isAnyOf(
+                            TargetStateName.AVAILABLE,
+                            TargetStateName.CANCELLED,
+                            TargetStateName.CREATE_FAILED))
+            .toList();
+    boolean areAllListed =
+        job.group()
+            .map(group -> group.regions() - group.available() <= job.targets().size())
+            .orElse(true);
+    if (areAllListed && !open.isEmpty() && open.stream().allMatch(DisplayText::isWaiting)) {
       return "waiting";
     }
     return job.paused().orElse(false) ? "paused" : constant(job.state());
+  }
+
+  /** Returns a target's display state, which is "waiting" in whichever phase it has to wait. */
+  public static String state(TargetJson target) {
+    return isWaiting(target) ? "waiting" : constant(target.state());
+  }
+
+  private static boolean isWaiting(TargetJson target) {
+    return target.waitingReason().isPresent() && !target.state().is(TargetStateName.PAUSED);
   }
 
   /** Joins the items with commas. */

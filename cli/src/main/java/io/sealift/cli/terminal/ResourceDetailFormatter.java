@@ -193,7 +193,7 @@ public final class ResourceDetailFormatter {
         .add("Image id", target.imageId())
         .add("Snapshot ids", DisplayText.list(target.snapshotIds()))
         .add("Key", target.keyName())
-        .add("State", DisplayText.constant(target.state()))
+        .add("State", DisplayText.state(target))
         .add("Progress", target.progress() + "%")
         .add("Size", QuantityFormat.bytes(target.bytesTotal()))
         .add("Copied", QuantityFormat.bytes(target.bytesDone()))

@@ -150,7 +150,12 @@ public final class BlockConnection implements PullConnection {
   @Override
   public void send(String heads, StopSignal stop) throws FailureException {
     hasResponse = false;
-    write(stop, ascii(heads));
+    // A tunnel relays bytes without reading them, so the client declares it (RFC 9110, 7.6.3).
+    String endOfHead = LINE_END + LINE_END;
+    write(
+        stop,
+        ascii(
+            isTunnel ? heads.replace(endOfHead, LINE_END + "Via: 1.1 tunnel" + endOfHead) : heads));
   }
 
   /**

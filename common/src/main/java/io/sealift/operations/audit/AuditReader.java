@@ -101,9 +101,16 @@ public record AuditReader(Path file, int maxRotatedFiles, int maxScanned) {
         return;
       }
       Optional<JsonNode> node = parse(line.text());
-      if (node.isPresent() && hasOutcome(node.get()) && seenIds.add(line.id())) {
+      if (node.isPresent()
+          && hasOutcome(node.get())
+          && !isUnwantedStep(node.get())
+          && seenIds.add(line.id())) {
         matches.add(node.get());
       }
+    }
+
+    private boolean isUnwantedStep(JsonNode node) {
+      return !query.steps().orElse(true) && node.path("what").path("step").asBoolean();
     }
 
     private boolean hasOutcome(JsonNode node) {

@@ -7,5 +7,7 @@ public enum SiteContact {
   RECONNECTING,
   /** An outage of the head office or at the site's hub explains the silence. */
   UNKNOWN,
-  OFFLINE
+  OFFLINE,
+  /** The region was added, but no machine has joined it yet. */
+  NOT_JOINED
 }

@@ -80,6 +80,8 @@ public record AuditEntry(
    * The audited action, and the resources that it concerns.
    *
    * @param action names an endpoint, an action of an interface, or a call of the key service
+   * @param activity what the caller did, in words, such as "Import an image"; only of a coordinator
+   * @param step true for a request that is no activity of its own, such as an upload or a dry run
    * @param purpose why an agent needs the key
    * @param requestId the id that the response contains
    * @param traceId the trace that the action belongs to
@@ -90,6 +92,8 @@ public record AuditEntry(
   @RecordBuilder
   public record What(
       String action,
+      Optional<String> activity,
+      Optional<Boolean> step,
       Optional<String> purpose,
       Optional<String> requestId,
       Optional<String> traceId,

@@ -13,13 +13,14 @@ public final class MetricNames {
   @MetricDescription(
       kind = COUNTER,
       tags =
-          "path: sendfile, relayed, patch, user-copy, sealed, copied, zero,"
+          "path: sendfile, tunnelled, relayed, patch, user-copy, sealed, copied, zero,"
               + " uploaded, downloaded, verified",
       meaning =
-          "Transferred bytes by path. sendfile and relayed (from a bucket) count what an agent sent"
-              + " to others, patch the part of sendfile that was patches, and user-copy what it"
-              + " received. uploaded and downloaded count what crossed the link of a user. sealed"
-              + " (imports), copied, zero and verified count plain bytes.")
+          "Transferred bytes by path. sendfile (zero-copy), tunnelled (through a tunnel or a proxy)"
+              + " and relayed (from a bucket) count what an agent sent to others, patch the part of"
+              + " these that was patches, and user-copy what it received. uploaded and downloaded"
+              + " count what crossed the link of a user. sealed (imports), copied, zero and"
+              + " verified count plain bytes.")
   public static final String BYTES = "sealift.bytes";
 
   @MetricDescription(

@@ -52,7 +52,8 @@ class AuditReaderTest {
                 outcome,
                 Optional.of(text).filter(given -> !given.isEmpty()),
                 Optional.of(before).filter(given -> !given.isEmpty()),
-                Optional.of(limit)));
+                Optional.of(limit),
+                Optional.empty()));
   }
 
   private static List<String> ids(Found found) {

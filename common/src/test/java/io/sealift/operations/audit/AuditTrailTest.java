@@ -55,6 +55,8 @@ class AuditTrailTest {
         new What(
             "ecs:CopyImage",
             Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
             Optional.of("REQUEST"),
             Optional.of("4bf92f3577b34da6a3ce929d0e0e4736"),
             Optional.of("j-1"),
@@ -175,7 +177,8 @@ class AuditTrailTest {
   }
 
   private static Question question(String text) {
-    return new Question(Optional.empty(), Optional.of(text), Optional.empty(), Optional.empty());
+    return new Question(
+        Optional.empty(), Optional.of(text), Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   @Test

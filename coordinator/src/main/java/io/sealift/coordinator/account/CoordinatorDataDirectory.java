@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
-/** The files in a coordinator's data directory that a backup or a restore uses. */
+/** The files in a coordinator's data directory. */
 public record CoordinatorDataDirectory(Path directory) {
   private static final int MAX_BYTES = 4096;
 
@@ -80,5 +80,15 @@ public record CoordinatorDataDirectory(Path directory) {
   /** The directory with each site's last doctor results and log. It is not backed up. */
   public Path diagnoses() {
     return directory.resolve("diagnoses");
+  }
+
+  /** The file with the coordinators that last ran together. It is not backed up. */
+  public Path coordinators() {
+    return directory.resolve("coordinators.json");
+  }
+
+  /** The file with the start of each current problem. It is not backed up. */
+  public Path problemStarts() {
+    return directory.resolve("problems.json");
   }
 }

@@ -3,7 +3,9 @@ package io.sealift.coordinator.api;
 import io.sealift.coordinator.access.KafkaAccessProvisioner;
 import io.sealift.coordinator.account.AccessKeyFactory;
 import io.sealift.coordinator.account.Authenticator;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.api.rest.CopyDryRunChecker;
+import io.sealift.coordinator.audit.ClusterAuditLog;
 import io.sealift.coordinator.audit.CoordinatorAuditLogger;
 import io.sealift.coordinator.backup.ClusterBackupService;
 import io.sealift.coordinator.certificate.ClusterCertificates;
@@ -17,18 +19,13 @@ import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.query.JobArchive;
 import io.sealift.coordinator.tunnel.ClusterTunnels;
 import io.sealift.model.IdSource;
-import io.sealift.operations.audit.AuditReader;
 import io.sealift.protocol.ticket.TicketSigner;
 import io.sealift.runtime.schedule.RoleRuntime;
-import java.util.Optional;
 
-/**
- * The services that the API uses.
- *
- * @param auditReader reads the audit log, if it is written to a file
- */
+/** The services that the API uses. */
 public record ApiServices(
     String coordinatorId,
+    CoordinatorDataDirectory dataDirectory,
     CommandSender commands,
     ClusterStateReplica replica,
     JobArchive archive,
@@ -42,7 +39,7 @@ public record ApiServices(
     int maxTargets,
     CompletionWaiter waiter,
     CoordinatorAuditLogger auditLogger,
-    Optional<AuditReader> auditReader,
+    ClusterAuditLog auditLog,
     CoordinatorHealth health,
     KafkaAccessProvisioner kafkaAccess,
     ClusterCertificates certificates,

@@ -71,7 +71,10 @@ public record RestApi(
             maxEventStreams);
     var localComponents =
         new ProblemMonitor.LocalComponents(
-            services.certificates(), services.backups(), services.health());
+            services.certificates(),
+            services.backups(),
+            services.health(),
+            services.dataDirectory());
     var regions = new RegionReader(services.agents(), services.progress());
     var problems =
         new ProblemMonitor(
@@ -132,7 +135,7 @@ public record RestApi(
         .addTo(routes);
     new ResourceGroupsResource(services.ids()).addTo(routes);
     new WebhooksResource(webhooks).addTo(routes);
-    new AuditResource(services.auditReader()).addTo(routes);
+    new AuditResource(services.auditLog()).addTo(routes);
     new RegionsResource(regions, services.maxTargets(), problems, signingKeys).addTo(routes);
     new RegionChangesResource(services.kafkaAccess()).addTo(routes);
     new JoinResource(

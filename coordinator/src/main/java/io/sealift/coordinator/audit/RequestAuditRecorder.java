@@ -29,6 +29,7 @@ public final class RequestAuditRecorder {
   private final ResourceIdCollector resources;
   private final String action;
   private boolean isChange;
+  private boolean isDryRun;
   private boolean denied;
   private boolean isCrossAccount;
   private Optional<Map<Integer, List<String>>> versions = Optional.empty();
@@ -61,6 +62,11 @@ public final class RequestAuditRecorder {
   public RequestAuditRecorder markAsChange() {
     isChange = true;
     return this;
+  }
+
+  /** Marks the request as one that only asks what a change would do. */
+  public void markAsDryRun() {
+    isDryRun = true;
   }
 
   /** Marks the request as a mere heartbeat, which is audited like a read. */
@@ -160,6 +166,7 @@ public final class RequestAuditRecorder {
 
   private AuditEntry entry(Outcome outcome, Optional<String> code) {
     versions.ifPresent(imagesByVersion -> imagesByVersion.forEach(resources::add));
+    boolean isStep = outcome == Outcome.ACCEPTED && (isDryRun || AuditActivities.isStep(action));
     return new AuditEntry(
         new Who(
             account,
@@ -168,6 +175,8 @@ public final class RequestAuditRecorder {
             address),
         new What(
             action,
+            Optional.of(AuditActivities.of(action) + (isDryRun ? " (dry run)" : "")),
+            Optional.of(true).filter(any -> isStep),
             Optional.empty(),
             Optional.of(requestId),
             trace.map(TraceParent::traceId),

@@ -49,6 +49,11 @@ final class InputTopics {
     return "%s.%08x".formatted(coordinatorId, names.hashCode());
   }
 
+  /** The inverse of {@link #memberId}. */
+  static String coordinatorOf(String memberId) {
+    return memberId.replaceFirst("\\.\\p{XDigit}{8}$", "");
+  }
+
   /** Returns the properties of the engine's consumer. */
   Map<String, Object> consumerProperties(KafkaSettings settings, DecisionEngine.Member member) {
     Map<String, Object> properties = settings.consumer(topics.engineGroup());

@@ -151,6 +151,9 @@ record RestRequestDispatcher(
           .thenApply(caller -> new AdmittedRequest(caller, body));
     }
     audit.addIds(fields);
+    if (fields.path("dryRun").asBoolean()) {
+      audit.markAsDryRun();
+    }
     if (sender.authentication().isEmpty()) {
       return CompletableFuture.completedFuture(new AdmittedRequest(sender, body));
     }

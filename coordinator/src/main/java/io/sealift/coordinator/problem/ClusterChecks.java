@@ -98,7 +98,8 @@ final class ClusterChecks {
   }
 
   static void checkHeadOfficeLink(
-      ClusterState state, LiveAgents agents, List<ProblemFinding> findings) {
+      ClusterState state, LiveAgents agents, Instant now, List<ProblemFinding> findings) {
+    boolean hearsSome = agents.contacts().hearsRemoteSite(state, now);
     agents
         .contacts()
         .cutOffSince()
@@ -108,7 +109,8 @@ final class ClusterChecks {
                     new ProblemFinding(
                             ProblemCode.HEAD_OFFICE_CUT_OFF,
                             CLUSTER,
-                            "The head office is cut off from its sites")
+                            "The head office is cut off from %s sites"
+                                .formatted(hearsSome ? "most" : "its"))
                         .detail(
                             silenceReason(state, agents.links())
                                 + " Hosts still read at their sites.")

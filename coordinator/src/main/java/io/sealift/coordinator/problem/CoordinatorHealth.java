@@ -1,6 +1,8 @@
 package io.sealift.coordinator.problem;
 
 import io.sealift.coordinator.engine.CommandSender;
+import io.sealift.coordinator.progress.CoordinatorRoster;
+import io.sealift.model.ShortList;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.protocol.api.Problem;
 import java.time.Duration;
@@ -9,7 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -26,19 +27,24 @@ public final class CoordinatorHealth {
   private static final String CHANGES_COMPONENT = "the last change";
 
   private final KafkaHealth kafka;
+  private final CoordinatorRoster roster;
   private final Supplier<Optional<String>> failure;
   private final Supplier<Optional<String>> shortage;
   private Optional<Instant> notReadySince = Optional.empty();
 
   /**
-   * Creates a tracker that combines Kafka's health with two other sources.
+   * Creates a tracker that combines Kafka's health with the other sources.
    *
    * @param failure returns why a part of the coordinator has stopped, if one has
    * @param shortage returns which disk of Kafka is almost full, if there is one
    */
   public CoordinatorHealth(
-      KafkaHealth kafka, Supplier<Optional<String>> failure, Supplier<Optional<String>> shortage) {
+      KafkaHealth kafka,
+      CoordinatorRoster roster,
+      Supplier<Optional<String>> failure,
+      Supplier<Optional<String>> shortage) {
     this.kafka = kafka;
+    this.roster = roster;
     this.failure = failure;
     this.shortage = shortage;
   }
@@ -97,22 +103,33 @@ public final class CoordinatorHealth {
               .since(notReadySince.get())
               .causedBy(failure.get().isPresent() ? RootCauseAnalysis.NONE : causes));
     }
-    List<Integer> laggingBrokers = kafka.laggingBrokers();
-    if (!laggingBrokers.isEmpty() && !kafka.isUnreachable()) {
-      findings.add(
-          finding(ProblemCode.KAFKA_DEGRADED, "Kafka has lost redundancy")
-              .detail(
-                  "Broker %s is down or too slow, so topics lack a replica. Another failure can stop all changes. Start it again, and stop no other broker until then."
-                      .formatted(
-                          laggingBrokers.stream()
-                              .map(String::valueOf)
-                              .collect(Collectors.joining(" and ")))));
+    if (!kafka.isUnreachable()) {
+      checkRedundancy(findings);
     }
     shortage
         .get()
         .map("No copy or import starts: %s. Free some space."::formatted)
         .map(finding(ProblemCode.KAFKA_DISK_FULL, "Kafka's disk is full")::detail)
         .ifPresent(finding -> findings.add(0, finding));
+  }
+
+  /** Reports lost redundancy to administrators. The cluster still works, so users do not see it. */
+  private void checkRedundancy(List<ProblemFinding> findings) {
+    List<Integer> laggingBrokers = kafka.laggingBrokers();
+    if (!laggingBrokers.isEmpty()) {
+      findings.add(
+          new ProblemFinding(ProblemCode.KAFKA_DEGRADED, "cluster", "Kafka has lost redundancy")
+              .detail(
+                  "The journal or other topics lack their replica on broker %s, which is down or too slow. Start it again, and stop no other broker until then."
+                      .formatted(ShortList.of(laggingBrokers))));
+    }
+    if (roster.hasLostStandby()) {
+      findings.add(
+          new ProblemFinding(ProblemCode.STANDBY_MISSING, "cluster", "No standby coordinator runs")
+              .detail(
+                  "Only %s runs, so its failure would stop all changes. Start %s again. If you have removed the standby for good, delete %s."
+                      .formatted(roster.ownId(), ShortList.of(roster.absent()), roster.file())));
+    }
   }
 
   /** Whether this problem is an outage during which other problems may go undetected. */

@@ -31,8 +31,12 @@ import java.util.stream.Stream;
  * owner, and is hidden from other ordinary accounts.
  *
  * @param isLinkClosed tests whether the link from a source region to a target region is closed
+ * @param isCopyPlanned tests whether a rule will copy a lost image's version to its region again
  */
-record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClosed) {
+record ImageChecks(
+    ClusterState state,
+    BiPredicate<RegionId, RegionId> isLinkClosed,
+    BiPredicate<ImageVersions, Image> isCopyPlanned) {
   private static final int MAX_LISTED = 10;
 
   void checkRegion(RegionJson regionJson, List<ProblemFinding> findings) {
@@ -157,7 +161,18 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
 
   private ProblemFinding lostFinding(RegionId region, AccountId owner, List<Image> images) {
     String description = Plurals.of(images.size(), "lost image");
-    Image first = images.get(0);
+    Optional<Image> needingPerson =
+        images.stream().filter(image -> !isReturning(image)).findFirst();
+    if (needingPerson.isEmpty()) {
+      return ownerFinding(
+              ProblemCode.IMAGES_LOST,
+              region,
+              owner,
+              description + ", which a copy is bringing back",
+              images)
+          .warning();
+    }
+    Image first = needingPerson.get();
     ProblemFinding finding =
         ownerFinding(ProblemCode.IMAGES_LOST, region, owner, description, images)
             .remedy(remedyFor(first));
@@ -175,6 +190,17 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
                                     .and(cause -> cause.isOwnedBy(owner)))
                         .orElse(RootCauseAnalysis.NONE)));
     return finding;
+  }
+
+  /**
+   * Whether a copy of the lost image's version to its region runs, or a rule is about to start one.
+   */
+  private boolean isReturning(Image lost) {
+    ImageVersions versions = new ImageVersions(state, lost.version().nameId());
+    return versions
+            .images(lost.version())
+            .anyMatch(image -> image.region().equals(lost.region()) && image.isBeingCreated())
+        || isCopyPlanned.test(versions, lost);
   }
 
   /**
@@ -208,7 +234,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
             lost.version(),
             "--region",
             lost.region())
-        : repairRemedy("delete each, or repair it", lost);
+        : repairRemedy("repair each from another region, or else delete it", lost);
   }
 
   /** Chooses a command that is not refused: a pin or a rule protects a version's last image. */

@@ -26,7 +26,8 @@ final class ProblemHysteresis {
           ProblemCode.SITE_BEHIND,
           ProblemCode.LINK_CLOSED,
           ProblemCode.SOURCE_CLOSED,
-          ProblemCode.KAFKA_DEGRADED);
+          ProblemCode.KAFKA_DEGRADED,
+          ProblemCode.STANDBY_MISSING);
 
   /** Only heartbeats carry these problems, so a late heartbeat must not end them. */
   private static final Predicate<ProblemFinding> FROM_HEARTBEATS =
@@ -109,6 +110,13 @@ final class ProblemHysteresis {
               isRaised));
     }
     return pending;
+  }
+
+  /** Returns the start of each finding of the last check, by its identity. */
+  Map<String, Instant> starts() {
+    Map<String, Instant> starts = new HashMap<>();
+    tracks.forEach((identity, track) -> starts.put(identity, track.finding().since()));
+    return starts;
   }
 
   private static boolean lingers(Track previous, List<ProblemFinding> findings, Instant now) {

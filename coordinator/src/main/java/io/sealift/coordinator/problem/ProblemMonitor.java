@@ -1,6 +1,7 @@
 package io.sealift.coordinator.problem;
 
 import io.sealift.coordinator.account.CallerIdentity;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.backup.ClusterBackupService;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.policy.CatalogPolicy;
@@ -42,6 +43,7 @@ public final class ProblemMonitor implements AutoCloseable {
   private final HostChecks hosts = new HostChecks();
   private final CapacityChecks capacity = new CapacityChecks(Runtime.getRuntime().maxMemory());
   private final ProblemHysteresis hysteresis = new ProblemHysteresis();
+  private final ProblemStartTimes startTimes;
   private final Worker timer;
   private final InstantSource monotonicClock;
 
@@ -50,7 +52,10 @@ public final class ProblemMonitor implements AutoCloseable {
    * journal.
    */
   public record LocalComponents(
-      ClusterCertificates certificates, ClusterBackupService backups, CoordinatorHealth health) {}
+      ClusterCertificates certificates,
+      ClusterBackupService backups,
+      CoordinatorHealth health,
+      CoordinatorDataDirectory dataDirectory) {}
 
   public ProblemMonitor(
       ClusterStateReplica replica,
@@ -63,6 +68,8 @@ public final class ProblemMonitor implements AutoCloseable {
     this.regions = regions;
     this.policy = policy;
 
+    this.startTimes =
+        new ProblemStartTimes(local.dataDirectory().problemStarts(), runtime.instant());
     this.clock = runtime;
     this.monotonicClock = runtime.monotonic();
     this.timer = runtime.worker("problems");
@@ -74,7 +81,8 @@ public final class ProblemMonitor implements AutoCloseable {
     Supplier<List<Webhook>> webhooks =
         () -> replica.read(state -> Webhook.servedBy(state, coordinatorId));
     Worker.Work round =
-        () -> notifier.run(webhooks.get(), all(), monotonicClock.instant(), clock.instant());
+        () ->
+            notifier.run(webhooks.get(), checkAndSave(), monotonicClock.instant(), clock.instant());
     timer.repeat(INTERVAL, INTERVAL, round);
   }
 
@@ -93,9 +101,16 @@ public final class ProblemMonitor implements AutoCloseable {
     return problems(finding -> true, CallerIdentity.ANONYMOUS);
   }
 
+  private synchronized List<Problem> checkAndSave() {
+    List<Problem> problems = all();
+    startTimes.save(hysteresis.starts());
+    return problems;
+  }
+
   private List<Problem> problems(Predicate<ProblemFinding> isVisible, CallerIdentity caller) {
     Instant now = clock.instant();
     List<ProblemFinding> findings = check(now);
+    startTimes.restore(findings, now);
     Set<ProblemFinding> pending = hysteresis.apply(findings, now);
     return RootCauseAnalysis.groupByRootCause(
         findings.stream().filter(isVisible).toList(), pending, caller);
@@ -106,7 +121,7 @@ public final class ProblemMonitor implements AutoCloseable {
     replica.visit(
         state -> {
           regions.agents().contacts().update(state, now);
-          ClusterChecks.checkHeadOfficeLink(state, regions.agents(), findings);
+          ClusterChecks.checkHeadOfficeLink(state, regions.agents(), now, findings);
           List<RegionJson> regionJsons = regions.regionsWithoutTargets(state, now);
           regionJsons.forEach(
               region ->
@@ -114,15 +129,15 @@ public final class ProblemMonitor implements AutoCloseable {
                           state, region, local.backups().isLocal(region.region()), findings)
                       .run(regions.agents(), now));
           ClusterChecks.checkLinks(state, regions, now, findings);
+          var ruleChecks = new ReplicationRuleChecks(state, regions.agents(), policy, now);
           ImageChecks images =
               new ImageChecks(
                   state,
                   (source, target) ->
-                      regions.agents().links().expected(source, target, now)
-                          == Reachability.CLOSED);
+                      regions.agents().links().expected(source, target, now) == Reachability.CLOSED,
+                  ruleChecks::willReplace);
           regionJsons.forEach(region -> images.checkRegion(region, findings));
           images.checkFaultySources(findings);
-          var ruleChecks = new ReplicationRuleChecks(state, regions.agents(), policy, now);
           ruleScanner
               .next(
                   state,

@@ -6,7 +6,6 @@ import io.sealift.coordinator.progress.ViewSyncTracker;
 import io.sealift.coordinator.query.RegionJsonMapper;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
-import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -186,11 +185,7 @@ record RegionChecks(
 
   private void reportNoAgent(LiveAgents agents, Instant now) {
     RegionId id = region.region();
-    // The first agent registers the region's store, so without a store no agent has run yet.
-    if (RegionStore.of(state, id).isEmpty()
-        && Region.of(state, id)
-            .filter(regionRecord -> regionRecord.status() == Region.Status.ADDED)
-            .isPresent()) {
+    if (region.contact().filter(contact -> contact.is(SiteContact.NOT_JOINED)).isPresent()) {
       add(ProblemCode.NO_AGENT, "%s waits for its first agent")
           .detail("Join a machine, and start its agent.")
           .remedy(Remedy.of("to get the command that joins it", "region add", id));

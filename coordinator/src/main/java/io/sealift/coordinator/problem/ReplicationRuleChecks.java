@@ -68,6 +68,20 @@ record ReplicationRuleChecks(
     return findings.isEmpty() ? Optional.empty() : Optional.of(findings);
   }
 
+  /** Whether the name's rule can copy a lost image's version to its region again, and wants to. */
+  boolean willReplace(ImageVersions versions, Image lost) {
+    return versions
+        .rule()
+        .filter(rule -> rule.covers(lost.region()))
+        .filter(rule -> RetainedVersions.of(versions, rule).wanted().contains(lost.version()))
+        .map(rule -> ImageNameReader.planner(versions, rule, policy, agents, now))
+        .filter(
+            planner ->
+                planner.status(lost.version(), lost.region())
+                    instanceof ReplicationPlanner.ReadyToStart)
+        .isPresent();
+  }
+
   private Optional<ProblemFinding> blockedRelease(VersionId version, ReplicationPlanner planner) {
     List<RegionId> lacking =
         planner.versions().regionsLacking(version, AwaitedRegions.of(state, planner.rule()));

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.progress;
 
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -12,6 +13,9 @@ public final class EtaEstimator {
   static final int WINDOW_SECONDS = 30;
 
   private static final double DECAY_SECONDS = 8;
+
+  /** Without any gain for this long, a copy is stalled, and its old rate predicts nothing. */
+  private static final int STALL_SECONDS = 10;
 
   private final long now;
   private final double[] gains = new double[WINDOW_SECONDS];
@@ -46,6 +50,9 @@ public final class EtaEstimator {
 
   /** Returns the current rate; empty if there was no progress recently. */
   public Optional<Long> bytesPerSecond() {
+    if (Arrays.stream(gains, 0, STALL_SECONDS).allMatch(gain -> gain == 0)) {
+      return Optional.empty();
+    }
     double sum = 0;
     double weights = 0;
     for (int age = 0; age < secondsSeen; age++) {

@@ -189,8 +189,11 @@ public final class LiveAgents extends AgentRegistry {
   }
 
   private synchronized boolean isLongSilent(RegionId region, Instant now) {
+    // The last heartbeat is in the future if the clock was set back after it.
     @Nullable Instant last = lastHeard.getOrDefault(region, firstHeard);
-    return last != null && last.plus(ABSENCE_THRESHOLD).isBefore(now) && !isAlive(region, now);
+    return last != null
+        && Duration.between(last, now).abs().compareTo(ABSENCE_THRESHOLD) > 0
+        && !isAlive(region, now);
   }
 
   /**

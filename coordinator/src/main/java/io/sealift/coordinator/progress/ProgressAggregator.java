@@ -88,11 +88,11 @@ public final class ProgressAggregator {
       return;
     }
     Entry entry = entries.computeIfAbsent(id, key -> new Entry());
-    entry.lastReportAt = at.isAfter(entry.lastReportAt) ? at : entry.lastReportAt;
+    entry.lastReportAt = latest(entry.lastReportAt, at);
     Map<AttemptId, AttemptProgress> attempts = entry.attempts;
     @Nullable AttemptProgress progress = attempts.get(report.attempt());
     if (progress == null || sealed.isPresent() || report.bytesDone() > progress.maxBytes()) {
-      entry.lastProgressAt = at.isAfter(entry.lastProgressAt) ? at : entry.lastProgressAt;
+      entry.lastProgressAt = latest(entry.lastProgressAt, at);
     }
     if (progress == null) {
       if (attempts.size() >= MAX_ATTEMPTS_PER_TARGET) {
@@ -217,11 +217,20 @@ public final class ProgressAggregator {
    */
   public synchronized boolean isAbandoned(TargetCopy upload, Instant now) {
     @Nullable Entry entry = entries.get(upload.id());
-    Instant silenceCutoff = now.minus(UPLOAD_SILENCE_TIMEOUT);
-    return upload.state().since().isBefore(silenceCutoff)
+    return isDistant(upload.state().since(), now, UPLOAD_SILENCE_TIMEOUT)
         && (entry == null
-            || entry.lastReportAt.isBefore(silenceCutoff)
-            || entry.lastProgressAt.isBefore(now.minus(UPLOAD_STALL_TIMEOUT)));
+            || isDistant(entry.lastReportAt, now, UPLOAD_SILENCE_TIMEOUT)
+            || isDistant(entry.lastProgressAt, now, UPLOAD_STALL_TIMEOUT));
+  }
+
+  /** Compares in both directions, because a time is in the future after the clock was set back. */
+  private static boolean isDistant(Instant time, Instant now, Duration limit) {
+    return time.isBefore(now.minus(limit)) || time.isAfter(now.plus(limit));
+  }
+
+  /** Returns the later time, unless the clock was set back between the two reports. */
+  private static Instant latest(Instant recorded, Instant at) {
+    return at.isAfter(recorded) || isDistant(recorded, at, SILENCE_TIMEOUT) ? at : recorded;
   }
 
   /**

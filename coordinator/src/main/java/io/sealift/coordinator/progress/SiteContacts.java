@@ -157,6 +157,11 @@ public final class SiteContacts {
     return isCutOff ? Optional.of(linkWorkedAt) : Optional.empty();
   }
 
+  /** Whether a site on another machine is online, which it can be even during a cut-off. */
+  public synchronized boolean hearsRemoteSite(ClusterState state, Instant now) {
+    return state.regions().stream().anyMatch(id -> !isLocal.test(id) && agents.isAlive(id, now));
+  }
+
   /** Returns the site's hub if both fell silent together, and the hub has not returned in time. */
   public synchronized Optional<RegionId> silentHubOf(
       ClusterState state, RegionId site, Instant now) {

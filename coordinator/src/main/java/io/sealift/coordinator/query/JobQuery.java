@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * @param search a part of the id
  * @param name selects the jobs of this image name
  * @param version selects the jobs of this version; needs {@code name}
- * @param byVersion merges the selected imports and copies of each version into one entry. Paging
- *     and {@code total} then count entries
+ * @param byVersion merges the selected imports of each version, and the copies that its rule has
+ *     started, into one entry. Paging and {@code total} then count entries
  * @param account selects the jobs of another account; only for administrators
  * @param allAccounts selects the jobs of all accounts; only for administrators
  */
@@ -80,6 +80,14 @@ public record JobQuery(
     return state.equals(Optional.of(State.PAUSED));
   }
 
+  /**
+   * Whether an entry includes the finished jobs of its version, although only running jobs are
+   * selected. A running version then has the same progress in every list.
+   */
+  boolean wantsWholeVersions() {
+    return byVersion.orElse(false) && state.equals(Optional.of(State.RUNNING));
+  }
+
   boolean wantsArchive() {
     return isArchive(state);
   }
@@ -98,7 +106,10 @@ public record JobQuery(
    * running, so for {@code PAUSED} this returns all running jobs.
    */
   MergedList<CopyJob> select(JobIndex index, AccountId caller) {
-    List<JobState> states = Stream.of(JobState.values()).filter(this::wantsState).toList();
+    List<JobState> states =
+        Stream.of(JobState.values())
+            .filter(jobState -> wantsWholeVersions() || wantsState(jobState))
+            .toList();
     return owner(caller).map(id -> index.newest(id, states)).orElseGet(() -> index.newest(states));
   }
 

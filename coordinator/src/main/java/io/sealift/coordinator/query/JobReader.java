@@ -83,7 +83,9 @@ public final class JobReader {
     }
     List<List<CopyJob>> entries =
         query.byVersion().orElse(false)
-            ? VersionJobs.group(matching)
+            ? VersionJobs.group(matching).stream()
+                .filter(jobs -> jobs.stream().anyMatch(job -> query.wantsState(job.state())))
+                .toList()
             : matching.stream().map(List::of).toList();
     return query
         .page()
@@ -118,9 +120,9 @@ public final class JobReader {
     List<CopyJob> jobs =
         selected.stream()
             .flatMap(job -> state.job(job.jobId()).stream())
-            .filter(job -> query.wantsState(job.state()))
+            .filter(job -> query.wantsWholeVersions() || query.wantsState(job.state()))
             .toList();
-    return jobs.isEmpty()
+    return jobs.stream().noneMatch(job -> query.wantsState(job.state()))
         ? Optional.empty()
         : Optional.of(new VersionJobs(jobs).json(this, state, now));
   }
@@ -206,6 +208,7 @@ public final class JobReader {
 
   TargetJson json(ClusterState state, TargetCopy target, Instant now) {
     TargetProgress targetProgress = progress.of(state, target, now);
+    Optional<FailureJson> waitingReason = waitingReason(state, target, now);
     return new TargetJson(
         target.region(),
         target.hop().map(CopySourceOverride::via),
@@ -222,13 +225,13 @@ public final class JobReader {
         targetProgress.bytesDone(),
         transferred(state, target),
         targetProgress.bytesPerSecond(),
-        targetProgress.etaSeconds(),
+        targetProgress.etaSeconds().filter(any -> waitingReason.isEmpty()),
         target.state() instanceof TargetState.Waiting && target.awaitedHub().isEmpty()
             ? queuePosition(state, target.id(), now)
             : Optional.empty(),
         target.round(),
         disks(state, target),
-        waitingReason(state, target, now),
+        waitingReason,
         failure(state, target));
   }
 

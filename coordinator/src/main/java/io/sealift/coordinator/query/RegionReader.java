@@ -4,6 +4,7 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
+import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
@@ -19,6 +20,7 @@ import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.RegionJson;
+import io.sealift.protocol.api.SiteContact;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import java.time.Instant;
 import java.util.Collection;
@@ -79,7 +81,11 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
     return new RegionJson(
         region,
         liveAgents.size(),
-        Optional.of(OpenEnum.of(agents.contacts().of(region, now))),
+        Optional.of(
+            OpenEnum.of(
+                liveAgents.isEmpty() && awaitsFirstAgent(state, region)
+                    ? SiteContact.NOT_JOINED
+                    : agents.contacts().of(region, now))),
         agents
             .lastHeard(region)
             .or(() -> RegionAbsence.of(state, region).flatMap(RegionAbsence::lastContact)),
@@ -150,5 +156,13 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
     return agents.all().stream()
         .map(agent -> RegionJsonMapper.agent(agent, agents.isAlive(agent.qualifiedId(), now)))
         .toList();
+  }
+
+  /** The first agent registers the region's store, so without a store no agent has run yet. */
+  private static boolean awaitsFirstAgent(ClusterState state, RegionId region) {
+    return RegionStore.of(state, region).isEmpty()
+        && Region.of(state, region)
+            .filter(record -> record.status() == Region.Status.ADDED)
+            .isPresent();
   }
 }

@@ -30,13 +30,14 @@ import java.util.function.Function;
 record VersionJobs(List<CopyJob> jobs) {
 
   /**
-   * Groups jobs in one pass, and keeps their order. A repair stays alone, so that it is noticed.
+   * Groups jobs in one pass, and keeps their order. A copy that somebody has requested stays alone,
+   * so that they find its id and its outcome. So does a repair.
    */
   static List<List<CopyJob>> group(List<CopyJob> newestFirst) {
     Map<Object, List<CopyJob>> groups = new LinkedHashMap<>();
     for (CopyJob job : newestFirst) {
       Object key =
-          job.kind() == JobKind.REPAIR || job.imageVersion().isEmpty()
+          (job.kind() != JobKind.IMPORT && !job.wasStartedByRule()) || job.imageVersion().isEmpty()
               ? job.jobId()
               : job.imageVersion().get();
       groups.computeIfAbsent(key, unused -> new ArrayList<>()).add(job);
@@ -93,7 +94,10 @@ record VersionJobs(List<CopyJob> jobs) {
         .build();
   }
 
-  /** Returns each region's running target, or else the one that ended last. */
+  /**
+   * Returns each region's running target, or else the one that ended last. A finished import is
+   * left out beside copies, because its region is their source.
+   */
   private List<TargetCopy> currentTargets(ClusterState state) {
     BinaryOperator<TargetCopy> moreRecent =
         BinaryOperator.maxBy(
@@ -105,7 +109,12 @@ record VersionJobs(List<CopyJob> jobs) {
             state
                 .targets(job)
                 .forEach(target -> targetByRegion.merge(target.region(), target, moreRecent)));
-    return List.copyOf(targetByRegion.values());
+    List<TargetCopy> copies =
+        targetByRegion.values().stream()
+            .filter(
+                target -> !(target.imported() && target.state() instanceof TargetState.Available))
+            .toList();
+    return copies.isEmpty() ? List.copyOf(targetByRegion.values()) : copies;
   }
 
   private static boolean isPaused(TargetCopy target) {

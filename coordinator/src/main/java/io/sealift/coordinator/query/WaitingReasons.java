@@ -48,7 +48,7 @@ record WaitingReasons(
     return switch (agents.contacts().of(region, now)) {
       case ONLINE, RECONNECTING -> "region %s is reconnecting".formatted(region);
       case UNKNOWN -> "the head office cannot hear region " + region;
-      case OFFLINE -> "region %s is offline".formatted(region);
+      case OFFLINE, NOT_JOINED -> "region %s is offline".formatted(region);
     };
   }
 

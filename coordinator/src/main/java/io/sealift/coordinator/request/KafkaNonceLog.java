@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -35,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Shares the nonces of requests between coordinators, over the topic {@code sealift.nonces}. The
  * topic has one partition, so all coordinators see the claims in the same order and agree on the
- * first claim of each nonce.
+ * first claim of each nonce. The topic also carries the records of {@link KafkaAuditExchange}.
  */
 public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaNonceLog.class);
@@ -59,6 +60,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   private final NonceCache nonces;
   private final IdSource ids;
   private final RoleRuntime runtime;
+  private volatile Consumer<byte[]> auditListener = value -> {};
 
   public KafkaNonceLog(TopicClients kafka, NonceCache nonces, RoleRuntime runtime) {
     this.topics = kafka.topics();
@@ -117,6 +119,20 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
         .whenComplete((first, error) -> pendingClaims.remove(claim.claimId()));
   }
 
+  /** Passes the records of the audit exchange to this listener, on the reader's thread. */
+  void onAuditRecord(Consumer<byte[]> listener) {
+    auditListener = listener;
+  }
+
+  /** Sends a record of the audit exchange. If that fails, the search runs into its timeout. */
+  void sendAuditRecord(byte[] value) {
+    var record = new ProducerRecord<>(topics.nonces(), KafkaAuditExchange.RECORD_KEY, value);
+    sender.execute(
+        () -> {
+          var unused = producer.send(record);
+        });
+  }
+
   private void send(NonceClaim claim) {
     try {
       if (!sendPermits.tryAcquire()) {
@@ -158,6 +174,10 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
       byte[] value = record.value();
       if (value == null) {
         throw new MessageFormatException("message is empty");
+      }
+      if (KafkaAuditExchange.RECORD_KEY.equals(record.key())) {
+        auditListener.accept(value);
+        return;
       }
       NonceClaim claim = codec.decode(value);
       boolean isFirst = nonces.applyClaim(claim, runtime.instant());

@@ -89,8 +89,12 @@ public record CopyJob(
    * release leaves one such job for each site, so they are kept for a shorter time than others.
    */
   public boolean succeededForRule() {
-    return state == JobState.SUCCEEDED
-        && kind == JobKind.COPY
+    return state == JobState.SUCCEEDED && wasStartedByRule();
+  }
+
+  /** Whether a replication rule has started this job by itself. */
+  public boolean wasStartedByRule() {
+    return kind == JobKind.COPY
         && trace.isEmpty()
         && requestToken.value().startsWith(RULE_TOKEN_PREFIX);
   }

@@ -12,6 +12,8 @@ import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.account.NonceCache;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.api.rest.CopyDryRunChecker;
+import io.sealift.coordinator.audit.AuditLogSource;
+import io.sealift.coordinator.audit.ClusterAuditLog;
 import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.backup.ClusterBackupService;
 import io.sealift.coordinator.backup.FakeBackupSource;
@@ -20,6 +22,7 @@ import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.problem.CoordinatorHealth;
+import io.sealift.coordinator.progress.CoordinatorRoster;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterStateReplica;
@@ -65,6 +68,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
@@ -112,6 +117,9 @@ public final class ApiFixture implements AutoCloseable {
   public final FakeNonceLog nonceLog = new FakeNonceLog();
   public volatile Instant now = FakeJournal.NOW;
   public final RecordedAudits audits = new RecordedAudits(() -> now);
+  public final CoordinatorRoster roster;
+  public volatile AuditLogSource otherAuditLogs =
+      (id, question) -> CompletableFuture.failedFuture(new TimeoutException());
   public final KafkaHealth kafka =
       new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE);
   public volatile Optional<String> diskShortage = Optional.empty();
@@ -197,12 +205,14 @@ public final class ApiFixture implements AutoCloseable {
     sealer = SecretSealer.open(directory.resolve("sealing.key"));
     accounts();
     vertx = ApiServer.newVertx(settings, KnownClientAddresses.inMemory());
+    roster = new CoordinatorRoster("test", directory.resolve("coordinators.json"));
     server =
         new ApiServer(
             vertx,
             settings,
             new ApiServices(
                 "test",
+                new CoordinatorDataDirectory(directory),
                 engine,
                 replica,
                 archive,
@@ -217,12 +227,15 @@ public final class ApiFixture implements AutoCloseable {
                 policy.maxTargets(),
                 waiter,
                 audits.audits(),
-                AuditReader.of(
-                    new AuditSettings(
-                        Optional.of(auditFile(directory)),
-                        AuditSettings.IN_LOG.size(),
-                        AuditSettings.IN_LOG.maxRotatedFiles())),
-                new CoordinatorHealth(kafka, () -> whyNotReady, () -> diskShortage),
+                new ClusterAuditLog(
+                    AuditReader.of(
+                        new AuditSettings(
+                            Optional.of(auditFile(directory)),
+                            AuditSettings.IN_LOG.size(),
+                            AuditSettings.IN_LOG.maxRotatedFiles())),
+                    roster,
+                    (id, question) -> otherAuditLogs.find(id, question)),
+                new CoordinatorHealth(kafka, roster, () -> whyNotReady, () -> diskShortage),
                 topics,
                 certificates,
                 backups,

@@ -9,6 +9,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.engine.EngineUnavailableException;
 import io.sealift.coordinator.problem.CoordinatorHealth;
+import io.sealift.coordinator.progress.CoordinatorRoster;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.protocol.api.JobKind;
@@ -31,6 +32,7 @@ final class HealthTest {
     CoordinatorHealth health =
         new CoordinatorHealth(
             new KafkaHealth(new SimpleMeterRegistry(), SystemRuntime.INSTANCE),
+            new CoordinatorRoster("test", directory.resolve("coordinators.json")),
             Optional::empty,
             Optional::empty);
     CommandSender late =

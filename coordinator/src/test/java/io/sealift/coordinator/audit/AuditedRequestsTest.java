@@ -311,4 +311,16 @@ final class AuditedRequestsTest {
     assertThat(api.post("/v1/region-settings", "{}").status()).isEqualTo(403);
     assertThat(onlyRecord().path("outcome").asText()).isEqualTo("DENIED");
   }
+
+  @Test
+  void everyRouteThatChangesSomethingHasAnActivityInWords() {
+    assertThat(
+            api.methods().entrySet().stream()
+                .flatMap(
+                    path -> path.getValue().stream().map(method -> method + " " + path.getKey()))
+                .map(AuditActivities::of))
+        .contains("Import an image", "Read jobs")
+        .noneMatch(activity -> activity.contains("/"));
+    assertThat(AuditActivities.of("ecs:CopyImage")).isEqualTo("Copy image");
+  }
 }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.problem;
 
+import static io.sealift.coordinator.api.ApiFixture.ADMIN_KEY;
 import static io.sealift.coordinator.api.ApiFixture.BOB_KEY;
 import static io.sealift.coordinator.api.FakeJournal.EAST;
 import static io.sealift.coordinator.api.FakeJournal.WEST;
@@ -7,9 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.api.ProblemsFixture;
+import io.sealift.coordinator.progress.CoordinatorRoster;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.Endpoint;
+import java.nio.file.Files;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The problems of the coordinator itself, and of its Kafka. */
@@ -73,5 +78,55 @@ final class CoordinatorProblemsTest extends ProblemsFixture {
 
     assertThat(problem(BOB_KEY, ProblemCode.AGENT_CLONED).path("detail").asText())
         .contains("the first at 10.0.0.3:9102, and a second at 10.0.0.2:9102");
+  }
+
+  private void observe(String... coordinators) {
+    for (int time = 0; time < 3; time++) {
+      api.roster.observe(Set.of(coordinators));
+    }
+  }
+
+  @Test
+  void aCoordinatorThatNeverHadAStandbyIsNotNagged() throws Exception {
+    // Kafka lists a stopped coordinator for a moment beside its replacement.
+    api.roster.observe(Set.of("test", "predecessor"));
+    observe("test");
+    assertThat(listed(ADMIN_KEY)).isEmpty();
+
+    pass(61, EAST, WEST);
+    assertThat(listed(ADMIN_KEY)).isEmpty();
+  }
+
+  @Test
+  void aLostStandbyIsAProblemUntilAnotherRunsOrItsFileIsDeleted() throws Exception {
+    observe("test", "second");
+    observe("test");
+    assertThat(listed(ADMIN_KEY)).isEmpty();
+
+    pass(61, EAST, WEST);
+    assertThat(problem(ADMIN_KEY, ProblemCode.STANDBY_MISSING).path("detail").asText())
+        .contains("Start second again", api.roster.file().toString());
+    assertThat(listed(BOB_KEY)).isEmpty();
+
+    var restarted = new CoordinatorRoster("test", api.roster.file());
+    restarted.observe(Set.of("test"));
+    assertThat(restarted.hasLostStandby()).isTrue();
+    restarted.observe(Set.of("test", "third"));
+    assertThat(restarted.hasLostStandby()).isFalse();
+
+    Files.delete(api.roster.file());
+    observe("test");
+    pass(31, EAST, WEST);
+    assertThat(listed(ADMIN_KEY)).isEmpty();
+  }
+
+  @Test
+  void aBrokerThatStaysOutOfSyncIsAProblem() throws Exception {
+    api.kafka.recordLaggingBrokers(List.of(2));
+    assertThat(listed(ADMIN_KEY)).isEmpty();
+
+    pass(61, EAST, WEST);
+    assertThat(problem(ADMIN_KEY, ProblemCode.KAFKA_DEGRADED).path("detail").asText())
+        .contains("broker 2");
   }
 }

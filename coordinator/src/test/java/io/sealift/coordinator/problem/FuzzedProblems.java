@@ -18,7 +18,8 @@ public final class FuzzedProblems {
   public static List<Problem> of(
       ClusterState state, RegionReader regions, CatalogPolicy policy, Instant now) {
     List<ProblemFinding> found = new ArrayList<>();
-    ImageChecks images = new ImageChecks(state, (source, target) -> false);
+    ImageChecks images =
+        new ImageChecks(state, (source, target) -> false, (versions, lost) -> false);
     List<RegionJson> all = regions.regionsWithoutTargets(state, now);
     for (RegionJson region : all) {
       new RegionChecks(state, region, false, found).run(regions.agents(), now);

@@ -236,6 +236,8 @@ public final class MonitoredKms implements Kms {
             Who.of(usage.account().map(AccountId::value)),
             new What(
                 "key:" + usage.action(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.of(auditContext.purpose()),
                 Optional.empty(),
                 auditContext.trace().map(TraceParent::traceId),

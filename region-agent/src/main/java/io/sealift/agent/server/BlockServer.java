@@ -89,8 +89,7 @@ public final class BlockServer extends AgentHttpServer {
     this.authorizer = authorizer;
     this.content = content;
     this.userTransferHandler = userTransferHandler;
-    this.sendfileCounter =
-        new SendfileByteCounter(meters.counter(MetricNames.BYTES, "path", "sendfile"));
+    this.sendfileCounter = new SendfileByteCounter(meters);
     this.patchBytes = meters.counter(MetricNames.BYTES, "path", "patch");
     this.sender =
         new BufferedSegmentSender(
@@ -106,6 +105,7 @@ public final class BlockServer extends AgentHttpServer {
   }
 
   private void handle(HttpServerRequest request) {
+    sendfileCounter.notePathOf(request);
     if (!isStopping() && userTransferHandler.test(request)) {
       return;
     }

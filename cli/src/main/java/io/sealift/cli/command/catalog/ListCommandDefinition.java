@@ -316,6 +316,7 @@ public record ListCommandDefinition<A, T>(
             || job.state().is(JobState.FAILED);
     return isImplied && job.group().isEmpty()
         ? ""
-        : " " + DisplayText.constant(target.state()) + JobWatcher.waitingSuffix(target);
+        : (target.waitingReason().isPresent() ? "" : " " + DisplayText.state(target))
+            + JobWatcher.waitingSuffix(target);
   }
 }

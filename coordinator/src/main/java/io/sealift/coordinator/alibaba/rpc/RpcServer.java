@@ -102,6 +102,9 @@ public final class RpcServer implements Handler<HttpServerRequest> {
       parameters
           .names()
           .forEach(name -> parameters.text(name).ifPresent(value -> audit.addIds(name, value)));
+      if (parameters.text("DryRun").filter("true"::equalsIgnoreCase).isPresent()) {
+        audit.markAsDryRun();
+      }
     }
     requirePermission(authentication.identity(), spec, audit);
     spec.check(parameters);

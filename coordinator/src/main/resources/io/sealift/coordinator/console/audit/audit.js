@@ -13,8 +13,8 @@ const SIZE = 100;
 const OUTCOMES = ['ACCEPTED', 'DENIED', 'FAILED'];
 
 export function Audit({ view, narrow }) {
-  const { outcome = '', search = '', before = '' } = view.query;
-  const asked = { outcome, search, before, limit: SIZE };
+  const { outcome = '', search = '', before = '', steps = '' } = view.query;
+  const asked = { outcome, search, before, steps: steps === 'true', limit: SIZE };
   const found = usePolled(() => api.get('/v1/audit', asked), JSON.stringify(asked), () => PAUSE);
   const { value, failure } = found;
   const to = (id) => address('audit', '', { ...view.query, before: id });
@@ -22,7 +22,10 @@ export function Audit({ view, narrow }) {
     ${failure && html`<${Alert}>${failureText(failure)}<//>`}
     <div class="filters"><${Search} label=${t('audit.search')} value=${search} onSearch=${(text) => narrow({ search: text, before: '' })} />
       <${Choice} id="outcome" label=${t('audit.outcome')} value=${outcome} options=${[['', t('audit.all')], ...OUTCOMES.map((each) => [each, t('audit.' + each)])]}
-        onChoose=${(chosen) => narrow({ outcome: chosen, before: '' })} /></div>
+        onChoose=${(chosen) => narrow({ outcome: chosen, before: '' })} />
+      <${Choice} id="steps" label=${t('audit.detail')} value=${steps} options=${[['', t('audit.activities')], ['true', t('audit.steps')]]}
+        onChoose=${(chosen) => narrow({ steps: chosen, before: '' })} /></div>
+    ${value?.missingCoordinators && html`<${Alert} kind="warn">${t('audit.missing', { names: value.missingCoordinators.join(', ') })}<//>`}
     ${!value && !failure && html`<${Loading} />`}
     ${value && value.records.length === 0 && html`<${Empty} title=${t('audit.none')}><p>${t(value.next ? 'audit.none.yet' : 'audit.none.next')}</p><//>`}
     ${value && value.records.length > 0 && html`<${Table} caption=${t('nav.audit')} columns=${columns()} rows=${value.records} busy=${found.busy} rowKey=${(record) => record.id} />`}
@@ -34,7 +37,7 @@ export function Audit({ view, narrow }) {
 const SHORT = 20;
 
 const columns = () => [
-  { id: 'name', label: t('audit.action'), cell: ({ what, count }) => html`<span class="name">${what.action}</span> ${count && html`<span class="badge">${t('audit.count', { n: count })}</span>`}` },
+  { id: 'name', label: t('audit.action'), cell: ({ what, count }) => html`<span class="name" title=${what.action}>${what.activity || what.action}</span> ${count && html`<span class="badge">${t('audit.count', { n: count })}</span>`}` },
   { id: 'status', label: t('audit.outcome'), cell: ({ outcome, code }) => html`<${State} state=${outcome} text=${t('audit.' + outcome)} /> ${code && html`<code class="soft">${code}</code>`}` },
   { id: 'who', label: t('audit.who'), cell: ({ who = {} }) => html`<span title=${who.accessKeyId}>${who.account || t('audit.unauthenticated')}</span> <span class="soft small">${who.address}</span>` },
   { id: 'time', label: t('audit.time'), cell: ({ time: at, recordedBy }) => html`<span title=${recordedBy}><${When} at=${at} /></span>` },

@@ -29,7 +29,8 @@ export function totalOf(job) {
     total,
     progress: job.state === 'SUCCEEDED' ? 100 : total === 0 ? 0 : Math.min(99, Math.floor((100 * done) / total)),
     rate: sum('bytesPerSecond'),
-    seconds: times.length > 0 ? Math.max(...times) : undefined,
+    // Nobody knows when a job ends while one of its targets waits.
+    seconds: times.length > 0 && !counted.some(({ waitingReason }) => waitingReason) ? Math.max(...times) : undefined,
   };
 }
 
@@ -54,7 +55,13 @@ export const Doing = ({ state, progress, name }) => html`${state === 'CREATING' 
   ? html`<span class="unseen">${t('state.' + state)}</span><${Progress} value=${progress} label=${t('progress.of', { name })} />`
   : html`<${State} state=${state} />`}`;
 
-export const stateOf = ({ state, paused, targets }) => {
-  if (targets?.some(({ waitingReason }) => waitingReason?.code === 'NO_DATA')) return 'WAITING';
+/** A target that waits is shown as waiting, in whichever phase it is. */
+export const targetState = ({ state, waitingReason }) => (waitingReason && state !== 'PAUSED' ? 'WAITING' : state);
+
+/** A job waits if all its open targets do. A version's entry lists only some of them. */
+export const stateOf = ({ state, paused, targets = [], group }) => {
+  const open = targets.filter((target) => !['AVAILABLE', ...GIVEN_UP].includes(target.state));
+  const areAllListed = !group || group.regions - group.available <= targets.length;
+  if (areAllListed && open.length > 0 && open.every((target) => target.waitingReason && target.state !== 'PAUSED')) return 'WAITING';
   return paused ? 'PAUSED' : state;
 };

@@ -9,7 +9,7 @@ import { Link } from '../parts/links.js';
 import { Menu } from '../parts/menu.js';
 import { Table } from '../parts/table.js';
 import { RemedyCommand } from '../remedies/remedy.js';
-import { doneText, Doing, leftText, rateText } from './summary.js';
+import { doneText, Doing, leftText, rateText, targetState } from './summary.js';
 
 const OPEN = ['WAITING', 'PREFLIGHT', 'CREATING'];
 const CAN = {
@@ -56,7 +56,7 @@ function Below({ target, kind, onControl }) {
 export function Targets({ job, onControl }) {
   const columns = [
     { id: 'name', label: t('region'), cell: ({ region, via }) => html`<span class="swatch" data-series=${job.targets.findIndex((each) => each.region === region) % 5}></span><span class="name">${region}</span>${via && html` <span class="soft">${t('links.route', { region: via })}</span>`}` },
-    { id: 'status', label: t('images.state'), isWide: true, cell: (target) => html`<${Doing} ...${target} name=${target.region} />${target.disks.length > 1 && target.state === 'CREATING' && html`<${Disks} target=${target} />`}` },
+    { id: 'status', label: t('images.state'), isWide: true, cell: (target) => html`<${Doing} ...${target} state=${targetState(target)} name=${target.region} />${target.disks.length > 1 && target.state === 'CREATING' && html`<${Disks} target=${target} />`}` },
     ...(job.state === 'RUNNING' ? [
       { id: 'rate', label: t('job.rate'), align: 'end', cell: (target) => rateText(target.bytesPerSecond) },
       { id: 'left', label: t('job.left'), align: 'end', cell: (target) => leftText(target.etaSeconds) },

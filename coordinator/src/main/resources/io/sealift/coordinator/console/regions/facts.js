@@ -13,6 +13,7 @@ export function Online({ region, agents, contact, lastSeenAt, problems }) {
   if (agents > 0) return html`<${State} state="ALIVE" text=${t('region.online')} />`;
   // If the head office hears nobody, it knows nothing about the site.
   if (contact === 'UNKNOWN' || problems.some(({ code }) => code === 'KAFKA_UNAVAILABLE' || code === 'COORDINATOR_NOT_READY')) return html`<${State} state="UNKNOWN" />`;
+  if (contact === 'NOT_JOINED') return html`<${State} state="HELD" text=${t('region.unjoined')} />`;
   if (contact === 'RECONNECTING') return html`<${State} state="WAITING" text=${t('region.reconnecting')} />`;
   const problem = problems.find((each) => each.code === 'NO_AGENT' && each.region === region);
   const since = lastSeenAt && (problem?.since || lastSeenAt);

@@ -55,7 +55,8 @@ export function VersionStatus({ named, version }) {
 /** The state of a version in one region. Waiting has a colour only if a person can end it. */
 export function CopyState({ copy }) {
   if (isPaused(copy)) return html`<${State} state="PAUSED" />`;
-  const { state, progress, remedy } = copy;
+  const { progress, remedy } = copy;
+  const state = copy.state === 'CREATING' && copy.reason ? 'WAITING' : copy.state;
   return html`<${State} state=${state === 'MISSING' && remedy ? 'HELD' : state}
     text=${state === 'CREATING' ? html`<span class="unseen">${t('state.CREATING')}</span> <span class="number">${progress} %</span>` : t('state.' + (state === 'MISSING' ? 'WAITING' : state))} />`;
 }

@@ -165,7 +165,8 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
    */
   void requireRoomFor(KeyRing updatedRing) throws KmsException {
     if (updatedRing.keys.size() > keys.size()
-        && updatedRing.keys.size() + destroyed.size() > MAX_KEYS_EVER) {
+        && (updatedRing.keys.size() > KeyRingFileCodec.MAX_KEYS
+            || updatedRing.keys.size() + destroyed.size() > MAX_KEYS_EVER)) {
       throw new KmsException(
           FailureCode.QUOTA_EXCEEDED,
           "the key ring of region %s has no room for more keys".formatted(region));

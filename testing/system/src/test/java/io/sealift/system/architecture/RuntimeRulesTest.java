@@ -62,7 +62,7 @@ class RuntimeRulesTest {
           // Kafka's and Vault's real clients.
           "BrokerClients",
           "KafkaTaskQueue",
-          "TaskLagMonitor",
+          "KafkaGroupMonitor",
           "VaultKey",
           // Real HTTP listeners and calls.
           "ApiServer",

@@ -100,6 +100,9 @@ public final class SeparateRoles extends ProcessCluster {
       int port = Unchecked.get(FreePortFinder::any);
       metrics.put(role, URI.create("http://127.0.0.1:%d/metrics".formatted(port)));
       all.put("SEALIFT_COORDINATOR_METRICS_PORT", Integer.toString(port));
+      all.put(
+          "SEALIFT_LOG_AUDIT_FILE",
+          directory.resolve("audit/" + role.name() + ".jsonl").toString());
       // A second copy to a region must take as long as the first one.
       all.put("SEALIFT_COPY_TRANSFER", "full");
     }
@@ -117,6 +120,11 @@ public final class SeparateRoles extends ProcessCluster {
         new HashMap<>(Shell.variables(directory.resolve("coordinator/administrator.env")));
     variables.put("SEALIFT_ENDPOINT", endpoint);
     return variables;
+  }
+
+  /** Returns the addresses of the coordinators' metrics, in a cluster with a standby. */
+  public List<URI> coordinatorMetrics() {
+    return List.copyOf(metrics.values());
   }
 
   /** A terminal that talks to the coordinator that owns the engine. */

@@ -11,6 +11,7 @@ import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.KafkaClients;
 import io.sealift.coordinator.http.DirectRestCalls;
 import io.sealift.coordinator.problem.WebhookClient;
+import io.sealift.coordinator.progress.CoordinatorRoster;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaAdministration;
@@ -99,6 +100,7 @@ final class SimulatedEnvironment implements CoordinatorEnvironment {
   @Override
   public Supplier<Optional<String>> watchKafka(
       KafkaHealth health,
+      CoordinatorRoster roster,
       Supplier<Set<RegionId>> regions,
       Consumer<String> recreated,
       Consumer<AutoCloseable> opened) {

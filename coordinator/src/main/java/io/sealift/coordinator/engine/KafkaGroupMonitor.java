@@ -3,6 +3,7 @@ package io.sealift.coordinator.engine;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
+import io.sealift.coordinator.progress.CoordinatorRoster;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.ClockStepSafeKafkaClient;
 import io.sealift.net.kafka.KafkaSettings;
@@ -12,6 +13,7 @@ import io.sealift.runtime.schedule.Worker;
 import io.sealift.runtime.telemetry.MetricNames;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
@@ -30,12 +33,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks Kafka regularly how many tasks of each region no agent has taken yet. The gauge of a region
- * is NaN while Kafka does not answer. Uses its own thread.
+ * Asks Kafka regularly which coordinators are in the engine's group, and how many tasks of each
+ * region no agent has taken yet. The gauge of a region is NaN while Kafka does not answer. Uses its
+ * own thread.
  */
-public final class TaskLagMonitor implements AutoCloseable {
-  private static final Logger LOGGER = LoggerFactory.getLogger(TaskLagMonitor.class);
+public final class KafkaGroupMonitor implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(KafkaGroupMonitor.class);
   private static final Duration INTERVAL = Duration.ofSeconds(15);
+  private static final Duration MEMBERS_INTERVAL = Duration.ofSeconds(5);
   private static final long TIMEOUT_SECONDS = 10;
 
   private final Topics topics;
@@ -43,9 +48,9 @@ public final class TaskLagMonitor implements AutoCloseable {
   private final Supplier<Set<RegionId>> regions;
   private final MultiGauge gauges;
   private final ClockStepSafeKafkaClient<Admin> admin;
-  private final Worker worker = SystemRuntime.INSTANCE.worker("task-lag");
+  private final Worker worker = SystemRuntime.INSTANCE.worker("kafka-groups");
 
-  private TaskLagMonitor(
+  private KafkaGroupMonitor(
       KafkaSettings settings, Supplier<Set<RegionId>> regions, MeterRegistry meters) {
     this.topics = settings.topics();
     this.regions = regions;
@@ -53,11 +58,34 @@ public final class TaskLagMonitor implements AutoCloseable {
     this.gauges = MultiGauge.builder(MetricNames.TASK_LAG).register(meters);
   }
 
-  public static TaskLagMonitor start(
-      KafkaSettings settings, Supplier<Set<RegionId>> regions, MeterRegistry meters) {
-    TaskLagMonitor monitor = new TaskLagMonitor(settings, regions, meters);
+  public static KafkaGroupMonitor start(
+      KafkaSettings settings,
+      Supplier<Set<RegionId>> regions,
+      CoordinatorRoster roster,
+      MeterRegistry meters) {
+    KafkaGroupMonitor monitor = new KafkaGroupMonitor(settings, regions, meters);
     monitor.worker.repeat(Duration.ZERO, INTERVAL, monitor::refresh);
+    monitor.worker.repeat(Duration.ZERO, MEMBERS_INTERVAL, () -> monitor.refreshMembers(roster));
     return monitor;
+  }
+
+  private void refreshMembers(CoordinatorRoster roster) throws InterruptedException {
+    try {
+      roster.observe(
+          admin
+              .get()
+              .describeConsumerGroups(List.of(topics.engineGroup()))
+              .all()
+              .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+              .values()
+              .stream()
+              .flatMap(group -> group.members().stream())
+              .flatMap(member -> member.groupInstanceId().stream())
+              .map(InputTopics::coordinatorOf)
+              .collect(Collectors.toSet()));
+    } catch (ExecutionException | TimeoutException | KafkaException e) {
+      LOGGER.atDebug().addKeyValue("reason", e.getMessage()).log("coordinators are unknown");
+    }
   }
 
   private double valueOf(RegionId region) {
