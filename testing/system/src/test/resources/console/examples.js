@@ -121,8 +121,8 @@
   const accounts = [account('platform', 'ADMINISTRATOR', 400 * DAY, [{ lastUsedAt: ago(60) }, { enabled: false }]), account('ci-pipeline', 'OPERATOR', 90 * DAY, [
     { description: 'GitLab', scope: { allow: 'PUSH', regions: [], images: [] }, expiresAt: ago(-80 * DAY), lastUsedAt: ago(2 * DAY) }, { description: 'Orders', kafka: true, scope: { allow: 'COPY', regions: [FRANKFURT], images: ['web'] }, lastUsedAt: ago(DAY) }, host('pve1', { lastUsedAt: ago(60) }), host('pve2', { expiresAt: ago(DAY), lastUsedAt: ago(3 * DAY) }),
   ]), account('auditors-of-the-parent-company', 'VIEWER', 8 * DAY, [{}])];
-  const record = (age, action, outcome, more) => ({ id: id('r'), time: ago(age), recordedBy: 'coordinator-1', who: { account: 'platform', address: '10.4.0.17' }, what: { action, regions: [FRANKFURT], resources: [web.imageId] }, outcome, ...more });
-  const records = [record(240, 'POST /v1/jobs', 'ACCEPTED'), record(540, 'POST /v1/sessions', 'DENIED', { code: 'UNAUTHENTICATED', count: 14, who: { address: '185.220.101.4' } }), record(9000, `DELETE /v1/images/${database.imageId}`, 'FAILED', { code: 'CONFLICT' })];
+  const record = (age, action, activity, outcome, more) => ({ id: id('r'), time: ago(age), recordedBy: 'coordinator-1', who: { account: 'platform', address: '10.4.0.17' }, what: { action, activity, regions: [FRANKFURT], resources: [web.imageId] }, outcome, ...more });
+  const records = [record(240, 'POST /v1/jobs', 'Copy an image', 'ACCEPTED'), record(540, 'POST /v1/sessions', 'Sign in to the console', 'DENIED', { code: 'UNAUTHENTICATED', count: 14, who: { address: '185.220.101.4' } }), record(9000, `DELETE /v1/images/${database.imageId}`, 'Delete an image', 'FAILED', { code: 'CONFLICT' })];
 
   const restore = {
     restoredAt: new Date().toISOString(),

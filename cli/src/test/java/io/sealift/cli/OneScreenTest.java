@@ -290,4 +290,54 @@ class OneScreenTest extends WithTransfers {
 
     assertThat(screen(0, "image list")).contains("and 25 more");
   }
+
+  @Test
+  void statusNeverShowsTheLastResortWithoutTheHarmlessCure() {
+    SHOPS.forEach(engine::stop);
+    proxy.alter(
+        "GET /v1/problems",
+        answer -> {
+          ObjectNode real = (ObjectNode) answer.at("/problems/0");
+          ArrayNode all = answer.putArray("problems");
+          for (int i = 0; i < 5; i++) {
+            ObjectNode problem =
+                real.deepCopy()
+                    .put("code", "KIND_" + i)
+                    .put("message", "fault " + i)
+                    .put("severity", "NEEDS_PERSON")
+                    .put("detail", "Mount it. " + "word ".repeat(40));
+            problem
+                .putObject("remedy")
+                .put("command", "region accept-store")
+                .putArray("arguments")
+                .add("north");
+            all.add(problem);
+          }
+        });
+
+    List<String> problems = List.of(screen(1, "status").split("fault "));
+
+    assertThat(problems)
+        .filteredOn(problem -> problem.contains("accept-store"))
+        .isNotEmpty()
+        .allMatch(problem -> problem.contains("Mount it."));
+  }
+
+  @Test
+  void aRequestedCopyKeepsItsOwnRowAndARunningVersionHasOneProgress() {
+    imported("web");
+    engine.hold("shop-09");
+    screen(0, "image copy web --to shop-01 --wait");
+    String requested = json("job list").findValue("jobId").asText();
+    screen(0, "image replicate web --to all");
+
+    String all = run("job list").out();
+
+    assertThat(all).contains(requested);
+    assertThat(all.lines().filter(line -> line.contains("shop-09")))
+        .singleElement()
+        .asString()
+        .contains("28 of 29");
+    assertThat(run("job list --state running").out()).contains("28 of 29");
+  }
 }

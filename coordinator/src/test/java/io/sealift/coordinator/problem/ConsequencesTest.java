@@ -187,4 +187,18 @@ final class ConsequencesTest extends ProblemsFixture {
         .matches("Problem: shop-x+…x+-17 waits for its first agent since .*");
     assertThat(problem.detail().orElseThrow()).startsWith(name);
   }
+
+  @Test
+  void aRegionThatHasNeverJoinedIsNotCalledOffline() throws Exception {
+    add(new RegionId("paper"));
+
+    assertThat(
+            api.get("/v1/regions")
+                .json()
+                .path("regions")
+                .valueStream()
+                .filter(region -> region.path("region").asText().equals("paper"))
+                .map(region -> region.path("contact").asText()))
+        .containsExactly("NOT_JOINED");
+  }
 }

@@ -113,4 +113,11 @@ final class LiveAgentsTest {
     assertThat(agents.isAway(region, Instant.EPOCH.plusSeconds(60))).isFalse();
     assertThat(agents.isAway(region, Instant.EPOCH.plusSeconds(61))).isTrue();
   }
+
+  @Test
+  void aSiteThatFellSilentBeforeTheClockWasSetBackIsAway() {
+    agents.recordRegistration(agent("east-1", EAST, 1), NOW);
+
+    assertThat(agents.isAway(EAST, NOW.minus(Duration.ofHours(1)))).isTrue();
+  }
 }

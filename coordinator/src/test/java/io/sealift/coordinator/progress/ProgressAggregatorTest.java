@@ -328,4 +328,25 @@ final class ProgressAggregatorTest extends OneTarget {
     TargetId id = target(new TargetState.Creating(NOW), false).id();
     assertThat(aggregator.statistics(id).rates().bytes().subList(1, 81)).containsOnly(rate);
   }
+
+  @Test
+  void aCopyThatHasStalledForTenSecondsHasNoTimeLeft() {
+    dispatch(0);
+    for (int second = 0; second <= 10; second++) {
+      say(running(0, "a-1", second * 1000L, NOW.plusSeconds(second)));
+    }
+
+    assertThat(progress(NOW.plusSeconds(11)).etaSeconds()).isPresent();
+    assertThat(progress(NOW.plusSeconds(22)).etaSeconds()).isEmpty();
+  }
+
+  @Test
+  void anUploadThatEndedBeforeTheClockWasSetBackIsAbandoned() {
+    TargetCopy upload = target(new TargetState.Creating(NOW), true);
+    dispatch(0);
+    say(running(0, "a-1", 1000, NOW));
+
+    assertThat(aggregator.isAbandoned(upload, NOW)).isFalse();
+    assertThat(aggregator.isAbandoned(upload, NOW.minusSeconds(3600))).isTrue();
+  }
 }

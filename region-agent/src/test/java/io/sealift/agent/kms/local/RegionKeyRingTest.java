@@ -11,6 +11,7 @@ import io.sealift.agent.kms.ManualTime;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.DataKeyId;
+import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.KeyRingId;
@@ -458,5 +459,25 @@ class RegionKeyRingTest {
 
     assertThat(misdated.isRotationDue(now)).isTrue();
     assertThat(misdated.rotated(now).isRotationDue(now)).isFalse();
+  }
+
+  @Test
+  void aFullRingRefusesANewKeyAsAQuotaAndNotAsAnOutage() throws KmsException {
+    KeyRing full =
+        new KeyRing(
+            ringId,
+            REGION,
+            Collections.nCopies(KeyRingFileCodec.MAX_KEYS, ring.current().require(KEY)),
+            List.of());
+    KeyRing larger =
+        new KeyRing(
+            ringId,
+            REGION,
+            Collections.nCopies(KeyRingFileCodec.MAX_KEYS + 1, ring.current().require(KEY)),
+            List.of());
+
+    assertThatThrownBy(() -> full.requireRoomFor(larger))
+        .isInstanceOfSatisfying(
+            KmsException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.QUOTA_EXCEEDED));
   }
 }

@@ -145,7 +145,7 @@ class ConsolePagesIT {
     Locator row = user.page().locator("tbody").first();
     assertThat(row).containsText("28 of 30 done. shop-1: Creating");
     user.examine("jobs-thirty");
-    row.locator("a").click();
+    row.getByText("Show 30 IDs").click();
     assertThat(user.heading("Jobs of pos:7")).isVisible();
     assertThat(user.page().locator("tbody")).hasCount(30);
   }

@@ -99,6 +99,7 @@ final class MonitoringStack implements AutoCloseable {
 
   /** Returns the alerts that Alertmanager has sent to the webhook. */
   List<JsonNode> delivered() {
+    assertThat(processes).as("Prometheus and Alertmanager run").allMatch(Process::isAlive);
     return List.copyOf(delivered);
   }
 

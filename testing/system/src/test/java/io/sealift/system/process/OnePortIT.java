@@ -97,8 +97,13 @@ class OnePortIT {
     network
         .sealift(branch, job, "image import %s -r north -n %s".formatted(disk, name))
         .succeeded();
+    Scrape before = headOfficeMetrics();
     copy(name, NORTH, branch);
 
+    Scrape after = headOfficeMetrics();
+    assertThat(after.bytes("tunnelled") - before.bytes("tunnelled"))
+        .isGreaterThanOrEqualTo(4.0 * MIB);
+    assertThat(after.bytes("sendfile")).isEqualTo(before.bytes("sendfile"));
     assertExport(branch, job, name, NORTH);
     assertArrived(name, branch);
   }
@@ -256,12 +261,12 @@ class OnePortIT {
     network.firewall("near", "tcp sport 9103 counter; " + CLOSED);
     network.start(Map.of(), Role.agent("near"));
     publish("direct", 8);
-    double before = sendfileBytes();
+    double before = headOfficeMetrics().bytes("sendfile");
 
     copy("direct", NORTH, "near");
 
     assertThat(countedBytes("near")).isGreaterThan(8 * MIB);
-    assertThat(sendfileBytes() - before).isGreaterThanOrEqualTo(8.0 * MIB);
+    assertThat(headOfficeMetrics().bytes("sendfile") - before).isGreaterThanOrEqualTo(8.0 * MIB);
   }
 
   private void addClosedMachine(String machine) {
@@ -363,9 +368,8 @@ class OnePortIT {
         network.on(machine, "nft", "list ruleset").replaceFirst("(?s).* bytes (\\d+).*", "$1"));
   }
 
-  private double sendfileBytes() {
-    return Scrape.of(network.on(NORTH, "curl", "-fsSk", "https://localhost:9101/metrics"))
-        .bytes("sendfile");
+  private Scrape headOfficeMetrics() {
+    return Scrape.of(network.on(NORTH, "curl", "-fsSk", "https://localhost:9101/metrics"));
   }
 
   private static ConditionFactory await() {
