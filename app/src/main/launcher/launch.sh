@@ -36,6 +36,16 @@ has_room() {
   ((enough))
 }
 
+# Whether a real path is in one of the directories that the user has told root to trust.
+is_trusted() {
+  local directory directories
+  IFS=: read -ra directories <<<"${SEALIFT_TRUSTED_DIRS-}"
+  for directory in "${directories[@]}"; do
+    [[ $directory != /?* || $1/ != "${directory%/}"/* ]] || return 0
+  done
+  return 1
+}
+
 # Sets temporary to TMPDIR, which Java ignores, or else to /tmp. Root loads native code from there, so no other user may
 # control a directory on the way.
 temporary_directory() {
@@ -44,7 +54,7 @@ temporary_directory() {
   [ "${TMPDIR:-/tmp}" != /tmp ] || return 0
   if ! real=$(CDPATH='' cd -P -- "$TMPDIR" 2>/dev/null && pwd) || [ ! -w "$real" ]; then
     flaw="is not a writable directory"
-  elif [ "$EUID" = 0 ] && [[ ${SEALIFT_JAVA_OPTS-} != *trust-all-directories=true* ]]; then
+  elif [ "$EUID" = 0 ] && [[ ${SEALIFT_JAVA_OPTS-} != *trust-all-directories=true* ]] && ! is_trusted "$real"; then
     parent=$real
     while [ -n "$parent" ]; do parents+=("$parent") && parent=${parent%/*}; done
     [ -z "$(find "${parents[@]:-/}" -maxdepth 0 \( ! -user 0 -o \( -perm -020 -o -perm -002 \) ! -perm -1000 \) 2>&1)" ] ||
@@ -196,7 +206,11 @@ launch_java() {
   # time, and is seldom needed.
   case "${LC_ALL:-${LC_CTYPE:-${LANG:-C}}}" in
     C | POSIX | *.UTF-8 | *.utf8) export LC_ALL=C.UTF-8 ;;
-    *) case "$(locale charmap 2>/dev/null)" in ANSI_X3.4-1968 | US-ASCII | UTF-8 | "") export LC_ALL=C.UTF-8 ;; esac ;;
+    *)
+      case "$(locale charmap 2>/dev/null)" in
+        ANSI_X3.4-1968 | US-ASCII | UTF-8 | "") export LC_ALL=C.UTF-8 ;;
+        *) export LC_CTYPE=${LC_ALL:-${LC_CTYPE:-$LANG}} LC_ALL='' LC_MESSAGES=C ;;
+      esac ;;
   esac
   class_path "${2-}" "${3-}"
   # shellcheck disable=SC2086 # SEALIFT_JAVA_OPTS holds several words.

@@ -6,6 +6,7 @@ import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.ProxyException;
 import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.dial.Urls;
+import io.sealift.net.http.AccessGates;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
@@ -350,7 +351,7 @@ public final class ApiClient {
     if (outage.isReached()) {
       return unreachableFailure("no connection", cause);
     }
-    boolean isLocal = endpoint().getHost().matches("localhost|127\\.[0-9.]+|\\[::1]");
+    boolean isLocal = Urls.host(endpoint()).matches("localhost|127\\.[0-9.]+|\\[::1]");
     if (isStopped.getAsBoolean() || (isLocal && socketFactory.isEmpty())) {
       return new NoCoordinatorException(
           "no cluster answers at " + endpoint(),
@@ -390,7 +391,11 @@ public final class ApiClient {
           status,
           status == PROXY_UNAUTHORIZED
               ? ProxySettings.AUTH_REFUSED_MESSAGE
-              : "the server answered with status " + status);
+              : "the server answered with status "
+                  + status
+                  + AccessGates.describe(status)
+                      .map(": %s; check the URL, and exempt its path /v1/ from that"::formatted)
+                      .orElse(""));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.sealift.client;
 
 import io.sealift.client.report.CommandFailure;
+import io.sealift.net.dial.WebUrl;
 import io.sealift.security.authority.LoginString;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.tls.Pem;
@@ -172,21 +173,17 @@ public record ClientSettings(
    * @throws CommandFailure with {@code USAGE} if the text is no such HTTP or HTTPS address
    */
   public static URI endpoint(String name, String text) throws CommandFailure {
+    URI uri;
     try {
-      URI uri = URI.create(text.contains("://") ? text : "http://" + text);
-      boolean isHttp = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
-      if (isHttp && uri.getHost() != null && uri.getUserInfo() == null) {
-        if (!String.valueOf(uri.getPath()).matches("/*|/console(/.*)?")) {
-          throw CommandFailure.usage(
-              name
-                  + ": must have no path; behind a proxy, Sealift needs its own host name or port");
-        }
-        return uri.resolve("/");
-      }
+      uri = WebUrl.parseServer(text, "http").plainUri();
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usage(name + ": must be http://host:port", e);
     }
-    throw CommandFailure.usage(name + ": must be http://host:port");
+    if (!uri.getPath().matches("/*|/console(/.*)?")) {
+      throw CommandFailure.usage(
+          name + ": must have no path; behind a proxy, Sealift needs its own host name or port");
+    }
+    return uri.resolve("/");
   }
 
   /**

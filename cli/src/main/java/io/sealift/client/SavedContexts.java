@@ -1,9 +1,11 @@
 package io.sealift.client;
 
 import io.sealift.client.report.CommandFailure;
+import io.sealift.net.dial.Urls;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.FileLocks;
 import io.sealift.runtime.file.StateFile;
 import io.sealift.runtime.privilege.RootPathChecks;
 import io.sealift.runtime.privilege.UntrustedPathException;
@@ -140,9 +142,9 @@ public final class SavedContexts {
    */
   public String nameFor(ClientSettings settings) {
     URI endpoint = settings.endpoint();
-    Map<String, String> saved = contexts.get(endpoint.getHost());
+    Map<String, String> saved = contexts.get(Urls.host(endpoint));
     return saved == null || endpoint.toString().equals(saved.get(ClientSettings.ENDPOINT))
-        ? endpoint.getHost()
+        ? Urls.host(endpoint)
         : endpoint.getAuthority();
   }
 
@@ -308,7 +310,7 @@ public final class SavedContexts {
     RetryLoop retries =
         new RetryLoop(SystemRuntime.INSTANCE, Backoff.NEARBY, Duration.ofSeconds(30));
     try {
-      while (lock.tryLock() == null) {
+      while (FileLocks.acquire(target, lock::tryLock) == null) {
         if (retries.isTimedOut()) {
           throw CommandFailure.failed("another command keeps %s locked; end it".formatted(target));
         }

@@ -87,7 +87,7 @@ record LoginChecks(
                 agent -> {
                   boolean isHeadOffice =
                       agent.tunnel().orElse(false)
-                          || agent.endpoint().host().equals(settings.endpoint().getHost());
+                          || agent.endpoint().host().equals(Urls.host(settings.endpoint()));
                   boolean isNeeded = isHeadOffice ? !hasFailed : sites.size() == 1;
                   runner.startAll(
                       "port",

@@ -9,6 +9,7 @@ import io.sealift.agent.kms.vault.VaultKey;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreIdentityFile;
 import io.sealift.agent.store.StoreLocation;
+import io.sealift.agent.store.file.FileSystemCapabilityCheck;
 import io.sealift.agent.store.s3.BucketConfig;
 import io.sealift.agent.store.s3.BucketSettings;
 import io.sealift.model.AgentId;
@@ -179,6 +180,21 @@ public final class StoreAndKeySettings {
         throw new IOException(
             "the region's store is in %s, not in %s: move it first, as docs/reference/s3.md describes"
                 .formatted(oldLocation, after));
+      }
+    } catch (StoreException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Tests the store's directory as the agent does at its start. Does nothing for a bucket.
+   *
+   * @throws IOException if its file system lacks a feature, such as locks
+   */
+  public void checkDirectory(Path store, AgentId agent) throws IOException {
+    try {
+      if (bucket().isEmpty()) {
+        FileSystemCapabilityCheck.require(store, agent);
       }
     } catch (StoreException e) {
       throw new IOException(e.getMessage(), e);

@@ -8,6 +8,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.digest.Hashes;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.FileLocks;
 import io.sealift.runtime.privilege.EffectiveUser;
 import java.io.Closeable;
 import java.io.IOException;
@@ -247,7 +248,7 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
     FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
-      if (channel.tryLock() != null) {
+      if (FileLocks.acquire(file, channel::tryLock) != null) {
         return Optional.of(channel);
       }
     } catch (OverlappingFileLockException e) {

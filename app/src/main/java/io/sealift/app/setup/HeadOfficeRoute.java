@@ -99,7 +99,7 @@ record HeadOfficeRoute(
         HeadOfficeRoles.coordinatorUrl(Optional.of(Role.AGENT.fileIn(layout.settings()))).isEmpty();
     setHeadOffice(isRemoteSite && cluster.tunnel().isPresent(), messages);
     List<Endpoint> forwarded =
-        cluster.tunnel().filter(unused -> !Loopback.isLoopback(server.getHost())).stream()
+        cluster.tunnel().filter(unused -> !Loopback.isLoopback(Urls.host(server))).stream()
             .flatMap(tunnel -> tunnel.forwardedPorts().stream())
             .map(port -> new Endpoint("localhost", port))
             .toList();

@@ -97,13 +97,7 @@ public final class InitKafkaCommand extends Subcommand {
     }
     Topics topics = parsePrefix();
     if (isDryRun) {
-      boolean isDedicated = options.isGiven() && options.kafka().isDedicated();
-      KafkaRequirements required =
-          new KafkaRequirements(topics, activeRegions, namedUsers, (short) replicas, isDedicated)
-              .withDefaultUsers(activeRegions, role -> List.of());
-      KafkaRequirementsPrinter printer = new KafkaRequirementsPrinter(required);
-      commandOutput.result(printer.json());
-      printer.commands().forEach(commandOutput::line);
+      printRequirements(topics, activeRegions, namedUsers);
       return;
     }
     KafkaSettings kafka = options.kafka().withTopics(topics);
@@ -117,6 +111,30 @@ public final class InitKafkaCommand extends Subcommand {
                 provisioner.requirements(activeRegions, namedUsers, (short) replicas),
                 activeRegions);
     print(outcome, provisioner.remove(deletedRegions, namedUsers));
+  }
+
+  /**
+   * A dry run cannot look up who has a role already, so it must not guess the coordinator's user.
+   */
+  private void printRequirements(
+      Topics topics, List<RegionId> activeRegions, List<KafkaUser> namedUsers)
+      throws IOException, CommandFailure {
+    boolean isDedicated = options.isGiven() && options.kafka().isDedicated();
+    KafkaRequirements required =
+        new KafkaRequirements(topics, activeRegions, namedUsers, (short) replicas, isDedicated);
+    if (!activeRegions.isEmpty()) {
+      if (!isDedicated
+          && !namedUsers.isEmpty()
+          && namedUsers.stream().noneMatch(user -> user.role().equals(KafkaRole.COORDINATOR))) {
+        throw CommandFailure.usage(
+            "--dry-run: the coordinator needs rights on each region's topics; add --user"
+                + " coordinator=NAME");
+      }
+      required = required.withDefaultUsers(activeRegions, role -> List.of());
+    }
+    KafkaRequirementsPrinter printer = new KafkaRequirementsPrinter(required);
+    commandOutput.result(printer.json());
+    printer.commands().forEach(commandOutput::line);
   }
 
   private Topics parsePrefix() throws CommandFailure {

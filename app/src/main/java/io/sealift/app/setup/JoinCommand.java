@@ -263,6 +263,7 @@ public final class JoinCommand extends Subcommand {
     }
 
     layout.createDirectories(agent.directories());
+    store.checkDirectory();
     layout.createCertificateDirectories(List.of(MachineLayout.AGENT));
     if (!keyPair.hasCertificate()) {
       keyPair.obtainCertificate(client);

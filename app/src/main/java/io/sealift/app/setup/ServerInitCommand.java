@@ -116,6 +116,7 @@ public final class ServerInitCommand extends Subcommand {
     for (SettingsFile role : server.roles()) {
       layout.createDirectories(role.directories());
     }
+    store.checkDirectory();
     store.save(commandOutput::line);
     List<String> moveInstructions = server.changeHost(regionId, spec().root().name());
     moveInstructions.forEach(commandOutput::line);

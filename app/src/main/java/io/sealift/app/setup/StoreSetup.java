@@ -6,6 +6,7 @@ import io.sealift.app.layout.SettingsFile;
 import io.sealift.app.layout.StoreAndKeySettings;
 import io.sealift.app.layout.StoreSettingsChange;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.runtime.config.ConfigException;
 import java.io.IOException;
@@ -118,5 +119,13 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreSettings
           "No S3 credentials were saved, and a service cannot read ~/.aws. Unless the machine has a"
               + " role, repeat this with --set s3.credentials-file=FILE.");
     }
+  }
+
+  /**
+   * Refuses a store's directory that the agent would refuse. Call it after the directory has its
+   * owner.
+   */
+  public void checkDirectory() throws IOException, CommandFailure {
+    settings().checkDirectory(Path.of(agent.get(SettingsFile.STORE)), new AgentId("set-up"));
   }
 }

@@ -121,6 +121,7 @@ public final class DemoCommand extends Subcommand {
             ImportWorkspace.DEFAULT_MAX_UNPACKED_BYTES,
             ProgressDisplay.SILENT,
             UserMessages.to(err()::println)),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -1,6 +1,6 @@
 package io.sealift.cli.argument;
 
-import io.sealift.client.download.DownloadUrl;
+import io.sealift.net.dial.WebUrl;
 import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ public final class PathConverter implements ITypeConverter<Path> {
   public static final class Unrestricted implements ITypeConverter<Path> {
     @Override
     public Path convert(String text) {
-      if (DownloadUrl.isUrl(text.strip())) {
+      if (WebUrl.isUrl(text.strip())) {
         throw new TypeConversionException("must be a local path, not a URL");
       }
       // Reject an empty path, as from an unset shell variable: it would mean the working directory.

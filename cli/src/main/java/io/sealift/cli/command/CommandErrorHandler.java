@@ -214,7 +214,14 @@ public final class CommandErrorHandler
   /** Returns the error message that the user sees for an exception. */
   public static String message(Exception exception) {
     if (exception instanceof NoSuchFileException missing) {
-      return "no such file: " + missing.getFile();
+      // Java replaces bytes that are invalid in the locale's encoding, and then looks for another
+      // name.
+      boolean isUnreadable =
+          (missing.getFile() + System.getProperty("user.dir")).contains("\ufffd");
+      return isUnreadable
+          ? "cannot find %s: its name or that of the working directory is not in the encoding %s; rename it, or set LC_ALL to a locale with its encoding"
+              .formatted(missing.getFile(), System.getProperty("sun.jnu.encoding"))
+          : "no such file: " + missing.getFile();
     }
     if (exception instanceof AccessDeniedException denied) {
       // Name the service user in the message if the process started as root. Root is never denied

@@ -2,6 +2,7 @@ package io.sealift.client.disk;
 
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Platform;
+import io.sealift.client.format.DiskFileRange;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -10,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the data in a sparse file, so that holes need not be read. Uses {@code lseek(2)} with
  * {@code SEEK_DATA} and {@code SEEK_HOLE}, which have these values only on Linux. On other systems,
- * and on file systems without support for it, the whole file counts as data. Thread-safe.
+ * and on file systems whose answers are not reliable, the whole file counts as data. Thread-safe.
  */
 final class SparseFileExtents implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(SparseFileExtents.class);
@@ -46,7 +47,7 @@ final class SparseFileExtents implements AutoCloseable {
 
   /** Opens the file a second time, to get a native descriptor for finding its holes. */
   static SparseFileExtents of(Path file) {
-    if (isSmall(file) || !Platform.isLinux()) {
+    if (isSmall(file) || !Platform.isLinux() || !DiskFileRange.hasReliableHoles(file)) {
       return new SparseFileExtents(NO_DESCRIPTOR);
     }
     try {

@@ -3,6 +3,7 @@ package io.sealift.client.download;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.digest.Hashes;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.FileLocks;
 import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -163,7 +164,9 @@ public final class DownloadDirectory {
   private static @Nullable FileLock tryLock(FileChannel lockChannel, Path entry)
       throws IOException {
     try {
-      return lockChannel.tryLock(Long.parseLong(entry.getFileName().toString(), 16), 1, false);
+      return FileLocks.acquire(
+          entry,
+          () -> lockChannel.tryLock(Long.parseLong(entry.getFileName().toString(), 16), 1, false));
     } catch (OverlappingFileLockException e) {
       return null;
     }

@@ -2,45 +2,21 @@ package io.sealift.client.download;
 
 import io.sealift.client.nbd.NbdAddress;
 import io.sealift.net.dial.Urls;
+import io.sealift.net.dial.WebUrl;
 import java.net.URI;
-import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
-import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * An HTTP or HTTPS URL. Its credentials and its query are secret: {@link #toString} and all
  * messages leave them out. Immutable.
  */
 public final class DownloadUrl {
-  private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]+://");
-  private static final Pattern URL =
-      Pattern.compile("(?is)(https?://)(?:([^/?#]*)@)?([^?#]*)(\\?[^#]*)?(?:#.*)?");
+  private final WebUrl url;
+  private final Optional<String> authorization;
 
-  /**
-   * Matches ambiguous URLs such as {@code https://a:12/b@c}. That could mean the user {@code a}
-   * with the password {@code 12/b}, or the host {@code a} with port 12 and the path {@code /b@c}.
-   */
-  private static final String AMBIGUOUS_CREDENTIALS = "://[^/?#@:]*:[^/?#@]*/[^?#]*@";
-
-  private static final int MAX_PORT = 65_535;
-
-  private final URI target;
-  private final String displayText;
-  private final Optional<String> credentials;
-
-  private DownloadUrl(URI target, String displayText, Optional<String> credentials) {
-    this.target = target;
-    this.displayText = displayText;
-    this.credentials = credentials;
-  }
-
-  /** Whether an argument is meant as a URL, of any scheme. */
-  public static boolean isUrl(String text) {
-    return SCHEME.matcher(text).lookingAt();
+  private DownloadUrl(WebUrl url, Optional<String> authorization) {
+    this.url = url;
+    this.authorization = authorization;
   }
 
   /**
@@ -50,46 +26,18 @@ public final class DownloadUrl {
    *     omits the URL, which can contain secrets
    */
   public static DownloadUrl parse(String text) {
-    if (text.matches("(?s)\\w+" + AMBIGUOUS_CREDENTIALS + ".*")) {
-      throw new IllegalArgumentException(
-          "the URL is ambiguous; write / in a password as %2F, and @ in a path as %40");
-    }
-    return parseUnambiguous(text);
-  }
-
-  private static DownloadUrl parseUnambiguous(String text) {
-    Matcher matcher = URL.matcher(text);
-    if (!matcher.matches()) {
-      throw new IllegalArgumentException("only https:// and http:// URLs are supported");
-    }
-    String displayText =
-        matcher.group(1).toLowerCase(Locale.ROOT) + percentEncode(matcher.group(3));
-    try {
-      URI target =
-          new URI(displayText + percentEncode(Objects.requireNonNullElse(matcher.group(4), "")));
-      if (target.getHost() == null || target.getPort() > MAX_PORT) {
-        throw new URISyntaxException("", "no host");
-      }
-      return new DownloadUrl(
-          target, displayText, Optional.ofNullable(matcher.group(2)).map(Urls::credentials));
-    } catch (URISyntaxException | IllegalArgumentException e) {
-      // The cause is left out, because its message contains the URL.
-      throw new IllegalArgumentException(
-          "the URL is malformed; check its host, and percent-encode special characters");
-    }
+    WebUrl url = WebUrl.parse(text);
+    return new DownloadUrl(url, url.authorization());
   }
 
   /**
-   * Redacts the URL in a command-line argument. For example, {@code https://me:pw@host/a?sig=1}
-   * becomes {@code https://USER:PASSWORD@host/a?QUERY}.
+   * Redacts the URL in a command-line argument, as {@link WebUrl#withoutSecrets} does. An NBD
+   * address has no secrets.
    */
   public static String withoutSecrets(String argument) {
-    if (NbdAddress.isSupportedUrl(argument.replaceFirst("^--[a-z-]+=", ""))) {
-      return argument;
-    }
-    return argument
-        .replaceFirst(AMBIGUOUS_CREDENTIALS + "|://[^/?#]*@", "://USER:PASSWORD@")
-        .replaceFirst("(?s)(://[^?#]*)[?#].*", "$1?QUERY");
+    return NbdAddress.isSupportedUrl(argument.replaceFirst("^--[a-z-]+=", ""))
+        ? argument
+        : WebUrl.withoutSecrets(argument);
   }
 
   /**
@@ -107,26 +55,17 @@ public final class DownloadUrl {
     return redacted;
   }
 
-  /** Percent-encodes the characters that browsers and servers tolerate but {@link URI} rejects. */
-  private static String percentEncode(String text) {
-    StringBuilder escaped = new StringBuilder();
-    for (byte octet : text.getBytes(StandardCharsets.UTF_8)) {
-      boolean isAllowed = octet > ' ' && "\"<>\\^`{|}".indexOf(octet) < 0;
-      escaped.append(isAllowed ? Character.toString(octet) : "%%%02X".formatted(octet));
-    }
-    return escaped.toString();
-  }
-
   /**
    * The target of a redirect. It keeps the credentials only for the same scheme, host and port.
    *
    * @throws IllegalArgumentException if the target is malformed, or leads from HTTPS to HTTP
    */
   DownloadUrl resolveRedirect(String location) {
+    URI target = target();
     String origin = target.getScheme() + "://" + target.getRawAuthority();
     String path = target.getRawPath().isEmpty() ? "/" : target.getRawPath();
     String absolute;
-    if (isUrl(location)) {
+    if (WebUrl.isUrl(location)) {
       absolute = location;
     } else if (location.startsWith("/")) {
       absolute = (location.startsWith("//") ? target.getScheme() + ":" : origin) + location;
@@ -136,44 +75,44 @@ public final class DownloadUrl {
               + (location.startsWith("?") ? path : path.substring(0, path.lastIndexOf('/') + 1))
               + location;
     }
-    DownloadUrl next = parseUnambiguous(absolute);
-    if (isSecure() && !next.isSecure()) {
+    WebUrl next = WebUrl.parseRedirect(absolute);
+    if (isSecure() && !next.uri().getScheme().equals("https")) {
       throw new IllegalArgumentException("it leads from https to http");
     }
     boolean isSameServer =
-        isSecure() == next.isSecure()
-            && target.getHost().equalsIgnoreCase(next.target.getHost())
-            && Urls.port(target) == Urls.port(next.target);
-    URI normalized =
-        next.target.getRawPath().contains("./") ? next.target.normalize() : next.target;
+        target.getScheme().equals(next.uri().getScheme())
+            && Urls.host(target).equalsIgnoreCase(Urls.host(next.uri()))
+            && Urls.port(target) == Urls.port(next.uri());
     return new DownloadUrl(
-        normalized,
-        next.displayText,
-        isSameServer ? next.credentials.or(() -> credentials) : next.credentials);
+        next.uri().getRawPath().contains("./")
+            ? WebUrl.parseRedirect(next.uri().normalize().toString())
+            : next,
+        next.authorization().or(() -> authorization.filter(any -> isSameServer)));
   }
 
   public boolean isSecure() {
-    return target.getScheme().equals("https");
+    return target().getScheme().equals("https");
   }
 
   /** The last part of the path, decoded; empty if the path ends with a slash. */
   public String fileName() {
-    return Urls.decode(target.getRawPath().substring(target.getRawPath().lastIndexOf('/') + 1));
+    String path = target().getRawPath();
+    return Urls.decode(path.substring(path.lastIndexOf('/') + 1));
   }
 
   /** The URL to request: with the query, without the credentials. */
   URI target() {
-    return target;
+    return url.uri();
   }
 
   /** The value of the header {@code Authorization}, if the URL has credentials. */
   Optional<String> authorization() {
-    return credentials.map(Urls::basicAuthorization);
+    return authorization;
   }
 
   /** The URL without its secrets and its fragment. */
   @Override
   public String toString() {
-    return displayText;
+    return url.toString();
   }
 }

@@ -5,6 +5,7 @@ import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.net.dial.ProxyException;
 import io.sealift.net.dial.ProxySettings;
+import io.sealift.net.dial.Urls;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
 import io.sealift.runtime.schedule.Backoff;
@@ -169,7 +170,7 @@ public final class HttpDownloadClient {
     HttpCall call;
     String server;
     try {
-      server = current.target().getHost() + proxies.describeRoute(current.target());
+      server = Urls.host(current.target()) + proxies.describeRoute(current.target());
       call =
           new HttpCall(
               "GET",

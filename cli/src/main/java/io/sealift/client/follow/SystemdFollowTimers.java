@@ -51,7 +51,7 @@ public final class SystemdFollowTimers {
   private static final Pattern FORWARDED_VARIABLES =
       Pattern.compile(
           "PATH|HOME|XDG_(CONFIG|CACHE)_HOME|(OS|INCUS)_\\w+|REGISTRY_AUTH_FILE|SSL_CERT_\\w+"
-              + "|SEALIFT_(CA|JAVA_OPTS)|JAVA_HOME|(?i:(https?|all|no)_proxy)");
+              + "|SEALIFT_(CA|JAVA_OPTS|TRUSTED_DIRS)|JAVA_HOME|(?i:(https?|all|no)_proxy)");
 
   /**
    * The saved settings of one installed timer.

@@ -4,6 +4,7 @@ import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.UserMessages;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.FileLocks;
 import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -35,9 +36,9 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
   public static TemplateDiskCache create(Path directory, ImageFollowConfig config)
       throws IOException {
     String advice = "remove that, or set XDG_CACHE_HOME to a directory of root";
-    RootPathChecks.requireOnlyRoot(directory, "the cache", advice);
+    RootPathChecks.requireRootOrTrusted(directory, "the cache", advice);
     Directories.createPrivate(directory);
-    RootPathChecks.requireOnlyRoot(directory, "the cache", advice);
+    RootPathChecks.requireRootOrTrusted(directory, "the cache", advice);
     return new TemplateDiskCache(directory, config);
   }
 
@@ -51,7 +52,7 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
     FileChannel lock =
         FileChannel.open(
             directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    if (lock.tryLock() == null) {
+    if (FileLocks.acquire(directory, lock::tryLock) == null) {
       lock.close();
       throw CommandFailure.refused("another pass for %s runs; wait for it".formatted(config.id()));
     }
@@ -147,7 +148,7 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
         FileChannel.open(
             directory.resolveSibling(".turn"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
-      if (writeLock.tryLock() == null) {
+      if (FileLocks.acquire(directory, writeLock::tryLock) == null) {
         messages.accept("waiting until another entry of this host has written its disks");
         var unused = writeLock.lock();
       }

@@ -3,13 +3,14 @@ package io.sealift.client.follow;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.client.disk.Qcow2ClusterReader;
 import io.sealift.client.follow.VmTemplatePlatform.Template;
-import io.sealift.client.format.DiskInspection;
+import io.sealift.client.format.BoundedImageReader;
 import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.SiteImageCatalog;
 import io.sealift.client.trust.DigestCheck;
 import io.sealift.client.trust.TrustedKeysFile;
+import io.sealift.client.volume.DiskInspection;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
@@ -285,7 +286,8 @@ public final class TemplateReconciler {
 
     private void requireHardDisk(Path qcow2) throws IOException, CommandFailure {
       try (DiskFile file = DiskFile.open(qcow2, Files.size(qcow2))) {
-        Optional<String> medium = new DiskInspection(Qcow2ClusterReader.of(file)).nonDiskMedium();
+        Optional<String> medium =
+            new DiskInspection(BoundedImageReader.of(Qcow2ClusterReader.of(file))).nonDiskMedium();
         if (medium.isPresent()) {
           throw CommandFailure.refused(
               "%s is %s and no hard disk, so it makes no template; get the file with 'image export', or use --run"

@@ -6,26 +6,28 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** Reads an untrusted image file, with bounds checks and a size limit on each read. */
-record BoundedImageReader(BoundedImageReader.Source source, long start, long size) {
+public record BoundedImageReader(BoundedImageReader.Source source, long start, long size) {
   /** The most bytes that one read may return. */
-  static final int MAX_READ_BYTES = 1 << 20;
+  public static final int MAX_READ_BYTES = 1 << 20;
 
   private static final int PAGE_BYTES = 4096;
 
   /** Reads like {@link FileChannel#read(ByteBuffer, long)}. */
   @FunctionalInterface
-  interface Source {
+  public interface Source {
     int read(ByteBuffer target, long position) throws IOException;
   }
 
-  BoundedImageReader(FileChannel channel, long start, long size) {
+  public BoundedImageReader(FileChannel channel, long start, long size) {
     this(channel::read, start, size);
   }
 
   /** Returns a reader over {@code disk} that converts read failures to {@link IOException}. */
-  static BoundedImageReader of(FileDisk.SparseFile disk) {
+  public static BoundedImageReader of(FileDisk.SparseFile disk) {
     Source source =
         (target, position) -> {
           byte[] bytes = new byte[target.remaining()];
@@ -44,7 +46,7 @@ record BoundedImageReader(BoundedImageReader.Source source, long start, long siz
    * Whether the byte range lies completely inside the file. Safe for untrusted numbers: negative or
    * huge values yield false, and cannot overflow.
    */
-  boolean containsRange(long offset, long length) {
+  public boolean containsRange(long offset, long length) {
     return offset >= 0 && length >= 0 && length <= size && offset <= size - length;
   }
 
@@ -63,7 +65,7 @@ record BoundedImageReader(BoundedImageReader.Source source, long start, long siz
   }
 
   /** Reads little-endian fields. Bytes outside the file read as zeros, which match no signature. */
-  ByteBuffer readPadded(long offset, int length) throws IOException, ImageRefusedException {
+  public ByteBuffer readPadded(long offset, int length) throws IOException, ImageRefusedException {
     ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
     if (containsRange(offset, 1)) {
       bytes.put(read(offset, (int) Math.min(length, size - offset), bytes.order()));
@@ -72,7 +74,7 @@ record BoundedImageReader(BoundedImageReader.Source source, long start, long siz
   }
 
   /** Returns a reader for as much of this byte range as the file has. */
-  BoundedImageReader slice(long offset, long length) {
+  public BoundedImageReader slice(long offset, long length) {
     return containsRange(offset, 0)
         ? new BoundedImageReader(
             source, start + offset, Math.max(0, Math.min(length, size - offset)))
@@ -82,7 +84,7 @@ record BoundedImageReader(BoundedImageReader.Source source, long start, long siz
   /**
    * Counts the bytes in pages that are not zero. Reads the whole range, so callers must limit it.
    */
-  long countDataBytes() throws IOException, ImageRefusedException {
+  public long countDataBytes() throws IOException, ImageRefusedException {
     ByteBuffer zeros = ByteBuffer.allocate(PAGE_BYTES);
     long count = 0;
     for (long offset = 0; offset < size; offset += MAX_READ_BYTES) {
@@ -94,7 +96,7 @@ record BoundedImageReader(BoundedImageReader.Source source, long start, long siz
     return count;
   }
 
-  boolean hasSignature(long offset, String ascii) throws IOException, ImageRefusedException {
+  public boolean hasSignature(long offset, String ascii) throws IOException, ImageRefusedException {
     if (!containsRange(offset, ascii.length())) {
       return false;
     }
@@ -105,5 +107,31 @@ record BoundedImageReader(BoundedImageReader.Source source, long start, long siz
       }
     }
     return true;
+  }
+
+  /** Returns a reader for the parts in sequence, such as the extents of a file. */
+  public static BoundedImageReader concatenate(List<BoundedImageReader> parts) {
+    Source source =
+        (target, position) -> {
+          long offset = position;
+          for (BoundedImageReader part : parts) {
+            if (offset < part.size) {
+              ByteBuffer window =
+                  target.slice().limit((int) Math.min(target.remaining(), part.size - offset));
+              int count = part.source.read(window, part.start + offset);
+              target.position(target.position() + Math.max(0, count));
+              return count;
+            }
+            offset -= part.size;
+          }
+          return -1;
+        };
+    return new BoundedImageReader(
+        source, 0, parts.stream().mapToLong(BoundedImageReader::size).sum());
+  }
+
+  /** Reads bytes as ISO 8859-1 text, to search them. Bytes outside the file read as zeros. */
+  public String readText(long offset, int length) throws IOException, ImageRefusedException {
+    return StandardCharsets.ISO_8859_1.decode(readPadded(offset, length)).toString();
   }
 }

@@ -68,9 +68,9 @@ public enum FileKind {
   RAR("rar", "unrar x %s", "", at(0, "Rar!\u001a\u0007")),
   GZIP("gzip", "gzip -dc %s > %s", "", at(0, "\u001f\u008b\u0008")),
   XZ("xz", "xz -dc %s > %s", "", at(0, "\u00fd7zXZ\0")),
-  /** Zstandard. The second magic number is the skippable frame that pzstd writes first. */
-  ZSTD("zstd", "zstd -dc %s > %s", "", at(0, "(\u00b5/\u00fd"), at(0, "P*M\u0018")),
-  BZIP2("bzip2", "bzip2 -dc %s > %s", "", at(4, "1AY&SY")),
+  /** Zstandard. The second magic number ends those of skippable frames, with which pzstd starts. */
+  ZSTD("zstd", "zstd -dc %s > %s", "", at(0, "(\u00b5/\u00fd"), at(1, "*M\u0018")),
+  BZIP2("bzip2", "bzip2 -dc %s > %s", "", at(4, "1AY&SY"), at(4, "\u0017rE8P\u0090")),
   LZ4("lz4", "lz4 -dc %s > %s", "", at(0, "\u0004\"M\u0018"));
 
   private static final Pattern COMPRESSED_TAR =
@@ -104,7 +104,8 @@ public enum FileKind {
   }
 
   /** Returns all kinds with a magic number that the file matches. */
-  static List<FileKind> of(BoundedImageReader reader) throws IOException, ImageRefusedException {
+  public static List<FileKind> of(BoundedImageReader reader)
+      throws IOException, ImageRefusedException {
     List<FileKind> kinds = new ArrayList<>();
     for (FileKind kind : values()) {
       for (MagicNumber magic : kind.magicNumbers) {

@@ -15,16 +15,8 @@ import java.util.Optional;
  * Decides whether an image file may be imported. Reads the file's headers and tables itself, before
  * any other program opens the file. A file is refused unless it is known to be harmless. The format
  * is declared by the caller, never guessed.
- *
- * @param allowsTruncated whether a raw disk may be shorter than its partition table says
  */
-public record ImageInspector(boolean allowsTruncated) {
-  /**
-   * Creates an inspector that refuses a raw disk which is shorter than its partition table says.
-   */
-  public ImageInspector() {
-    this(false);
-  }
+public final class ImageInspector {
 
   /**
    * Validates the headers and tables of a disk image file.
@@ -77,12 +69,6 @@ public record ImageInspector(boolean allowsTruncated) {
     refuseIf(reader.size() == 0, "the file is empty");
     if (declared != ImageFormat.RAW) {
       requireMagicNumber(declared, FileKind.of(reader));
-    } else if (!allowsTruncated) {
-      Optional<String> truncation = PartitionTable.read(reader).truncation(reader);
-      refuseIf(
-          truncation.isPresent(),
-          "%s; get the whole file, or use image import --allow-truncated",
-          truncation.orElse(""));
     }
     long sizeBytes = validateAndGetSize(reader, declared);
     requireSize(sizeBytes);
@@ -123,7 +109,7 @@ public record ImageInspector(boolean allowsTruncated) {
    * Inspects a raw disk that is not a local file, such as an NBD export. Returns the detected file
    * type if the content does not look raw.
    *
-   * @throws ImageRefusedException if the disk is empty, too large or truncated
+   * @throws ImageRefusedException if the disk is empty or too large
    */
   public Optional<FileKind> inspectRaw(FileDisk.SparseFile disk)
       throws IOException, ImageRefusedException {

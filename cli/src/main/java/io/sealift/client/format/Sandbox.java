@@ -87,13 +87,16 @@ final class Sandbox implements AutoCloseable {
   /**
    * Returns the file's real path, for bind-mounting it into the sandbox. Empty if the file has no
    * name, or its path fails {@link RootPathChecks#requireSafeLocation}. Also empty for a device,
-   * which stays writable on a read-only mount.
+   * which stays writable on a read-only mount, and if the program could skip data because the file
+   * system calls it a hole.
    */
   private static Optional<Path> mountablePath(Path file) {
     try {
       Path realPath = file.toRealPath();
       RootPathChecks.requireSafeLocation(realPath);
-      return Files.isRegularFile(realPath) && Files.isSameFile(realPath, file)
+      return Files.isRegularFile(realPath)
+              && Files.isSameFile(realPath, file)
+              && DiskFileRange.hasReliableHoles(realPath)
           ? Optional.of(realPath)
           : Optional.empty();
     } catch (IOException e) {

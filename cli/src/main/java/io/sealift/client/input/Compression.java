@@ -1,17 +1,23 @@
 package io.sealift.client.input;
 
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdIOException;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import com.sun.management.OperatingSystemMXBean;
 import io.sealift.client.format.FileKind;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
+import java.lang.management.ManagementFactory;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 import org.apache.commons.io.input.ProxyInputStream;
+import org.tukaani.xz.MemoryLimitException;
 import org.tukaani.xz.XZInputStream;
 
 /**
@@ -24,11 +30,12 @@ public enum Compression {
   ZSTD(FileKind.ZSTD, ".zst"),
   BZIP2(FileKind.BZIP2, ".bz2");
 
-  /**
-   * The xz decoder's memory limit: twice the need of {@code xz -9} files. The zstd decoder has a
-   * built-in limit of 128 MiB.
-   */
-  private static final int XZ_MEMORY_KIB = 130 << 10;
+  /** The xz decoder's dictionary is on the heap, and must leave a quarter of it to the import. */
+  private static final int XZ_MEMORY_KIB =
+      (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 4 * 3 >> 10);
+
+  /** The largest window of zstd is 2 GiB, as with {@code --long=31}. */
+  private static final int MAX_ZSTD_WINDOW_BITS = 31;
 
   private final FileKind kind;
   private final String suffix;
@@ -64,23 +71,25 @@ public enum Compression {
   }
 
   /**
-   * Returns the unpacked bytes. A read fails if the data is cut off or damaged, or if other bytes
-   * follow it.
+   * Returns the unpacked bytes. A read fails if the data is cut off or damaged.
+   *
+   * @param warnings hears of other bytes after the data, which gzip and bzip2 ignore
    */
-  InputStream unpack(InputStream compressed) throws IOException {
+  InputStream unpack(InputStream compressed, Consumer<String> warnings) throws IOException {
     ReadLimitInputStream limited = new ReadLimitInputStream(compressed);
     InputStream buffered = new BufferedInputStream(limited, 64 << 10);
     InputStream decompressed =
         switch (this) {
           // Avoid the JDK's GZIPInputStream, because it silently ignores a damaged second stream.
           case GZIP ->
-              GzipCompressorInputStream.builder()
-                  .setInputStream(buffered)
-                  .setDecompressConcatenated(true)
-                  .get();
+              new StreamSequence(
+                  buffered, "\u001f\u008b\u0008", GzipCompressorInputStream::new, warnings);
           case XZ -> new XZInputStream(buffered, XZ_MEMORY_KIB);
-          case ZSTD -> new ZstdInputStreamNoFinalizer(new LastByteDeferringInputStream(buffered));
-          case BZIP2 -> new BZip2CompressorInputStream(buffered, true);
+          case ZSTD ->
+              new ZstdInputStreamNoFinalizer(new LastByteDeferringInputStream(buffered))
+                  .setLongMax(zstdWindowBits());
+          case BZIP2 ->
+              new StreamSequence(buffered, "BZh", BZip2CompressorInputStream::new, warnings);
         };
     return new ProxyInputStream(decompressed) {
       @Override
@@ -88,6 +97,23 @@ public enum Compression {
         limited.consumedBytes = 0;
       }
     };
+  }
+
+  /**
+   * The window is outside of the heap, and may take half the memory of the machine or container.
+   */
+  private static int zstdWindowBits() {
+    long memoryBytes =
+        ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+    return Math.min(
+        MAX_ZSTD_WINDOW_BITS, Long.numberOfTrailingZeros(Long.highestOneBit(memoryBytes / 2)));
+  }
+
+  /** Whether a decoder has failed only because it may not take enough memory. */
+  static boolean isMemoryLimit(Exception failure) {
+    return failure instanceof MemoryLimitException
+        || (failure instanceof ZstdIOException zstd
+            && zstd.getErrorCode() == Zstd.errFrameParameterWindowTooLarge());
   }
 
   /**

@@ -3,6 +3,7 @@ package io.sealift.client.input;
 import io.sealift.client.download.DownloadUrl;
 import io.sealift.client.nbd.NbdAddress;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.net.dial.WebUrl;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -61,7 +62,7 @@ public sealed interface DiskInput {
       if (NbdAddress.isNbdUrl(text.strip())) {
         return new FromNbd(NbdAddress.parse(text.strip()));
       }
-      return DownloadUrl.isUrl(text.strip())
+      return WebUrl.isUrl(text.strip())
           ? new FromUrl(DownloadUrl.parse(text.strip()))
           : new FromFile(Path.of(text));
     } catch (IllegalArgumentException e) {

@@ -1,6 +1,7 @@
 package io.sealift.client.input;
 
 import io.sealift.client.disk.NbdSourceDisk;
+import io.sealift.client.format.BoundedImageReader;
 import io.sealift.client.format.DiskFileRange;
 import io.sealift.client.format.FileKind;
 import io.sealift.client.format.ImageFormat;
@@ -8,7 +9,9 @@ import io.sealift.client.format.ImageInspector;
 import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.format.InspectedImage;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.volume.DiskInspection;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
@@ -138,17 +141,39 @@ public record ImportFormatResolver(Optional<ImageFormat> format, boolean allowsT
 
   InspectedImage inspect(DiskFileRange source, ImageFormat declared)
       throws IOException, ImageRefusedException {
-    return new ImageInspector(allowsTruncated).inspect(source, declared);
+    InspectedImage image = new ImageInspector().inspect(source, declared);
+    if (declared == ImageFormat.RAW) {
+      try (FileChannel channel = FileChannel.open(source.path())) {
+        requireWhole(new BoundedImageReader(channel, source.offset(), source.sizeBytes()));
+      }
+    }
+    return image;
+  }
+
+  private void requireWhole(BoundedImageReader disk) throws IOException, ImageRefusedException {
+    Optional<String> truncation =
+        allowsTruncated ? Optional.empty() : new DiskInspection(disk).findCutPartition();
+    ImageRefusedException.refuseIf(
+        truncation.isPresent(),
+        "%s; get the whole file, or use image import --allow-truncated",
+        truncation.orElse(""));
   }
 
   /** Requires a raw disk, because an NBD export is read in place and cannot be converted. */
   void inspect(NbdSourceDisk export) throws IOException, ImageRefusedException {
-    Optional<FileKind> kind = new ImageInspector(allowsTruncated).inspectRaw(export);
+    Optional<FileKind> kind = new ImageInspector().inspectRaw(export);
+    requireWhole(BoundedImageReader.of(export));
     if (kind.isPresent() && !isRaw()) {
       throw new ImageRefusedException(
           "it looks like %s; import the file itself, or add %s"
               .formatted(kind.get().label(), RAW_FORMAT_HINT));
     }
+  }
+
+  /** Whether a file's own bytes are the disk, so that nothing unpacks or converts them. */
+  boolean isReadInPlace(String displayName, Optional<FileKind> kind) {
+    return !hasOvaExtension(displayName)
+        && (kind.isEmpty() || (isRaw() && Compression.of(kind.get()).isEmpty()));
   }
 
   private boolean isRaw() {

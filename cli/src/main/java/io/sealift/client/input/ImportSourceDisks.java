@@ -6,9 +6,10 @@ import io.sealift.client.disk.LocalDisk;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.disk.NbdSourceDisk;
 import io.sealift.client.disk.QemuImageLock;
+import io.sealift.client.download.Checksum;
+import io.sealift.client.download.ExpectedChecksum;
 import io.sealift.client.format.DiskFileRange;
 import io.sealift.client.format.FileKind;
-import io.sealift.client.format.FirmwareDetector;
 import io.sealift.client.format.ImageInspector;
 import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.format.InspectedImage;
@@ -18,6 +19,7 @@ import io.sealift.protocol.api.BootFindings;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
 import io.sealift.runtime.privilege.UntrustedPathException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -41,6 +43,7 @@ public final class ImportSourceDisks implements AutoCloseable {
   private final List<LocalDisk> disks = new ArrayList<>();
   private final List<SymlinkSafeFile> openFiles = new ArrayList<>();
   private BootFindings declaredFindings = BootFindings.NONE;
+  private Optional<ExpectedChecksum> unverifiedChecksum = Optional.empty();
 
   private ImportSourceDisks(ImportFormatResolver formatResolver, ImportWorkspace workspace) {
     this.formatResolver = formatResolver;
@@ -52,20 +55,25 @@ public final class ImportSourceDisks implements AutoCloseable {
    *
    * @param stdin standard input, which is read for the argument {@code -}; if empty, {@code -} is
    *     an ordinary file name
+   * @param checksum the expected checksum of the first input, which must be a file or standard
+   *     input
    * @throws CommandFailure if a file is refused, or cannot be converted
    */
   public static ImportSourceDisks open(
       List<? extends DiskInput> inputs,
       ImportFormatResolver formatResolver,
       ImportWorkspace workspace,
-      Optional<StdinDisk> stdin)
+      Optional<StdinDisk> stdin,
+      Optional<Checksum> checksum)
       throws IOException, InterruptedException, CommandFailure {
     ImportSourceDisks sourceDisks = new ImportSourceDisks(formatResolver, workspace);
     try {
       for (DiskInput input : inputs) {
         if (input instanceof DiskInput.FromFile file) {
           sourceDisks.add(
-              file.path(), file.path().equals(StdinDisk.ARGUMENT) ? stdin : Optional.empty());
+              file.path(),
+              file.path().equals(StdinDisk.ARGUMENT) ? stdin : Optional.empty(),
+              checksum.filter(any -> sourceDisks.disks.isEmpty()));
         } else {
           sourceDisks.add(((DiskInput.FromNbd) input).address());
         }
@@ -90,14 +98,18 @@ public final class ImportSourceDisks implements AutoCloseable {
   }
 
   /**
-   * Detects whether the disks boot by BIOS or UEFI. If the first input is an OVA, adds the firmware
-   * and operating system that it declares.
+   * Returns the firmware and the operating system that the first input declares, if it is an OVA.
    */
-  public BootFindings findings() throws IOException {
-    return declaredFindings
-        .withOnlyFirmware(FirmwareDetector.onlyFirmware(disks))
-        .withBootsBothWays(
-            FirmwareDetector.bootsBothWays(disks.get(0)) ? Optional.of(true) : Optional.empty());
+  public BootFindings declaredFindings() {
+    return declaredFindings;
+  }
+
+  /**
+   * Returns the checksum of the first disk if its file is read in place, so that hashing must still
+   * verify it.
+   */
+  public Optional<ExpectedChecksum> unverifiedChecksum() {
+    return unverifiedChecksum;
   }
 
   private void add(NbdAddress address) throws IOException, InterruptedException, CommandFailure {
@@ -115,7 +127,7 @@ public final class ImportSourceDisks implements AutoCloseable {
     }
   }
 
-  private void add(Path file, Optional<StdinDisk> stdin)
+  private void add(Path file, Optional<StdinDisk> stdin, Optional<Checksum> checksum)
       throws IOException, InterruptedException, CommandFailure {
     String displayName = stdin.isPresent() ? StdinDisk.DISPLAY_NAME : file.toString();
     if (stdin.isEmpty() && displayName.equals(StdinDisk.DISPLAY_NAME)) {
@@ -128,7 +140,7 @@ public final class ImportSourceDisks implements AutoCloseable {
         if (Files.isReadable(STANDARD_INPUT)) {
           QemuImageLock.requireNoWriter(STANDARD_INPUT, STANDARD_INPUT);
         }
-        add(stdin.get().saveIn(workspace), displayName);
+        add(stdin.get().saveIn(workspace, checksum), displayName);
         return;
       }
       DiskFile.Identity identity = DiskFile.Identity.of(file);
@@ -140,7 +152,12 @@ public final class ImportSourceDisks implements AutoCloseable {
             "%s is mounted, so the image may lack recent writes; unmount or freeze it"
                 .formatted(file));
       }
-      add(DiskFileRange.whole(input.path()), displayName);
+      DiskFileRange whole = DiskFileRange.whole(input.path());
+      add(
+          checksum.isEmpty()
+              ? whole
+              : verify(whole, new ExpectedChecksum(checksum.get(), displayName)),
+          displayName);
       if (!DiskFile.Identity.of(file).equals(identity)) {
         throw CommandFailure.refused("%s changed during the import".formatted(file));
       }
@@ -155,6 +172,24 @@ public final class ImportSourceDisks implements AutoCloseable {
     } catch (IOException e) {
       throw CommandFailure.failed(
           "cannot convert %s: %s".formatted(displayName, workspace.explain(e)), e);
+    }
+  }
+
+  /**
+   * Makes sure that the checksum covers the very bytes that are imported. A raw disk is verified
+   * while it is hashed. Any other file is copied while it is verified, because a second read could
+   * return other bytes.
+   */
+  private DiskFileRange verify(DiskFileRange file, ExpectedChecksum checksum)
+      throws IOException, ImageRefusedException, CommandFailure {
+    if (formatResolver.isReadInPlace(checksum.fileName(), new ImageInspector().detectKind(file))) {
+      unverifiedChecksum = Optional.of(checksum);
+      return file;
+    }
+    try (InputStream stream = workspace.read(List.of(file), "checksum", "reading")) {
+      DiskFileRange copy = workspace.save(stream, Optional.of(checksum));
+      checksum.require();
+      return copy;
     }
   }
 

@@ -1,6 +1,7 @@
 package io.sealift.client.input;
 
 import io.sealift.client.disk.DiskFile;
+import io.sealift.client.download.ExpectedChecksum;
 import io.sealift.client.format.DiskFileRange;
 import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.format.InspectedImage;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.commons.io.function.IOSupplier;
 
@@ -93,8 +95,19 @@ public final class ImportWorkspace implements AutoCloseable {
   DiskFileRange concatenate(List<DiskFileRange> parts, String name)
       throws IOException, ImageRefusedException {
     try (InputStream stream = read(parts, name, "unpacking")) {
-      return save(buffer -> stream.readNBytes(buffer, 0, buffer.length));
+      return save(stream, Optional.empty());
     }
+  }
+
+  /** Writes a stream to a sparse temporary file, and passes the same bytes to the checksum. */
+  DiskFileRange save(InputStream stream, Optional<ExpectedChecksum> checksum)
+      throws IOException, ImageRefusedException {
+    return save(
+        buffer -> {
+          int length = stream.readNBytes(buffer, 0, buffer.length);
+          checksum.ifPresent(expected -> expected.update(buffer, length));
+          return length;
+        });
   }
 
   /**
@@ -105,7 +118,10 @@ public final class ImportWorkspace implements AutoCloseable {
   DiskFileRange unpack(List<DiskFileRange> parts, String name, Compression compression)
       throws IOException, ImageRefusedException {
     try (InputStream compressed = read(parts, name, "unpacking");
-        InputStream decompressed = runDecoder(compression, () -> compression.unpack(compressed))) {
+        InputStream decompressed =
+            runDecoder(
+                compression,
+                () -> compression.unpack(compressed, text -> warn(name + ": " + text)))) {
       return save(
           buffer ->
               countUnpacked(
@@ -123,6 +139,11 @@ public final class ImportWorkspace implements AutoCloseable {
     } catch (ClosedByInterruptException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
+      if (Compression.isMemoryLimit(e)) {
+        throw new ImageRefusedException(
+            "its %s data needs more memory than Sealift uses on this machine; unpack it with %1$s first"
+                .formatted(compression.label()));
+      }
       throw new ImageRefusedException(
           "its %s data is cut off or damaged (%s); get the file again, or unpack it yourself if %1$s accepts it"
               .formatted(

@@ -3,6 +3,7 @@ package io.sealift.client.input;
 import static io.sealift.client.format.ImageRefusedException.refuseIf;
 
 import io.sealift.client.download.ChecksumLine;
+import io.sealift.client.format.BoundedImageReader;
 import io.sealift.client.format.ConversionException;
 import io.sealift.client.format.DiskFileRange;
 import io.sealift.client.format.FileKind;
@@ -13,10 +14,12 @@ import io.sealift.client.format.InspectedImage;
 import io.sealift.client.input.OvfDescription.FileReference;
 import io.sealift.client.input.OvfDescription.VirtualDisk;
 import io.sealift.client.report.QuantityFormat;
+import io.sealift.client.volume.DiskInspection;
 import io.sealift.net.dial.Urls;
 import io.sealift.protocol.api.BootFindings;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -121,19 +124,21 @@ final class OvaArchive {
         throw diskFailure(disk, e);
       }
       summaryLines.add(
-          "disk %d: %s, %s"
+          "%s, %s"
               .formatted(
-                  summaryLines.size(),
                   disk.file().isEmpty() ? "blank" : disk.name(),
                   QuantityFormat.bytes(disk.capacityBytes())));
       entry.getValue().forEach(unusedFiles::remove);
     }
-    summaryLines.forEach(workspace::info);
+    // A template boots from its first disk, but the machine may have tried all of them.
+    int bootDisk = firstBootable(rawDisks);
+    rawDisks.add(0, rawDisks.remove(bootDisk));
+    summaryLines.add(0, summaryLines.remove(bootDisk));
+    for (int index = 0; index < summaryLines.size(); index++) {
+      workspace.info("disk %d: %s".formatted(index, summaryLines.get(index)));
+    }
     if (!hasManifest) {
       workspace.warn("the OVA has no manifest, so its disks are not checked");
-    }
-    if (description.isAttachedLater(disks.keySet().iterator().next())) {
-      workspace.warn("disk 0 becomes the system disk, but the machine attaches another one first");
     }
     unusedFiles.removeIf(name -> name.matches("(?i).*\\.(ovf|mf|cert)"));
     if (!unusedFiles.isEmpty()) {
@@ -142,6 +147,19 @@ final class OvaArchive {
               + String.join(", ", unusedFiles));
     }
     return rawDisks;
+  }
+
+  /** Returns the index of the first disk with a boot loader, or else 0. */
+  private static int firstBootable(List<RawDisk> disks) throws IOException, ImageRefusedException {
+    for (int index = 0; index < disks.size(); index++) {
+      try (FileChannel channel = FileChannel.open(disks.get(index).file())) {
+        if (new DiskInspection(new BoundedImageReader(channel, 0, disks.get(index).sizeBytes()))
+            .isBootable()) {
+          return index;
+        }
+      }
+    }
+    return 0;
   }
 
   private static ImageRefusedException diskFailure(VirtualDisk disk, Exception cause) {

@@ -9,14 +9,16 @@ import io.sealift.protocol.api.BootFindings.Firmware;
 import io.sealift.protocol.message.TextSanitizer;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -70,7 +72,7 @@ final class OvfDescription {
   }
 
   /**
-   * Returns the disks in the order in which the OVF file lists them. Refuses a file with no disk,
+   * Returns the disks in the order in which the machine attaches them. Refuses a file with no disk,
    * or with more than an image can have (17).
    */
   List<VirtualDisk> disks() throws ImageRefusedException {
@@ -114,28 +116,33 @@ final class OvfDescription {
           "disk %s: the machine uses it, but the OVF file does not describe it",
           diskIdOf(item).orElse(resource));
     }
-    return List.copyOf(disks.values());
+    return inOrderOfAttachment(disks.values());
   }
 
   /**
-   * Whether another disk is in the first slot ({@code AddressOnParent} 0) of this disk's
-   * controller. If so, the VM might boot from that disk instead of this one.
+   * Sorts the disks of each controller by their addresses. Controllers keep the order of their
+   * first disks.
    */
-  boolean isAttachedLater(VirtualDisk disk) {
-    List<Map<String, String>> drives =
-        hardwareItems().stream().filter(item -> diskIdOf(item).isPresent()).toList();
-    return drives.stream()
-        .filter(drive -> diskIdOf(drive).equals(Optional.of(disk.id())))
-        .findFirst()
-        .filter(drive -> !"0".equals(drive.get("AddressOnParent")))
-        .filter(
-            drive ->
-                drives.stream()
-                    .anyMatch(
-                        other ->
-                            "0".equals(other.get("AddressOnParent"))
-                                && Objects.equals(drive.get("Parent"), other.get("Parent"))))
-        .isPresent();
+  private List<VirtualDisk> inOrderOfAttachment(Collection<VirtualDisk> disks) {
+    Map<String, Map<String, String>> drives = new HashMap<>();
+    hardwareItems().forEach(item -> diskIdOf(item).ifPresent(id -> drives.putIfAbsent(id, item)));
+    BiFunction<VirtualDisk, String, String> property =
+        (disk, name) -> drives.getOrDefault(disk.id(), Map.of()).getOrDefault(name, "");
+    Map<String, List<VirtualDisk>> byController = new LinkedHashMap<>();
+    disks.forEach(
+        disk ->
+            byController
+                .computeIfAbsent(property.apply(disk, "Parent"), any -> new ArrayList<>())
+                .add(disk));
+    Comparator<VirtualDisk> byAddress =
+        Comparator.comparing(
+            disk -> property.apply(disk, "AddressOnParent"),
+            Comparator.comparing(String::isEmpty)
+                .thenComparing(String::length)
+                .thenComparing(Comparator.naturalOrder()));
+    return byController.values().stream()
+        .flatMap(attached -> attached.stream().sorted(byAddress))
+        .toList();
   }
 
   /** Returns the VM's hardware items, each as a map from child element name to text. */

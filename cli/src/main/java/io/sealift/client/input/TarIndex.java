@@ -57,7 +57,8 @@ final class TarIndex {
   @SuppressWarnings("checkstyle:IllegalCatch") // The libraries throw unchecked exceptions.
   static boolean startsWithoutDisk(DiskFileRange archive, Optional<Compression> compression) {
     try (InputStream file = new ConcatenatedInputStream(List.of(archive), bytesRead -> {});
-        InputStream decompressed = compression.isPresent() ? compression.get().unpack(file) : file;
+        InputStream decompressed =
+            compression.isPresent() ? compression.get().unpack(file, warning -> {}) : file;
         var tar =
             new TarArchiveInputStream(
                 BoundedInputStream.builder()

@@ -1,6 +1,8 @@
 package io.sealift.client.transfer;
 
 import io.sealift.blocks.disk.BlockHashes;
+import io.sealift.blocks.disk.BlockSet;
+import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.FileDisk;
 import io.sealift.blocks.patch.DiskSketchBuilder;
@@ -19,12 +21,15 @@ import io.sealift.model.digest.DiskSketch;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.security.cipher.BlockHash;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -34,7 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
-import java.util.stream.IntStream;
+import java.util.function.ObjIntConsumer;
 
 /**
  * A local disk together with its computed digest and similarity sketch. Block hashes are cached up
@@ -63,47 +68,62 @@ public final class HashedDisk {
    * Reads and hashes the disks, using all processors.
    *
    * @param geometry maps a disk's size in bytes to its division into segments and blocks
+   * @param firstDiskReader if present, gets every byte of the first disk in order, from the same
+   *     read as the digest. That disk's holes are then read too
    * @throws LocalFileException if a disk cannot be read, or changes meanwhile
    */
   public static List<HashedDisk> of(
-      List<LocalDisk> files, LongFunction<SnapshotGeometry> geometry, TransferProgress progress)
+      List<LocalDisk> files,
+      LongFunction<SnapshotGeometry> geometry,
+      Optional<ObjIntConsumer<byte[]>> firstDiskReader,
+      TransferProgress progress)
       throws IOException, InterruptedException {
-    return of(files, geometry, MAX_CACHE_BYTES, progress);
+    return of(files, geometry, firstDiskReader, MAX_CACHE_BYTES, progress);
   }
 
   static List<HashedDisk> of(
       List<LocalDisk> files,
       LongFunction<SnapshotGeometry> geometry,
+      Optional<ObjIntConsumer<byte[]>> firstDiskReader,
       long maxCacheBytes,
       TransferProgress progress)
       throws IOException, InterruptedException {
     List<FileDisk> rawDisks =
         files.stream().map(disk -> new FileDisk(disk, geometry.apply(disk.sizeBytes()))).toList();
-    long totalBytes = rawDisks.stream().mapToLong(FileDisk::maxDataBytes).sum();
+    long totalBytes =
+        rawDisks.stream().mapToLong(FileDisk::maxDataBytes).sum()
+            + firstDiskReader
+                .map(any -> files.get(0).sizeBytes() - rawDisks.get(0).maxDataBytes())
+                .orElse(0L);
     AtomicLong bytesDone = new AtomicLong();
     AtomicLong cacheBudget = new AtomicLong(maxCacheBytes);
     ExecutorService workers =
         Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
+    ExecutorService orderedWorker = Executors.newSingleThreadExecutor();
     try {
       List<HashedDisk> disks = new ArrayList<>();
       for (LocalDisk localDisk : files) {
         FileDisk disk = rawDisks.get(disks.size());
         Map<Integer, BlockHashes> hashCache = new ConcurrentHashMap<>();
         DiskSketchBuilder sketchBuilder = new DiskSketchBuilder();
-        List<Future<DiskHashes.Segment>> futures =
-            IntStream.range(0, disk.geometry().segmentCount())
-                .mapToObj(
-                    segment ->
-                        workers.submit(
-                            () ->
-                                hash(
-                                    disk,
-                                    segment,
-                                    sketchBuilder,
-                                    hashCache,
-                                    cacheBudget,
-                                    bytesDone)))
-                .toList();
+        Optional<ObjIntConsumer<byte[]>> reader = firstDiskReader.filter(any -> disks.isEmpty());
+        List<Future<DiskHashes.Segment>> futures = new ArrayList<>();
+        for (int number = 0; number < disk.geometry().segmentCount(); number++) {
+          int segment = number;
+          Callable<DiskHashes.Segment> task =
+              () -> {
+                BlockHashes hashes =
+                    reader.isPresent()
+                        ? readEveryBlock(disk, segment, reader.get(), sketchBuilder)
+                        : disk.readHashes(segment, sketchBuilder::add);
+                bytesDone.addAndGet(
+                    reader.isPresent()
+                        ? disk.geometry().segmentLength(segment)
+                        : disk.writtenBlocks(segment).bytes());
+                return keep(hashes, hashCache, cacheBudget);
+              };
+          futures.add((reader.isPresent() ? orderedWorker : workers).submit(task));
+        }
         List<DiskHashes.Segment> segments = new ArrayList<>();
         for (Future<DiskHashes.Segment> segment : futures) {
           segments.add(await(segment, () -> progress.report(bytesDone.get(), totalBytes)));
@@ -121,23 +141,37 @@ public final class HashedDisk {
       return disks;
     } finally {
       workers.shutdownNow();
+      orderedWorker.shutdownNow();
     }
   }
 
-  private static DiskHashes.Segment hash(
-      FileDisk disk,
-      int segment,
-      DiskSketchBuilder sketchBuilder,
-      Map<Integer, BlockHashes> hashCache,
-      AtomicLong cacheBudget,
-      AtomicLong bytesDone)
+  /** Reads each block of a segment exactly once, whatever the file system says about holes. */
+  private static BlockHashes readEveryBlock(
+      FileDisk disk, int segment, ObjIntConsumer<byte[]> reader, DiskSketchBuilder sketchBuilder)
       throws FailureException {
-    BlockHashes hashes = disk.readHashes(segment, sketchBuilder::add);
+    SnapshotGeometry geometry = disk.geometry();
+    BitSet dataBlocks = new BitSet();
+    ByteArrayOutputStream hashes = new ByteArrayOutputStream();
+    byte[] bytes = new byte[geometry.blockSizeBytes()];
+    for (int block = 0; (long) block * bytes.length < geometry.segmentLength(segment); block++) {
+      int length = disk.read(segment, block, bytes);
+      reader.accept(bytes, length);
+      if (!Disk.isZero(bytes, length)) {
+        dataBlocks.set(block);
+        hashes.writeBytes(BlockHash.of(bytes, length));
+        sketchBuilder.add(bytes, length);
+      }
+    }
+    return new BlockHashes(new BlockSet(geometry, segment, dataBlocks), hashes.toByteArray());
+  }
+
+  /** Caches a segment's block hashes while the budget lasts, and returns their summary. */
+  private static DiskHashes.Segment keep(
+      BlockHashes hashes, Map<Integer, BlockHashes> hashCache, AtomicLong cacheBudget) {
     long bytes = (long) hashes.blocks().count() * BlockHash.LENGTH;
     if (bytes > 0 && cacheBudget.addAndGet(-bytes) >= 0) {
-      hashCache.put(segment, hashes);
+      hashCache.put(hashes.blocks().segment(), hashes);
     }
-    bytesDone.addAndGet(disk.writtenBlocks(segment).bytes());
     return DiskHashes.Segment.of(hashes);
   }
 

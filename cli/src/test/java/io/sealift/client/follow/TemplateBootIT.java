@@ -48,7 +48,7 @@ class TemplateBootIT {
   }
 
   /** The options that {@code image follow --into proxmox:local} gives to {@code qm}. */
-  private static Map<String, String> templateOf(Path disk, String bootMode) throws IOException {
+  static Map<String, String> templateOf(Path disk, String bootMode) throws IOException {
     ImageFollowConfig config =
         new ImageFollowConfig(
             "web",

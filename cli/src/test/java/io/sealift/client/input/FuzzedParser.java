@@ -6,10 +6,9 @@ import io.sealift.blocks.disk.FileDisk;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.client.disk.Qcow2ClusterReader;
 import io.sealift.client.download.ChecksumList;
+import io.sealift.client.format.BoundedImageReader;
 import io.sealift.client.format.DiskFileRange;
-import io.sealift.client.format.DiskInspection;
 import io.sealift.client.format.FileKind;
-import io.sealift.client.format.FirmwareDetector;
 import io.sealift.client.format.ImageFormat;
 import io.sealift.client.format.ImageInspector;
 import io.sealift.client.format.ImageRefusedException;
@@ -17,6 +16,8 @@ import io.sealift.client.nbd.ScriptedPeer;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.report.UserMessages;
+import io.sealift.client.volume.DiskInspection;
+import io.sealift.client.volume.FirmwareDetector;
 import io.sealift.model.FailureException;
 import io.sealift.protocol.api.BootFindings;
 import io.sealift.protocol.message.MessageFormatException;
@@ -122,13 +123,14 @@ public enum FuzzedParser {
 
   private static void readBootLayout(DiskFileRange disk) throws IOException, ImageRefusedException {
     try (DiskFile file = DiskFile.open(disk.path(), disk.sizeBytes())) {
-      var unused = FirmwareDetector.onlyFirmware(List.of(file, file));
-      var unusedToo = FirmwareDetector.bootsBothWays(file);
-      DiskInspection inspection = new DiskInspection(file);
-      var unusedResults =
+      DiskInspection inspection = new DiskInspection(BoundedImageReader.of(file));
+      var unused =
           List.of(
-              inspection.findDefect(false),
-              inspection.addTo(BootFindings.NONE),
+              FirmwareDetector.onlyFirmware(List.of(inspection, inspection)),
+              inspection.findFlaws(),
+              inspection.addTo(BootFindings.NONE, List.of()),
+              inspection.findBootObstacles(Optional.empty()),
+              inspection.describeUnchecked(),
               inspection.describeWastedSpace(0));
     }
   }

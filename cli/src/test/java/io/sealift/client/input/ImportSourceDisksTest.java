@@ -40,8 +40,7 @@ class ImportSourceDisksTest {
   }
 
   private List<String> disks(byte[] input) throws Exception {
-    StdinDisk piped =
-        new StdinDisk(new ByteArrayInputStream(input), Optional.empty(), Optional.empty());
+    StdinDisk piped = new StdinDisk(new ByteArrayInputStream(input), Optional.empty());
     ImportWorkspace workspace =
         new ImportWorkspace(
             directory, 1 << 20, ProgressDisplay.SILENT, UserMessages.to(notes::add));
@@ -50,8 +49,9 @@ class ImportSourceDisksTest {
             List.of(new DiskInput.FromFile(StdinDisk.ARGUMENT)),
             new ImportFormatResolver(Optional.empty(), false),
             workspace,
-            Optional.of(piped))) {
-      bootMode = source.findings().ovaFirmware();
+            Optional.of(piped),
+            Optional.empty())) {
+      bootMode = source.declaredFindings().ovaFirmware();
       List<String> disks = new ArrayList<>();
       for (RawDisk disk : source.files()) {
         disks.add(Files.readString(disk.file()).substring(0, (int) disk.sizeBytes()));
@@ -121,7 +121,7 @@ class ImportSourceDisksTest {
     files.forEach((name, bytes) -> inFolder.put("vm/" + name, bytes));
 
     assertThat(disks(TestArchives.tar(inFolder))).hasSize(3);
-    assertThat(notes).last().asString().contains("attaches another one first");
+    assertThat(notes).first().asString().startsWith("disk 0: my%20data.raw.gz");
   }
 
   @Test
@@ -167,5 +167,36 @@ class ImportSourceDisksTest {
     ByteBuffer.wrap(file).putShort((short) 0x1f8b);
 
     assertRefused(file, "a header is too long");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GZIP", "BZIP2"})
+  void aSignatureOrPaddingMayFollowTheData(Compression compression) throws Exception {
+    byte[] packed = TestArchives.packed(compression, "disk".getBytes(UTF_8));
+    byte[] padded = Arrays.copyOf(packed, 1 << 20);
+
+    assertThat(disks(padded)).containsExactly("disk");
+    assertThat(notes).noneMatch(note -> note.contains("follow"));
+
+    Arrays.fill(padded, packed.length, packed.length + 1000, (byte) '#');
+    assertThat(disks(padded)).containsExactly("disk");
+    assertThat(notes).anyMatch(note -> note.contains("other bytes follow"));
+
+    Arrays.fill(padded, packed.length, padded.length, (byte) '#');
+    assertRefused(padded, "much other data follows");
+  }
+
+  @Test
+  void theDisksOfAControllerAreInTheOrderOfTheirAddresses() throws Exception {
+    String item =
+        "<Item><HostResource>ovf:/disk/%s</HostResource><Parent>3</Parent><AddressOnParent>%d</AddressOnParent></Item>";
+    String ovf =
+        TestArchives.OVF.replaceFirst(
+            "<Item>.*</Item>",
+            item.formatted("d1", 10) + item.formatted("d2", 2) + item.formatted("d3", 0));
+
+    assertThat(new OvfDescription(ovf.getBytes(UTF_8)).disks())
+        .extracting(OvfDescription.VirtualDisk::id)
+        .containsExactly("d3", "d2", "d1");
   }
 }

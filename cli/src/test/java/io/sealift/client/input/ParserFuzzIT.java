@@ -38,8 +38,9 @@ class ParserFuzzIT {
   }
 
   private void fuzz(int seconds) throws Exception {
-    requirePrograms("qemu-img");
+    requirePrograms("qemu-img", "sfdisk", "mformat", "mkntfs");
     seedDisks();
+    seedLayouts();
     seedArchives();
     seedPatches();
     seed(FuzzedParser.NBD_REQUESTS, ScriptedPeer.requests());
@@ -86,6 +87,43 @@ class ParserFuzzIT {
             "vhdx -o block_size=1M",
             "vdi")) {
       run("sh", "-c", "rm -f image; qemu-img convert -f raw -O %s disk image".formatted(format));
+      seed(FuzzedParser.DISK, Files.readAllBytes(directory.resolve("image")));
+    }
+  }
+
+  /** Real file systems and tables, and headers for those that cannot be so small. */
+  private void seedLayouts() throws Exception {
+    String lvm =
+        "extent_size = 8 pe_start = 64 logical_volumes {\\n"
+            + "root {\\n"
+            + "id = \"VISIBLE\" segment_count = 1 extent_count = 9\\n"
+            + "type = \"striped\"\\n"
+            + "stripe_count = 1\\n"
+            + "stripes = [\\n"
+            + "\"pv0\", 1";
+    for (String script :
+        List.of(
+            "printf '64,,E\\n"
+                + "128,64\\n"
+                + "256,64' | sfdisk -q image; put 0"
+                + " '\\372\\270\\0\\20\\216\\320\\274\\0\\260\\270'",
+            "printf 'label: gpt\\n,,U' | sfdisk -q image",
+            "mformat -i image -T 4096 ::; mmd -i image EFI EFI/long-name; echo MZ | mcopy -i image"
+                + " - ::EFI/long-name/a.efi",
+            "mke2fs -qF image",
+            "mkntfs -qQF image",
+            "put 0 'XFSB\\0\\0\\2'; put 55 '\\10'; put 99 '\\10'; put 124 '\\20'; put 4096"
+                + " '\\376\\355\\272\\276'",
+            "put 512 LABELONE; put 532 ' '; put 617 '\\20'; put 625 '\\20'; put 4137 '\\2'; put"
+                + " 4145 '\\2'; put 4608 '"
+                + lvm
+                + "'")) {
+      run(
+          "sh",
+          "-ec",
+          "PATH=$PATH:/sbin; put() { printf \"$2\" | dd of=image bs=1 seek=$1 conv=notrunc; }; rm"
+              + " image; truncate -s 2M image; "
+              + script);
       seed(FuzzedParser.DISK, Files.readAllBytes(directory.resolve("image")));
     }
   }

@@ -9,10 +9,13 @@ import io.sealift.client.disk.DiskFile;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.runtime.schedule.SystemRuntime;
+import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +33,7 @@ class HashedDiskTest {
           HashedDisk.of(
                   List.of(file),
                   size -> new SnapshotGeometry(size, BLOCK, 2L * BLOCK),
+                  Optional.empty(),
                   0,
                   (done, total) -> {})
               .get(0);
@@ -43,6 +47,29 @@ class HashedDiskTest {
         assertThatThrownBy(() -> disk.sender(1, patch))
             .hasMessage(path + " changed during the import");
       }
+    }
+  }
+
+  @Test
+  void aChecksumGetsEveryByteFromTheReadThatGivesTheDigest(@TempDir Path folder) throws Exception {
+    byte[] bytes = new byte[5 * BLOCK + 7];
+    bytes[BLOCK] = 1;
+    bytes[bytes.length - 1] = 2;
+    Path path = Files.write(folder.resolve("disk"), bytes);
+    LongFunction<SnapshotGeometry> geometry = size -> new SnapshotGeometry(size, BLOCK, 2L * BLOCK);
+    ByteArrayOutputStream seen = new ByteArrayOutputStream();
+
+    try (DiskFile file = DiskFile.open(path, bytes.length)) {
+      var checked =
+          HashedDisk.of(
+              List.of(file),
+              geometry,
+              Optional.of((block, length) -> seen.write(block, 0, length)),
+              (done, total) -> {});
+      var plain = HashedDisk.of(List.of(file), geometry, Optional.empty(), (done, total) -> {});
+
+      assertThat(seen.toByteArray()).isEqualTo(bytes);
+      assertThat(checked.get(0).description()).isEqualTo(plain.get(0).description());
     }
   }
 }

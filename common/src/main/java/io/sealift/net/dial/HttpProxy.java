@@ -4,7 +4,6 @@ import io.sealift.protocol.message.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -23,12 +22,9 @@ public record HttpProxy(Endpoint endpoint, Optional<String> authorization) {
   private static final Pattern AUTH_SCHEME =
       Pattern.compile("(?im)(?:^Proxy-Authenticate:|,) *(Basic|NTLM|Negotiate|Digest)\\b");
 
-  static HttpProxy of(URI url) {
+  static HttpProxy of(WebUrl url) {
     return new HttpProxy(
-        new Endpoint(url.getHost(), Urls.port(url)),
-        Optional.ofNullable(url.getRawUserInfo())
-            .map(Urls::credentials)
-            .map(Urls::basicAuthorization));
+        new Endpoint(Urls.host(url.uri()), Urls.port(url.uri())), url.authorization());
   }
 
   /**

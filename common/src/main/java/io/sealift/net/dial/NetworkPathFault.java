@@ -16,7 +16,8 @@ public record NetworkPathFault(Cause cause, String finding) {
     OTHER_MACHINE("check the address, the port forwarding, and any guest login or TLS inspection"),
     ONLY_OTHER_IP_VERSION("run 'sealift join URL' again, or put that address into /etc/hosts"),
     PROXY("after a change of the proxy, repeat 'sealift join URL' with HTTPS_PROXY"),
-    NO_WEBSOCKETS("let each proxy on the way pass WebSockets to /v1/tunnel"),
+    NO_WEBSOCKETS(
+        "let each proxy on the way pass WebSockets to /v1/tunnel, without a login or a challenge"),
     TUNNEL_FAILED("run 'sealift status' at the head office"),
     SILENT("check that the service runs and is not overloaded"),
     NOT_ADMITTED(

@@ -53,7 +53,7 @@ public record NetworkPathProbe(
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
   /** Matches host names. TLS allows a name in SNI, but no IP address. */
-  private static final Pattern HOST_NAME = Pattern.compile("(?=.*[A-Za-z])[\\w.-]+");
+  private static final Pattern HOST_NAME = Pattern.compile("(?=.*[A-Za-z])[A-Za-z0-9.-]+");
 
   /**
    * A port that no real server uses. If a connection to it succeeds, a device on the path is

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.Map;
@@ -59,18 +58,16 @@ public final class ProxySettings {
       return Optional.empty();
     }
     try {
-      URI proxy = new URI(value.contains("://") ? value : "http://" + value);
-      if ("http".equalsIgnoreCase(proxy.getScheme())
-          && proxy.getHost() != null
-          && proxy.getPort() < 1 << 16) {
+      WebUrl proxy = WebUrl.parseServer(value, "http");
+      if (proxy.uri().getScheme().equals("http")) {
         return Optional.of(HttpProxy.of(proxy));
       }
-    } catch (URISyntaxException | IllegalArgumentException e) {
-      // Drop the exception, because its message contains the proxy's password.
+    } catch (IllegalArgumentException e) {
+      // The message below names the forms that work.
     }
     throw new IOException(
         "%s: must be http://HOST:PORT or http://USER:PASSWORD@HOST:PORT; correct it, or add %s to NO_PROXY"
-            .formatted(name, target.getHost()));
+            .formatted(name, Urls.host(target)));
   }
 
   /**
@@ -95,7 +92,7 @@ public final class ProxySettings {
   }
 
   private boolean isExempt(URI target) {
-    String host = target.getHost().toLowerCase(Locale.ROOT).replaceAll("[\\[\\]]", "");
+    String host = Urls.host(target).toLowerCase(Locale.ROOT).replaceAll("[\\[\\]]", "");
     return Pattern.compile("[,\\s]+")
         .splitAsStream(
             "localhost,127.0.0.0/8,::1,0.0.0.0," + variable("NO_PROXY").toLowerCase(Locale.ROOT))

@@ -7,14 +7,34 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Extracts ports, hosts and credentials from the URLs of web servers and proxies. */
 public final class Urls {
   private Urls() {}
 
+  /**
+   * The URL's host, or an empty string. {@link URI#getHost} is null for a name with an underscore.
+   */
+  public static String host(URI url) {
+    return hostAndPort(url).replaceFirst(":[0-9]*$", "");
+  }
+
   /** The URL's port, or the standard one of its scheme. */
   public static int port(URI url) {
-    return url.getPort() < 0 ? standardPort(url) : url.getPort();
+    String port = hostAndPort(url).substring(host(url).length());
+    return port.matches(":[0-9]{1,9}") ? Integer.parseInt(port.substring(1)) : standardPort(url);
+  }
+
+  /** The URL's percent-encoded credentials, if it has any. */
+  public static Optional<String> userInfo(URI url) {
+    return Optional.ofNullable(url.getRawAuthority())
+        .filter(authority -> authority.contains("@"))
+        .map(authority -> authority.substring(0, authority.lastIndexOf('@')));
+  }
+
+  private static String hostAndPort(URI url) {
+    return Objects.toString(url.getRawAuthority(), "").replaceFirst(".*@", "");
   }
 
   /**
@@ -24,7 +44,7 @@ public final class Urls {
    */
   public static Endpoint server(URI url) throws UnknownHostException {
     try {
-      return new Endpoint(Objects.toString(url.getHost(), ""), port(url));
+      return new Endpoint(host(url), port(url));
     } catch (IllegalArgumentException e) {
       throw (UnknownHostException) new UnknownHostException(e.getMessage()).initCause(e);
     }
@@ -35,7 +55,7 @@ public final class Urls {
    * scheme's default.
    */
   public static String hostHeader(URI url) {
-    return port(url) == standardPort(url) ? url.getHost() : url.getHost() + ":" + url.getPort();
+    return port(url) == standardPort(url) ? host(url) : host(url) + ":" + port(url);
   }
 
   private static int standardPort(URI url) {

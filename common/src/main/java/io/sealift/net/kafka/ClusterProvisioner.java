@@ -155,6 +155,13 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
                 warnings.add(
                     "%s also has rights outside %s; if another installation uses it, choose another with --user coordinator=NAME"
                         .formatted(user.principal(), requested.topics())));
+    for (String earlier : existing.usersOf(KafkaRole.COORDINATOR)) {
+      if (!users.contains(new KafkaUser(KafkaRole.COORDINATOR, earlier))) {
+        warnings.add(
+            "%s keeps the rights of a coordinator; delete its ACLs when no coordinator uses it, and name all regions in --regions, so that the new user has their rights"
+                .formatted(KafkaAcls.principal(earlier)));
+      }
+    }
     return requested.withUsers(users);
   }
 

@@ -73,7 +73,9 @@ public record KafkaRequirementsPrinter(KafkaRequirements required) {
                       .map(setting -> " --config " + setting)
                       .collect(Collectors.joining())));
     }
-    lines.addAll(List.of("", "# ACLs"));
+    lines.addAll(
+        List.of(
+            "", "# ACLs. If a user replaces another, also delete the ACLs of the earlier one."));
     lines.addAll(aclCommands());
     lines.addAll(List.of("", "# Optional: write quotas. Leave out users that have other work."));
     for (Quota quota : quotas()) {

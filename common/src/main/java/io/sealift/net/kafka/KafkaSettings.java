@@ -4,6 +4,7 @@ import io.sealift.net.tunnel.TunnelClient;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.runtime.config.ConfigCheck;
 import io.sealift.runtime.config.ConfigKey;
+import io.sealift.runtime.config.ConfigReader;
 import io.sealift.runtime.config.ConfigType;
 import io.sealift.runtime.config.Loopback;
 import io.sealift.runtime.config.PassThroughKeys;
@@ -206,7 +207,8 @@ public final class KafkaSettings {
     validateProperty(property, value)
         .ifPresent(
             problem -> {
-              throw new IllegalArgumentException("%s: %s".formatted(property, problem));
+              throw new IllegalArgumentException(
+                  "%s: %s".formatted(ConfigReader.printable(property), problem));
             });
   }
 

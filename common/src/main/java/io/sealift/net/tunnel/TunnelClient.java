@@ -94,7 +94,7 @@ public record TunnelClient(
 
   /** The head office's host and port. */
   public Endpoint server() {
-    return new Endpoint(url.getHost(), Urls.port(url));
+    return new Endpoint(Urls.host(url), Urls.port(url));
   }
 
   /** The proxy on the way to the head office. */

@@ -5,6 +5,7 @@ import io.sealift.net.dial.NetworkPathFault;
 import io.sealift.net.dial.NetworkPathFault.Cause;
 import io.sealift.net.dial.NetworkPathProbe;
 import io.sealift.net.dial.ProxyException;
+import io.sealift.net.http.AccessGates;
 import io.sealift.net.http.ClientWebSocket;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.runtime.schedule.Backoff;
@@ -49,7 +50,11 @@ public final class TunnelException extends IOException {
               Cause.TUNNEL_FAILED,
               "a proxy does not reach the coordinator, or limits requests (%s)".formatted(reason))
           : new NetworkPathFault(
-              Cause.NO_WEBSOCKETS, "a proxy refuses WebSockets (%s)".formatted(reason));
+              Cause.NO_WEBSOCKETS,
+              "%s (%s)"
+                  .formatted(
+                      AccessGates.describe(refusal.status()).orElse("a proxy refuses WebSockets"),
+                      reason));
     }
     if (TlsErrorClassifier.isUntrusted(cause)) {
       return NetworkPathFault.otherMachine(

@@ -114,7 +114,8 @@ public final class NetworkChecks {
             CheckResult.failed(
                 "kafka",
                 problem,
-                "for the commands that create all topics and ACLs: sealift init kafka --dry-run"));
+                "for the commands that create all topics and ACLs, repeat your 'sealift init kafka'"
+                    + " with --dry-run"));
       }
       if (findings.problems().isEmpty()) {
         results.add(

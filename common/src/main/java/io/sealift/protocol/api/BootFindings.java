@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param content the kind of the first disk. Without it, only its size is compared with the version
  *     before
  * @param processor the processor that the disk's boot loader needs; absent if it is unknown
+ * @param layout the volumes, boot loaders and defects; absent from clients before 0.3.0
  */
 @RecordBuilder
 public record BootFindings(
@@ -23,7 +24,8 @@ public record BootFindings(
     Optional<Firmware> ovaFirmware,
     Optional<Boolean> ovaIsWindows,
     Optional<DiskContent> content,
-    Optional<ProcessorFamily> processor)
+    Optional<ProcessorFamily> processor,
+    Optional<DiskLayout> layout)
     implements BootFindingsBuilder.With {
   public static final BootFindings NONE = BootFindingsBuilder.builder().build();
 

@@ -28,6 +28,8 @@ import java.util.Optional;
  *     {@code content} and {@code processor}
  * @param sharedPercent roughly how much of the first disk's data the version before has, 0 to 100;
  *     only for a new version's job, and a known kind of disk
+ * @param allowedDefects the defects of the version before, which the next one may have too; present
+ *     in a check if the coordinator accepts {@code allow} and the finding {@code layout}
  */
 @RecordBuilder
 public record ImportAnswer(
@@ -41,7 +43,8 @@ public record ImportAnswer(
     List<UnfinishedImport> unfinished,
     Optional<ToSign> toSign,
     Optional<Boolean> comparesDisks,
-    Optional<Integer> sharedPercent)
+    Optional<Integer> sharedPercent,
+    Optional<List<DiskLayout.DiskDefect>> allowedDefects)
     implements ImportAnswerBuilder.With {
 
   public ImportAnswer {

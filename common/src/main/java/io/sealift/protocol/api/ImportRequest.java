@@ -35,7 +35,8 @@ import java.util.Optional;
  * @param signature from {@code ssh-keygen -Y sign -n sealift}, over the {@code toSign} data that a
  *     dry run of the import has returned. If another import has taken that version number, the
  *     reason of the refusal is {@code SIGNATURE_MISMATCH}
- * @param force true to accept another architecture or kind of disk than the version before has
+ * @param force true to allow all checks of the disk to fail
+ * @param allow the checks of the disk that may fail
  */
 @RecordBuilder
 public record ImportRequest(
@@ -59,10 +60,25 @@ public record ImportRequest(
     Optional<ImportedFrom> importedFrom,
     Optional<BootFindings> findings,
     @JsonView(CopyTargetRequest.Hint.class) Optional<String> signature,
-    Optional<Boolean> force)
+    Optional<Boolean> force,
+    Optional<List<DiskCheck>> allow)
     implements ImportRequestBuilder.With {
   public ImportRequest {
     disks = List.copyOf(disks);
+  }
+
+  /** Whether the user accepts a disk that fails this check. */
+  public boolean allows(DiskCheck check) {
+    return force.orElse(false) || allow.orElse(List.of()).contains(check);
+  }
+
+  /**
+   * Returns the option that allows a check to fail. Clients before 0.3.0 have only {@code --force}.
+   */
+  public String optionThatAllows(DiskCheck check) {
+    return findings.flatMap(BootFindings::layout).isPresent()
+        ? "--allow " + check.word()
+        : "--force";
   }
 
   /**

@@ -8,8 +8,7 @@ import java.util.regex.Pattern;
 
 /** The address of a server, written {@code host:port}. An IPv6 address is in brackets. */
 public record Endpoint(String host, int port) {
-  private static final Pattern HOST =
-      Pattern.compile("[A-Za-z0-9.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}]");
+  private static final Pattern HOST = Pattern.compile("[\\w.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}]");
   private static final int MAX_PORT = 65_535;
 
   public Endpoint {
@@ -27,7 +26,8 @@ public record Endpoint(String host, int port) {
    */
   private static boolean isValidUrlHost(String host) {
     try {
-      return new URI("https://" + host).getHost() != null;
+      // Java knows no underscore in a name, but DNS and Compose do.
+      return new URI("https://" + host.replace('_', 'a')).getHost() != null;
     } catch (URISyntaxException e) {
       return false;
     }

@@ -243,7 +243,14 @@ public final class ConfigReader {
     }
   }
 
-  private static String printable(String name) {
+  /**
+   * Returns a setting's name for a message. The rest of a wrapped JAAS line looks like a name, and
+   * may have a password.
+   */
+  public static String printable(String name) {
+    if (name.contains("\"") || name.contains(";")) {
+      return "a line that may be the rest of a wrapped login";
+    }
     String sanitized = name.replaceAll("\\P{Print}", "?");
     return sanitized.length() <= 100 ? sanitized : sanitized.substring(0, 100) + "…";
   }

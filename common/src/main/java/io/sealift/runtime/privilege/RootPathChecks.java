@@ -48,12 +48,22 @@ public final class RootPathChecks {
      * itself.
      */
     CONTENT,
+    /** As {@link #ONLY_ROOT}, except in a trusted directory. */
+    ROOT_OR_TRUSTED,
     /**
      * Only root may be able to change the path and the file. Even the caller of sudo is not
      * trusted, because a systemd timer that uses the path may outlive that user's right to call
      * sudo.
      */
-    ONLY_ROOT
+    ONLY_ROOT;
+
+    /**
+     * Whether a timer may use the path later, so that the circumstances of this run count for
+     * nothing.
+     */
+    boolean isLasting() {
+      return this == ROOT_OR_TRUSTED || this == ONLY_ROOT;
+    }
   }
 
   /**
@@ -76,7 +86,7 @@ public final class RootPathChecks {
     for (String name : HOME_VARIABLES) {
       String value = environment.getOrDefault(name, "");
       if (!value.isBlank()) {
-        requireOnlyRoot(
+        requireRootOrTrusted(
             Path.of(value), name, "use sudo -i, or set %s to a directory of root".formatted(name));
       }
     }
@@ -92,6 +102,22 @@ public final class RootPathChecks {
     Optional<String> flaw = whyUntrusted(path);
     if (flaw.isPresent()) {
       throw new UntrustedPathException(label + ": " + refusalMessage(path, flaw.get(), advice));
+    }
+  }
+
+  /**
+   * Checks that only root can modify a path for data, unless it is in a directory of {@code
+   * SEALIFT_TRUSTED_DIRS}.
+   *
+   * @param label a label for the path in the error message
+   * @throws UntrustedPathException if another user can change the path or its content
+   */
+  public static void requireRootOrTrusted(Path path, String label, String advice)
+      throws IOException {
+    Optional<Exposure> exposure = findExposure(path, Strictness.ROOT_OR_TRUSTED);
+    if (exposure.isPresent()) {
+      throw new UntrustedPathException(
+          label + ": " + refusalWithWayOut(path, exposure.get(), advice));
     }
   }
 
@@ -114,15 +140,24 @@ public final class RootPathChecks {
   }
 
   private static void require(Path path, Strictness strictness) throws IOException {
-    Optional<String> flaw = whyUntrusted(path, strictness);
-    if (flaw.isPresent()) {
+    Optional<Exposure> exposure = findExposure(path, strictness);
+    if (exposure.isPresent()) {
+      String otherUser =
+          exposure.get().cause().contains(" belongs to ")
+              ? ", or run this as that user, with runuser or setpriv"
+              : "";
       throw new UntrustedPathException(
-          refusalMessage(
-              path,
-              flaw.get(),
-              "use a directory that only root can write, or run this as that user, with runuser or"
-                  + " setpriv"));
+          refusalWithWayOut(
+              path, exposure.get(), "use a directory that only root can write" + otherUser));
     }
+  }
+
+  private static String refusalWithWayOut(Path path, Exposure exposure, String advice)
+      throws IOException {
+    return refusalMessage(
+        path,
+        exposure.cause(),
+        advice + TrustedDirectories.adviceFor(exposure.resolved()).map("; "::concat).orElse(""));
   }
 
   static String refusalMessage(Path path, String cause, String advice) {
@@ -133,19 +168,19 @@ public final class RootPathChecks {
    * Describes how a user other than root could change the path or its content; empty if none can.
    */
   public static Optional<String> whyUntrusted(Path path) throws IOException {
-    return whyUntrusted(path, Strictness.ONLY_ROOT);
+    return findExposure(path, Strictness.ONLY_ROOT).map(Exposure::cause);
   }
 
-  private static Optional<String> whyUntrusted(Path path, Strictness strictness)
+  private static Optional<Exposure> findExposure(Path path, Strictness strictness)
       throws IOException {
     try {
-      return walk(path.toAbsolutePath(), strictness, 0).map(Exposure::cause);
+      return walk(path.toAbsolutePath(), strictness, 0);
     } catch (NoSuchFileException e) {
       // Also check the normalized path: creating "missing/../name" in Java creates "name".
       Path normalized = path.toAbsolutePath().normalize();
       return normalized.equals(path.toAbsolutePath())
           ? Optional.empty()
-          : whyUntrusted(normalized, strictness);
+          : findExposure(normalized, strictness);
     }
   }
 
@@ -167,13 +202,17 @@ public final class RootPathChecks {
   private static Optional<Exposure> walk(Path path, Strictness strictness, int linkCount)
       throws IOException {
     if (!EffectiveUser.isRoot()
-        || (strictness != Strictness.ONLY_ROOT && Boolean.getBoolean(TRUST_ALL_PROPERTY))
+        || (!strictness.isLasting() && Boolean.getBoolean(TRUST_ALL_PROPERTY))
         || !path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
       return Optional.empty();
     }
     Entry parent = Entry.of(Objects.requireNonNull(path.getRoot()));
     // Trust the owner of "/" like root: in a user namespace, the real root has another uid.
     int systemUid = parent.uid;
+    var trusted =
+        TrustedDirectories.parse(
+            strictness == Strictness.ONLY_ROOT ? null : System.getenv(TrustedDirectories.VARIABLE));
+    boolean reliesOnTrust = false;
     for (int i = 0; i < path.getNameCount() && parent.isDirectory; i++) {
       Entry entry = Entry.of(parent.path.resolve(path.getName(i)).normalize());
       boolean isLast = i + 1 == path.getNameCount();
@@ -182,9 +221,18 @@ public final class RootPathChecks {
           entry
               .foreignOwner(parent, strictness, systemUid)
               .or(() -> entry.otherWriters(strictness, isLast));
-      if (cause.isPresent()) {
+      Path resolved = entry.path.resolve(remainingPath).normalize();
+      if (cause.isPresent()
+          && (!trusted.contains(resolved) || TrustedDirectories.belongsToServices(entry.path))) {
+        return Optional.of(new Exposure(cause.get(), resolved));
+      }
+      reliesOnTrust |= cause.isPresent();
+      if (reliesOnTrust
+          && entry.isLink
+          && !trusted.contains(parent.path.resolve(Files.readSymbolicLink(entry.path)))) {
         return Optional.of(
-            new Exposure(cause.get(), entry.path.resolve(remainingPath).normalize()));
+            new Exposure(
+                "the link %s leaves the trusted directory".formatted(entry.path), resolved));
       }
       if (entry.isLink && !(isLast && entry.isDescriptor())) {
         return linkCount == MAX_LINKS
@@ -266,7 +314,7 @@ public final class RootPathChecks {
     }
 
     private static boolean isSudoCaller(Strictness strictness, String variable, int id) {
-      return strictness != Strictness.ONLY_ROOT
+      return !strictness.isLasting()
           && id != 0
           && Integer.toString(id).equals(System.getenv(variable));
     }

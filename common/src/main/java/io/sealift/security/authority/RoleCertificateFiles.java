@@ -2,6 +2,7 @@ package io.sealift.security.authority;
 
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.FileLocks;
 import io.sealift.security.tls.CertificateExpiry;
 import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.TlsCertificate;
@@ -91,7 +92,7 @@ public record RoleCertificateFiles(Path directory) {
                   StandardOpenOption.CREATE,
                   StandardOpenOption.WRITE,
                   LinkOption.NOFOLLOW_LINKS);
-          FileLock lock = channel.lock()) {
+          FileLock lock = FileLocks.acquire(directory, channel::lock)) {
         write(
             new TlsCertificate(
                 List.of(renewed), Pem.privateKey(directory.resolve(KEY_AND_CERTIFICATE))));

@@ -239,7 +239,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
     } catch (AuthorizationException e) {
       throw RefusedException.conflict(
           "region",
-          "the coordinator may not create topics; first run: %s --regions %s --replication-factor %d%s"
+          "the coordinator may not create topics, or lacks the ACLs of this region; first run: %s --regions %s --replication-factor %d%s"
               .formatted(
                   initKafkaCommand(), region.region(), replicationFactor, userOption(region)));
     }
@@ -247,7 +247,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
 
   private String userOption(Region region) {
     if (clients.settings().usesSasl()) {
-      return " --user %s=USER".formatted(Principals.agent(region.region()));
+      return " --user coordinator=USER --user %s=USER".formatted(Principals.agent(region.region()));
     }
     return region.generation() > 1 ? " --user " + region.principal() : "";
   }

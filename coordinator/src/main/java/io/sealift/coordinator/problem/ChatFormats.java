@@ -27,7 +27,7 @@ final class ChatFormats {
   /** Recognizes a chat by its URL. Returns {@code JSON} for all other URLs. */
   static WebhookFormat detect(URI url) {
     String query = Urls.decode(Objects.toString(url.getRawQuery(), ""));
-    String address = (url.getHost() + url.getPath() + "?" + query).toLowerCase(Locale.ROOT);
+    String address = (Urls.host(url) + url.getPath() + "?" + query).toLowerCase(Locale.ROOT);
     return Stream.of(WebhookFormat.values())
         .filter(format -> address.matches(urlPattern(format)))
         .findFirst()

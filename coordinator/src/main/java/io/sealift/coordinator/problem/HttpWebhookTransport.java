@@ -30,9 +30,9 @@ public record HttpWebhookTransport(ProxySettings proxies) implements WebhookClie
   @Override
   public CompletableFuture<BufferedResponse> send(URI url, String contentType, byte[] body) {
     Map<String, String> headers = new HashMap<>(Map.of("content-type", contentType));
-    if (url.getRawUserInfo() != null) {
-      headers.put("Authorization", Urls.basicAuthorization(Urls.credentials(url.getRawUserInfo())));
-    }
+    Urls.userInfo(url)
+        .map(Urls::credentials)
+        .ifPresent(login -> headers.put("Authorization", Urls.basicAuthorization(login)));
     try {
       var target = HttpTarget.of(url, Optional.empty(), proxiesFor(url));
       return new HttpCall("POST", url, headers, target, TIMEOUT)

@@ -7,18 +7,16 @@ import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.Webhook.Event;
 import io.sealift.model.IdSource;
 import io.sealift.model.ReadableTime;
+import io.sealift.net.dial.WebUrl;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.WebhookFormat;
 import io.sealift.protocol.message.UntrustedText;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -37,9 +35,7 @@ public record WebhookClient(SecretSealer sealer, IdSource ids, Transport transpo
    * The accepted webhook URLs; the two groups form the origin. After a password, a second "@" is
    * refused, because a part of an unescaped password would otherwise be shown as the host.
    */
-  private static final Pattern URL =
-      Pattern.compile(
-          "(https?://)(?:[^/?#@]{1,500}@(?!.*@))?([^/?#@]{1,255})(?:[/?][!-~]{0,2000})?");
+  private static final int MAX_URL_CHARACTERS = 2800;
 
   /**
    * Creates a webhook record with a new id. The URL is a secret, so it is stored encrypted; only
@@ -49,29 +45,27 @@ public record WebhookClient(SecretSealer sealer, IdSource ids, Transport transpo
    * @throws RefusedException with {@code INVALID} unless the URL is an HTTP or HTTPS URL
    */
   public Webhook create(String url, Optional<WebhookFormat> format) {
-    Matcher parts = URL.matcher(url);
+    WebUrl parsed;
     try {
-      if (parts.matches() && new URI(url).parseServerAuthority().getPort() < 1 << 16) {
-        String id = "wh-" + ids.next();
-        String origin = parts.group(1) + parts.group(2);
-        var effectiveFormat =
-            Optional.of(format.orElseGet(() -> ChatFormats.detect(URI.create(url))));
-        return new Webhook(
-            id,
-            origin,
-            sealer.seal(id, url),
-            List.of(),
-            List.of(),
-            Optional.empty(),
-            effectiveFormat);
-      }
-    } catch (URISyntaxException e) {
-      // The exception is dropped, because its message contains the secret URL.
+      parsed = WebUrl.parse(url);
+    } catch (IllegalArgumentException e) {
+      throw RefusedException.invalid(
+          "url", "must be http(s)://[USER:PASSWORD@]HOST/PATH, but " + e.getMessage());
     }
-    throw RefusedException.invalid(
-        "url",
-        "must be http(s)://[USER:PASSWORD@]HOST/PATH; percent-encode special characters, such as"
-            + " %40 for @");
+    String secretUrl = parsed.uriWithCredentials().toString();
+    if (secretUrl.length() > MAX_URL_CHARACTERS) {
+      throw RefusedException.invalid(
+          "url", "must have at most %d characters".formatted(MAX_URL_CHARACTERS));
+    }
+    String id = "wh-" + ids.next();
+    return new Webhook(
+        id,
+        parsed.uri().getScheme() + "://" + parsed.uri().getRawAuthority(),
+        sealer.seal(id, secretUrl),
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        Optional.of(format.orElseGet(() -> ChatFormats.detect(parsed.uri()))));
   }
 
   /** Posts the events to the webhook. Completes with the failure, or empty on success. */

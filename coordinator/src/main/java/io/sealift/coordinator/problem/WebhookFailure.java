@@ -99,8 +99,8 @@ public record WebhookFailure(String summary, Optional<String> quotation) {
         .flatMap(part -> Stream.of(part, Urls.decode(part)))
         .forEach(redactor::register);
     String redacted = text;
-    if (url.getRawUserInfo() != null) {
-      String login = Urls.credentials(url.getRawUserInfo());
+    if (Urls.userInfo(url).isPresent()) {
+      String login = Urls.credentials(Urls.userInfo(url).orElseThrow());
       redactor.register(Urls.basicAuthorization(login).substring("Basic ".length()));
       // Unlike the redactor, also hide a short password. Without a password, the user is a token.
       String password = login.substring(login.indexOf(':') + 1);

@@ -40,6 +40,7 @@ record WaitingReasons(
         .or(() -> closedLink(target))
         .or(() -> outage(target.id()))
         .or(() -> withoutAgent(target))
+        .or(() -> withoutTasks(target))
         .or(() -> uplinkBusy(target))
         .or(() -> withoutData(target));
   }
@@ -116,6 +117,21 @@ record WaitingReasons(
             .needsUpgrade(target.region(), now)
             .map(message -> reason(FailureCode.NEEDS_UPGRADE, message))
             .orElseGet(() -> reason(FailureCode.NO_AGENT, noAgent(agents, target.region(), now))));
+  }
+
+  /** An upload needs no task, but its checks before and after do. */
+  private Optional<FailureJson> withoutTasks(TargetCopy target) {
+    var alive = agents.aliveIn(target.region(), now);
+    boolean isUploading = target.imported() && target.state() instanceof TargetState.Creating;
+    return target.state().isRunning()
+            && !isUploading
+            && !alive.isEmpty()
+            && alive.stream().allMatch(agent -> agent.kafkaProblem().isPresent())
+        ? Optional.of(
+            reason(
+                FailureCode.NO_AGENT,
+                "region %s cannot take tasks from Kafka".formatted(target.region())))
+        : Optional.empty();
   }
 
   private Optional<FailureJson> outage(TargetId id) {

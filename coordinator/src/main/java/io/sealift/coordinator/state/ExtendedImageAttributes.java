@@ -3,6 +3,7 @@ package io.sealift.coordinator.state;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.ImageId;
 import io.sealift.model.digest.ImageDigest;
+import io.sealift.protocol.api.BootFindings;
 import io.sealift.protocol.api.BootFindings.DiskContent;
 import io.sealift.protocol.api.Build;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -49,6 +50,7 @@ public record ExtendedImageAttributes(ImageId imageId, Status status, Traits tra
    * Operating system and hardware features of the image, in the values of the ECS interface.
    *
    * @param content the kind of the first disk, if its import has recognised one
+   * @param findings what the import has detected, if its client was of release 0.3.0 or later
    */
   @RecordBuilder
   public record Traits(
@@ -62,7 +64,8 @@ public record ExtendedImageAttributes(ImageId imageId, Status status, Traits tra
       Optional<String> imdsSupport,
       Optional<String> version,
       Optional<String> secureBoot,
-      Optional<DiskContent> content)
+      Optional<DiskContent> content,
+      Optional<BootFindings> findings)
       implements ExtendedImageAttributesTraitsBuilder.With {
     public static final Traits NONE = ExtendedImageAttributesTraitsBuilder.builder().build();
 

@@ -59,6 +59,7 @@ final class DocumentedErrorsTest {
           Optional.of("v2"),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
 
   private ApiFixture api;

@@ -49,6 +49,7 @@ final class EquivalentInterfacesTest {
           Optional.of("v2"),
           Optional.of("7"),
           Optional.of("supported"),
+          Optional.empty(),
           Optional.empty());
 
   /** How a request arrives. The console and the command line use REST. */

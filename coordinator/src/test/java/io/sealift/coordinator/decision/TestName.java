@@ -164,7 +164,8 @@ public final class TestName {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        empty());
+        empty(),
+        Optional.empty());
   }
 
   public TargetCopy uploaded(AccountId account, ImportRequest request) {

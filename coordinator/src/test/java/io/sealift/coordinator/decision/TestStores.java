@@ -186,6 +186,7 @@ public final class TestStores {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty())));
     work();
     TargetCopy target = cluster.target(job, FakeRegions.NORTH);

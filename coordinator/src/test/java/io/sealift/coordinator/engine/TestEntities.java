@@ -157,6 +157,7 @@ final class TestEntities {
                 Optional.of("v2"),
                 Optional.of("7"),
                 Optional.of("supported"),
+                Optional.empty(),
                 Optional.empty())));
     all.put("image-profile-empty", ExtendedImageAttributes.of(IMAGE));
     all.put(

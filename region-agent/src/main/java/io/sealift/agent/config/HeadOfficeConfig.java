@@ -1,6 +1,8 @@
 package io.sealift.agent.config;
 
 import io.sealift.net.dial.ProxySettings;
+import io.sealift.net.dial.Urls;
+import io.sealift.net.dial.WebUrl;
 import io.sealift.net.tunnel.TunnelClient;
 import io.sealift.net.tunnel.TunnelCredentials;
 import io.sealift.runtime.config.ConfigKey;
@@ -37,12 +39,11 @@ public final class HeadOfficeConfig {
   private HeadOfficeConfig() {}
 
   private static URI parseUrl(String text) {
-    if (!text.matches("https://[^/@?#]+/?")
-        || URI.create(text).getHost() == null
-        || URI.create(text).getPort() > 65_535) {
+    URI url = WebUrl.parse(text).plainUri();
+    if (!url.getScheme().equals("https") || url.getPath().length() > 1) {
       throw new IllegalArgumentException("must be https://HOST or https://HOST:PORT");
     }
-    return URI.create(text);
+    return url;
   }
 
   private static String parseProxy(String text) {
@@ -93,6 +94,6 @@ public final class HeadOfficeConfig {
   /** Whether Kafka's addresses are local ports that must be forwarded to another machine. */
   static boolean forwardsKafka(ConfigValues values, String bootstrapServers) {
     return bootstrapServers.matches("localhost:\\d+(,localhost:\\d+)*")
-        && values.find(URL).filter(url -> !Loopback.isLoopback(url.getHost())).isPresent();
+        && values.find(URL).filter(url -> !Loopback.isLoopback(Urls.host(url))).isPresent();
   }
 }

@@ -2,12 +2,13 @@ package io.sealift.agent.config;
 
 import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.kms.vault.VaultSettings;
+import io.sealift.net.dial.Urls;
+import io.sealift.net.dial.WebUrl;
 import io.sealift.runtime.config.ConfigKey;
 import io.sealift.runtime.config.ConfigType;
 import io.sealift.runtime.config.ConfigValues;
 import io.sealift.runtime.config.Loopback;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +96,7 @@ public final class KeyRingConfig {
     if (!values.find(VAULT_CLEAR_TEXT).orElse(true)
         && values
             .find(VAULT_URL)
-            .filter(url -> url.getScheme().equals("http") && !Loopback.isLoopback(url.getHost()))
+            .filter(url -> url.getScheme().equals("http") && !Loopback.isLoopback(Urls.host(url)))
             .isPresent()) {
       problems.add(
           "%s: would send the token unencrypted; use https, or set %s = true"
@@ -143,15 +144,10 @@ public final class KeyRingConfig {
   }
 
   private static URI parseUrl(String text) {
-    String errorMessage = "must be like https://vault.example:8200";
     try {
-      URI url = new URI(text.replaceFirst("/+$", ""));
-      if (!text.matches("https?://[^@?#]+") || url.getHost() == null || url.getPort() > 65_535) {
-        throw new IllegalArgumentException(errorMessage);
-      }
-      return url;
-    } catch (URISyntaxException e) {
-      throw new IllegalArgumentException(errorMessage, e);
+      return WebUrl.parse(text.replaceFirst("/+$", "")).plainUri();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("must be like https://vault.example:8200", e);
     }
   }
 }

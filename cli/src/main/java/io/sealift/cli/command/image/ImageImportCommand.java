@@ -23,6 +23,7 @@ import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.DiskCheck;
 import io.sealift.protocol.api.ImageApi;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImportAnswer;
@@ -39,9 +40,11 @@ import io.sealift.protocol.api.VersionJson;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -92,10 +95,15 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
   private @Nullable Path keyFile;
 
   @Option(
-      names = "--force",
+      names = "--allow",
+      paramLabel = "CHECK",
+      split = ",",
       description =
-          "Also if the disk is cut off, was not shut down, or is of another kind than the version"
-              + " before.")
+          "Accept a disk that fails this check: truncated, damaged, unclean, empty, kind, disks,"
+              + " architecture or firmware. The next version may then have the same defect.")
+  private Set<DiskCheck> allowed = EnumSet.noneOf(DiskCheck.class);
+
+  @Option(names = "--force", description = "Accept a disk that fails any check; prefer --allow.")
   private boolean force;
 
   @Mixin private ImportFileOptions fileOptions;
@@ -119,7 +127,11 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     DiskInput input = DiskInput.parse(argument, "FILE");
     fileOptions.check(input);
-    fileOptions.allowsTruncated |= force;
+    if (force) {
+      allowed = EnumSet.allOf(DiskCheck.class);
+    } else if (fileOptions.allowsTruncated) {
+      allowed.add(DiskCheck.TRUNCATED);
+    }
     if (keyFile != null) {
       signer = Optional.of(openSigner(client, keyFile));
     }
@@ -186,30 +198,30 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
         }
       }
     }
+    // A disk whose predecessor was cut off is judged later, by how much it lacks.
+    fileOptions.allowsTruncated =
+        allowed.contains(DiskCheck.TRUNCATED)
+            || checkResponse.allowedDefects().orElse(List.of()).stream()
+                .anyMatch(defect -> defect.check() == DiskCheck.TRUNCATED);
     try (ImportSourceDisks source = fetch(input)) {
-      input.requireUnchanged();
       List<HashedDisk> disks;
       try (ProgressDisplay display = progress()) {
         disks = fileOptions.hash(source, display, this::printNote);
       }
       request = request.withDisks(disks.stream().map(HashedDisk::description).toList());
-      ImportDiskChecks checks = new ImportDiskChecks(source.disks());
-      if (!force) {
-        checks.requireNoDefects(client, request, fileOptions.allowsTruncated);
-      }
-      request = BootOptions.withFindings(request, source.findings(), messages());
-      if (checkResponse.comparesDisks().orElse(false)) {
-        request =
-            checks.withFindings(request).withForce(force ? Optional.of(true) : Optional.empty());
-      } else {
-        printNote("the head office needs an upgrade to compare the disk with the version before");
-      }
+      ImportDiskChecks checks = new ImportDiskChecks(source.disks(), checkResponse, allowed);
+      checks.requireNoDefects(client, request);
+      request =
+          BootOptions.withFindings(
+              request, checks.withFirmware(source.declaredFindings()), messages());
+      request = checks.withFindings(request, messages());
 
       ImportAnswer response =
           signer.isEmpty()
               ? submitImport(client, request)
               : signer.get().send(request, signed -> submitImport(client, signed));
       if (response.outcome().is(Outcome.NEW_VERSION)) {
+        checks.explain(request, messages());
         checks.warnIfCostly(request, response, messages());
       }
       ImportResult result;

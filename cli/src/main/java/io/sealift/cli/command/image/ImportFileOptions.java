@@ -2,7 +2,7 @@ package io.sealift.cli.command.image;
 
 import io.sealift.cli.argument.ByteCountConverter;
 import io.sealift.client.download.DownloadDirectory;
-import io.sealift.client.download.DownloadUrl;
+import io.sealift.client.download.ExpectedChecksum;
 import io.sealift.client.format.ImageFormat;
 import io.sealift.client.input.DiskInput;
 import io.sealift.client.input.ImportFormatResolver;
@@ -15,6 +15,7 @@ import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.report.UserMessages;
 import io.sealift.client.transfer.HashedDisk;
 import io.sealift.model.SnapshotGeometry;
+import io.sealift.net.dial.WebUrl;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -90,7 +91,7 @@ final class ImportFileOptions {
           throw new TypeConversionException(e.getMessage());
         }
       }
-      if (text.isBlank() || DownloadUrl.isUrl(text.strip())) {
+      if (text.isBlank() || WebUrl.isUrl(text.strip())) {
         throw new TypeConversionException("must be a local path or an NBD export");
       }
       return new DiskInput.FromFile(Path.of(text));
@@ -139,8 +140,8 @@ final class ImportFileOptions {
           Stream.concat(Stream.of(importInput.disk()), dataDisks.stream()).toList(),
           new ImportFormatResolver(format(), allowsTruncated),
           new ImportWorkspace(tempDirectory(), maxUnpackedBytes, display, messages),
-          Optional.of(
-              new StdinDisk(input, Optional.ofNullable(sizeBytes), importInput.pipedChecksum())));
+          Optional.of(new StdinDisk(input, Optional.ofNullable(sizeBytes))),
+          importInput.unverifiedChecksum());
     } catch (CommandFailure e) {
       throw importInput.handleRefusal(e);
     }
@@ -153,23 +154,28 @@ final class ImportFileOptions {
     importInput.fetch(display);
     List<HashedDisk> disks;
     try (ImportSourceDisks source = open(importInput, input, display, messages)) {
-      importInput.requireUnchanged();
+
       disks = hash(source, display, messages);
     }
     importInput.deleteDownload();
     return disks;
   }
 
-  /** Reads the disks once, for their digests. */
+  /** Reads the disks once, for their digests and for a checksum that is not yet verified. */
   List<HashedDisk> hash(
       ImportSourceDisks source, ProgressDisplay display, Consumer<String> messages)
-      throws IOException, InterruptedException {
+      throws IOException, InterruptedException, CommandFailure {
+    Optional<ExpectedChecksum> checksum = source.unverifiedChecksum();
     List<HashedDisk> disks =
         HashedDisk.of(
             source.disks(),
             geometry,
+            checksum.map(expected -> expected::update),
             new TransferProgressPrinter(display, "digest", () -> "reading", messages));
     display.remove("digest");
+    if (checksum.isPresent()) {
+      checksum.get().require();
+    }
     return disks;
   }
 

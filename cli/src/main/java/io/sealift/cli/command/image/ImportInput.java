@@ -1,6 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.client.disk.DiskFile;
 import io.sealift.client.download.Checksum;
 import io.sealift.client.download.ResumableDownload;
 import io.sealift.client.format.DiskFileRange;
@@ -18,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,12 +30,6 @@ final class ImportInput implements AutoCloseable {
   private final Optional<Checksum> expectedChecksum;
 
   private final Optional<ResumableDownload> download;
-
-  /**
-   * The local file's path and identity, recorded before its checksum was verified, to detect later
-   * changes.
-   */
-  private Optional<Map.Entry<Path, DiskFile.Identity>> checkedFile = Optional.empty();
 
   ImportInput(
       DiskInput input, Optional<Checksum> expectedChecksum, Optional<ResumableDownload> download) {
@@ -92,37 +84,23 @@ final class ImportInput implements AutoCloseable {
   }
 
   /**
-   * Returns the expected checksum if the disk comes from standard input, and otherwise empty. A
-   * pipe can be read only once, so its reader must verify the checksum.
+   * Returns the checksum that the reader of the input must verify. A download has verified its own.
    */
-  Optional<Checksum> pipedChecksum() {
-    return path().equals(StdinDisk.ARGUMENT) ? expectedChecksum : Optional.empty();
+  Optional<Checksum> unverifiedChecksum() {
+    return expectedChecksum.filter(any -> download.isEmpty());
   }
 
   /** Downloads the file if it has a URL, and checks its checksum. */
   void fetch(ProgressDisplay display) throws IOException, InterruptedException, CommandFailure {
     if (download.isPresent()) {
       download.get().fetch(display);
-    } else if (expectedChecksum.isPresent() && pipedChecksum().isEmpty()) {
-      Path file = path();
-      if (Files.exists(file) && !Files.isRegularFile(file) && !DiskFileRange.isBlockDevice(file)) {
-        throw CommandFailure.refused(
-            "%s is no file or block device; use - for a pipe".formatted(file));
-      }
-      checkedFile = Optional.of(Map.entry(file, DiskFile.Identity.of(file)));
-      expectedChecksum
-          .get()
-          .require(expectedChecksum.get().compute(file, display), file.toString());
-    }
-  }
-
-  /**
-   * Refuses a file that has changed since {@link #fetch}. Call this method after opening the file.
-   */
-  void requireUnchanged() throws IOException, CommandFailure {
-    if (checkedFile.isPresent()
-        && !DiskFile.Identity.of(checkedFile.get().getKey()).equals(checkedFile.get().getValue())) {
-      throw CommandFailure.refused("%s changed during the import".formatted(path()));
+    } else if (expectedChecksum.isPresent()
+        && !path().equals(StdinDisk.ARGUMENT)
+        && Files.exists(path())
+        && !Files.isRegularFile(path())
+        && !DiskFileRange.isBlockDevice(path())) {
+      throw CommandFailure.refused(
+          "%s is no file or block device; use - for a pipe".formatted(path()));
     }
   }
 

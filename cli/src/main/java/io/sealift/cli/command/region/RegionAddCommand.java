@@ -114,13 +114,13 @@ public final class RegionAddCommand extends ClientCommand {
     if (reencryptedRing.isEmpty() && !client.call(SiteApi.LIST_CERTIFICATES).hasAuthority()) {
       commandOutput.result(added);
       commandOutput.line(
-          "%s This cluster signs no certificates, so there is no join token. With 'sealift up', restart it with all regions in --regions. Otherwise, start an agent with agent.region = %s, as the Kafka user %s (docs/guides/sites.md)."
-              .formatted(statusMessage, id, added.principal()));
+          "%s This cluster signs no certificates, so there is no join token. With 'sealift up', restart it with all regions in --regions. Otherwise, start an agent with agent.region = %s (docs/guides/own-kafka.md)."
+              .formatted(statusMessage, id));
       String user = added.principal();
       if (!user.equals(Principals.agent(id))) {
         printNote(
-            "If Kafka has access rules, first run 'sealift init kafka' with --regions %s --user %s. That also ends the access of the region's earlier users."
-                .formatted(id, user));
+            "Only if Kafka's users are certificates from 'sealift init certificates': the agent is now the user %s, so first run 'sealift init kafka' with --regions %s --user %1$s. That ends the access of the region's earlier users. A SASL user needs no change."
+                .formatted(user, id));
       }
       return;
     }

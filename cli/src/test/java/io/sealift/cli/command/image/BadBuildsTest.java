@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.cli.CliRun;
 import io.sealift.cli.WithTransfers;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,11 +28,18 @@ class BadBuildsTest extends WithTransfers {
       code() { put 0 '\\353c'; }
       system() { table "$@"; code; ext; }
       esp() { table gpt '1M,1M,U\\n2M,29M'; }
-      loader() { put 1049088 MZ; put 1049148 @; put 1049152 "PE\\0\\0$1"; put 1049244 '\\n'; }
-      x86() { loader 'd\\206'; }
-      arm() { loader 'd\\252'; }
+      loader() {
+        { printf 'MZ%058d@\\0\\0\\0' 0; printf "PE\\0\\0$1%086d\\n\\0" 0; } >program
+        mformat -i d@@1M -T 2048 ::; mmd -i d@@1M EFI "EFI/${2%/*}"; mcopy -i d@@1M program "::EFI/$2"
+      }
+      x86() { loader 'd\\206' "${1:-BOOT/BOOTX64.EFI}"; }
+      arm() { loader 'd\\252' boot/bootaa64.efi; }
       edit() { debugfs -w -R "$1" 'd?offset=2097152'; }
       iso() { genisoimage -quiet -o d t; }
+      second() { mke2fs -qF -t ext4 -d t -E offset=33554432 d 29M; }
+      two() { truncate -s 64M d; printf '2M,29M\\n32M,29M\\n' | sfdisk -q d; code; ext; second; }
+      logical() { table dos '1M,,E\\n2M,29M'; code; ext; }
+      parted_code() { put 0 '\\372\\270\\0\\20\\216\\320\\274\\0\\260\\270'; }
       files 200K
       """;
 
@@ -66,22 +75,35 @@ class BadBuildsTest extends WithTransfers {
           iso              | iso; truncate -s 100K d                 | its file system needs
           system           | system dos 2M,20M                       | partition 1 has 20971520 bytes
           system           | system gpt; put 1090 x                  | GPT is damaged
-          system | system gpt; truncate -s 31M d; truncate -s 32M d  | backup GPT is missing
+          system gpt | system gpt; truncate -s 31M d; truncate -s 32M d | backup GPT is missing
+          files 9M; two    | files 9M; two; rm t/*; second           | partition 2 is almost empty
+          files 9M; two    | files 9M; two; sfdisk -q --delete d 2   | partition 2 is missing
+          esp; x86; ext    | esp; x86 debian/grubx64.efi; ext        | no boot loader in EFI/BOOT
+          system           | table dos '2M,29M,L,*'; parted_code; ext | no boot loader for BIOS
+          system           | system; put 392 'GRUB \\0'; put 92 '\\1' | no boot loader for BIOS
+          logical          | logical; edit 'ssv state 3'             | partition 5 is marked
           system | system; truncate -s 9M d; truncate -s 32M d       | lacks its backup superblock
           system           | system; edit 'feature needs_recovery'   | was not unmounted
           system           | system; edit 'ssv state 3'              | e2fsck
           system           | system; put 2101238 S1SUSPEND           | hibernated
           """)
-  void aBadBuildIsRefusedUnlessItIsForced(String before, String next, String evidence)
+  void aBadBuildIsRefusedUntilEachOfItsChecksIsAllowed(String before, String next, String evidence)
       throws Exception {
     assertPasses(built(before));
 
     CliRun refused = built(next);
 
     assertEnded(refused, 4, evidence);
-    assertThat(refused.err()).hasLineCount(1).contains("--force");
+    assertThat(refused.err()).hasLineCount(1).contains("--allow ");
     assertThat(imports()).hasSize(1);
-    assertPasses(importing(directory.resolve("d"), "--force"));
+
+    Set<String> options = new LinkedHashSet<>();
+    for (CliRun run = refused; run.exitCode() != 0; ) {
+      String advice =
+          run.err().strip().replaceFirst(".*?(--architecture \\w+ )?--allow", "$1--allow");
+      assertThat(options.add(advice)).as(run.err()).isTrue();
+      run = importing(directory.resolve("d"), String.join(" ", options).split(" "));
+    }
     assertThat(importing(directory.resolve("d")).json().path("upToDate").asBoolean()).isTrue();
   }
 
@@ -97,6 +119,8 @@ class BadBuildsTest extends WithTransfers {
           files 5M; bare      | files 0; table; ext
           noise 0 1           | truncate -s 1M d
           iso                 | iso
+          files 9M; two       | files 18M; two; rm t/*; second
+          system              | table; code; mke2fs -qF -d t -E offset=2097152 d 9M; truncate -s 11M d
           """)
   void aChangedSystemAndADataDiskPass(String before, String next) throws Exception {
     assertPasses(built(before));
@@ -112,6 +136,77 @@ class BadBuildsTest extends WithTransfers {
 
     assertEnded(built(script, "--format", format), 4, "its partition table needs");
     assertPasses(built(script, "--format", format, "--allow-truncated"));
+  }
+
+  @Test
+  void aDefectOfTheVersionBeforeIsAllowedAndNoOther() throws Exception {
+    String unclean = "system; edit 'feature needs_recovery'";
+    assertPasses(built(unclean, "--allow", "unclean"));
+
+    assertEnded(built(unclean), 0, "as in the version before");
+    assertEnded(built(unclean + "; edit 'ssv state 3'"), 4, "--allow damaged");
+    assertEnded(
+        built(unclean + "; edit 'ssv state 3'", "--allow", "unclean,empty"), 4, "--allow damaged");
+    assertPasses(built("system"));
+    assertEnded(built(unclean), 4, "--allow unclean");
+  }
+
+  @Test
+  void aDiskThatWasAllowedToBeShortMustNotBeMuchShorter() throws Exception {
+    assertPasses(built("system; truncate -s 30M d", "--allow-truncated"));
+
+    assertPasses(built("system; truncate -s 30M d"));
+    assertEnded(built("system; truncate -s 20M d"), 4, "--allow truncated");
+  }
+
+  @Test
+  void forceAllowsEveryCheck() throws Exception {
+    assertPasses(built("system"));
+
+    assertPasses(built("bare; truncate -s 9M d", "--force"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          system gpt; truncate -s 31M d; truncate -s 32M d | unless the builder leaves it out
+          system gpt; truncate -s 31M d                    | truncate -s 33554432
+          esp; x86 debian/grubx64.efi; ext                 | but the loader is EFI/debian/grubx64.efi
+          esp; x86 BOOT/BOOTIA32.EFI; ext                  | install a 64-bit loader
+          table dos '2M,29M,L,*'; parted_code; ext         | partition 1 has no boot loader
+          table; noise 2 1; put 2097155 '\\055FVE-FS-'           | manage-bde
+          """)
+  void anUnusualFirstVersionGetsAWarningWithItsCure(String script, String warning)
+      throws Exception {
+    assertEnded(built(script), 0, warning);
+  }
+
+  @Test
+  void aDataDiskThatBootsIsNamed() throws Exception {
+    shell(FUNCTIONS + "system; mv d system.raw");
+
+    assertEnded(
+        built("bare", "--data-disk", directory.resolve("system.raw").toString()),
+        0,
+        "only disk 1 has a boot loader");
+  }
+
+  @Test
+  void aGuessThatWasOverruledOnceStaysOverruled() throws Exception {
+    assertEnded(built("system", "--boot-mode", "uefi"), 4, "--allow firmware");
+    assertPasses(built("system", "--boot-mode", "uefi", "--allow", "firmware"));
+
+    assertPasses(built("system", "--boot-mode", "uefi"));
+    assertPasses(built("system"));
+    assertEnded(built("table"), 4, "almost empty");
+  }
+
+  @Test
+  void aLoaderOnAnyFatPartitionBootsByUefi() throws Exception {
+    assertPasses(built("table dos '1M,1M\\n2M,29M'; code; x86; ext", "--boot-mode", "uefi"));
   }
 
   @Test
@@ -192,5 +287,15 @@ class BadBuildsTest extends WithTransfers {
         CliRun.of(environment(), "image", "copy", "other", "--to", "a", "--name", "golden"),
         4,
         evidence);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"zstd -q --long=28", "xz --lzma2=preset=0,dict=192MiB", "pzstd -q"})
+  void aLargeWindowIsUnpacked(String packer) throws Exception {
+    assertPasses(built("system"));
+    String name = packer.startsWith("xz") ? "d.xz" : "d.zst";
+    shell("%s <d >%s".formatted(packer, name));
+
+    assertThat(importing(directory.resolve(name)).json().path("upToDate").asBoolean()).isTrue();
   }
 }

@@ -6,7 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.CliRun;
 import io.sealift.cli.WithTransfers;
 import io.sealift.client.disk.DiskFile;
-import io.sealift.client.format.FirmwareDetector;
+import io.sealift.client.format.BoundedImageReader;
+import io.sealift.client.format.ImageRefusedException;
+import io.sealift.client.volume.DiskInspection;
+import io.sealift.client.volume.FirmwareDetector;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -79,13 +82,17 @@ class BootFactsTest extends WithTransfers {
         .collect(Collectors.joining(" "));
   }
 
-  private static String onlyFirmware(Path... paths) throws IOException {
+  private static String onlyFirmware(Path... paths) throws IOException, ImageRefusedException {
     List<DiskFile> disks = new ArrayList<>();
     try {
       for (Path path : paths) {
         disks.add(DiskFile.open(path, Files.size(path)));
       }
-      return FirmwareDetector.onlyFirmware(disks).map(Enum::name).orElse("-");
+      List<DiskInspection> inspections = new ArrayList<>();
+      for (DiskFile disk : disks) {
+        inspections.add(new DiskInspection(BoundedImageReader.of(disk)));
+      }
+      return FirmwareDetector.onlyFirmware(inspections).map(Enum::name).orElse("-");
     } finally {
       for (DiskFile disk : disks) {
         disk.close();
@@ -275,12 +282,13 @@ class BootFactsTest extends WithTransfers {
   }
 
   @Test
-  void anOverruledOvaStaysUpToDate() throws Exception {
+  void anOverruledOvaStaysOverruled() throws Exception {
     Path file = ova(plain(), "bios", "");
     importingAsText(file, "--boot-mode", "uefi");
 
-    assertThat(importingAsText(file).err())
-        .contains("golden:1 is up to date", "the OVA states BIOS");
+    assertEnded(importingAsText(file), 0, "golden:1 is up to date");
+    assertEnded(importingAsText(ova(plain(), "bios", "")), 0, "Imported as golden:2");
+    assertThat(facts("golden:2")).isEqualTo("UEFI - -");
   }
 
   @Test

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -103,6 +104,7 @@ class UploadTest extends WithTransfers {
           HashedDisk.of(
               List.of(disk),
               size -> new SnapshotGeometry(size, BLOCK, 4 * BLOCK),
+              Optional.empty(),
               (done, total) -> {});
       var unused =
           new ImageUpload(hashed, 1, Duration.ofMinutes(1), TransferMode.PLAIN)

@@ -202,6 +202,7 @@ record CreateImageAction(EcsActionContext context) {
         parameters.text("ImageVersion"),
         parameters.oneOf(
             SECURE_BOOT, RpcException.invalid(SECURE_BOOT), "supported", "unsupported"),
+        Optional.empty(),
         Optional.empty());
   }
 }

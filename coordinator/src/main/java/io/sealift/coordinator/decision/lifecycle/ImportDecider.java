@@ -274,7 +274,8 @@ public final class ImportDecider implements Decider {
         match.outcome() == Outcome.NEW_VERSION
             ? new NextVersionValidator(new ImageVersions(state(), nameId()), request)
                 .sharedPercent(this::isInScope)
-            : Optional.empty());
+            : Optional.empty(),
+        Optional.empty());
   }
 
   private void requireRoom() {

@@ -83,7 +83,7 @@ record CopyVersionResolver(
       if (conflict.isPresent()) {
         throw RefusedException.conflict(
             field + ".name",
-            conflict.get() + "; if that is intended, import its file with --force");
+            conflict.get() + "; if that is intended, import its file, and allow that check");
       }
     }
     return Optional.of(version);

@@ -7,8 +7,10 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.protocol.api.BootFindings;
 import io.sealift.protocol.api.BootFindings.Firmware;
 import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.DiskLayout;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Function;
@@ -57,6 +59,10 @@ public record BootFacts(VersionId version, Traits traits) {
 
   public String architecture() {
     return traits.architecture().orElse(Build.DEFAULT_ARCHITECTURE);
+  }
+
+  Optional<DiskLayout> layout() {
+    return traits.findings().flatMap(BootFindings::layout);
   }
 
   boolean isWindows() {

@@ -5,12 +5,15 @@ import io.sealift.protocol.api.BootFindings;
 import io.sealift.protocol.api.BootFindings.Firmware;
 import io.sealift.protocol.api.BootFindings.ProcessorFamily;
 import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.DiskCheck;
+import io.sealift.protocol.api.DiskLayout;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.RefusedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +24,7 @@ import java.util.stream.Stream;
 final class BootFactsResolver {
   private static final String WINDOWS = "Windows";
 
+  private final ImportRequest request;
   private final Traits requested;
   private final BootFindings findings;
 
@@ -31,12 +35,23 @@ final class BootFactsResolver {
   record Resolution(Traits traits, Optional<String> notice) {}
 
   BootFactsResolver(ImportRequest request) {
+    this.request = request;
     requested = Traits.ofImport(request.platform(), request.architecture(), request.bootMode());
     findings = request.findings().orElse(BootFindings.NONE);
   }
 
-  void requireCompatibleBootMode() {
-    Optional<Firmware> requiredFirmware = onlyFirmware(requested);
+  /**
+   * Refuses a boot mode that the disk contradicts, unless the version before was allowed the same.
+   */
+  void requireCompatibleBootMode(Optional<BootFacts> previous) {
+    boolean wasAllowed =
+        previous
+            .filter(
+                facts ->
+                    requested.bootMode().equals(facts.traits().bootMode())
+                        && hasSame(BootFindings::onlyFirmware, facts))
+            .isPresent();
+    Optional<Firmware> requiredFirmware = onlyFirmware(requested).filter(any -> !wasAllowed);
     if (requiredFirmware.isPresent()
         && requested
             .bootMode()
@@ -44,11 +59,12 @@ final class BootFactsResolver {
             .isPresent()) {
       throw RefusedException.conflict(
           "bootMode",
-          "the disk can boot only by %s, because it has %s; use %s"
+          "the disk can boot only by %s, because it has %s; use %s, or add %s"
               .formatted(
                   requiredFirmware.get(),
                   evidence(requiredFirmware.get()),
-                  bootModeOption(requiredFirmware.get())));
+                  bootModeOption(requiredFirmware.get()),
+                  request.optionThatAllows(DiskCheck.FIRMWARE)));
     }
   }
 
@@ -64,9 +80,13 @@ final class BootFactsResolver {
     refuseIfPresent(findConflict(facts));
     return new Resolution(
         requested.inheriting(facts.traits()),
-        facts
-            .missingIn(requested)
-            .map(names -> "inherited from %s: %s".formatted(facts.version(), names)));
+        Stream.of(
+                facts
+                    .missingIn(requested)
+                    .map(names -> "inherited from %s: %s".formatted(facts.version(), names)),
+                platformMismatch(facts).filter(any -> facts.layout().isEmpty()))
+            .flatMap(Optional::stream)
+            .reduce((left, right) -> left + "; " + right));
   }
 
   /**
@@ -111,9 +131,9 @@ final class BootFactsResolver {
           "a disk that boots both ways: BIOS is used, because there is no "
               + bootModeOption(Firmware.UEFI));
     }
-    if (requested.platform().isEmpty() && findings.ovaIsWindows().orElse(false)) {
+    if (requested.platform().isEmpty() && isWindows(findings).orElse(false)) {
       traits = traits.inheriting(Traits.NONE.withPlatform(Optional.of(WINDOWS)));
-      recognised.add("platform Windows, as the OVA states");
+      recognised.add("platform Windows, as " + platformEvidence());
     }
     return new Resolution(
         traits,
@@ -139,17 +159,25 @@ final class BootFactsResolver {
     Traits inherited = requested.inheriting(other.traits());
     String contrast = "but %s boots by %s".formatted(other.version(), other.firmware());
     return onlyFirmware(inherited)
-        .filter(requiredFirmware -> requiredFirmware != other.firmware())
+        .filter(
+            requiredFirmware ->
+                requiredFirmware != other.firmware() && !hasSame(BootFindings::onlyFirmware, other))
         .map(
             requiredFirmware ->
                 "the disk can boot only by %s, %s; to change the boot mode, add %s"
                     .formatted(requiredFirmware, contrast, bootModeOption(requiredFirmware)))
-        .or(() -> ovaDiskConflict(inherited))
+        .or(
+            () ->
+                ovaDiskConflict(inherited)
+                    .filter(any -> !hasSame(BootFindings::ovaFirmware, other)))
         .or(
             () ->
                 findings
                     .ovaFirmware()
-                    .filter(stated -> stated != other.firmware())
+                    .filter(
+                        stated ->
+                            stated != other.firmware()
+                                && !hasSame(BootFindings::ovaFirmware, other))
                     .map(
                         stated ->
                             "the OVA states %s, %s; add %s, or %s"
@@ -175,18 +203,44 @@ final class BootFactsResolver {
                         bootModeOption(requiredFirmware)));
   }
 
+  /**
+   * Releases before 0.3.0 did not recognize Windows by its disk, so after their versions, only an
+   * OVA's statement is a conflict.
+   */
   private Optional<String> platformConflict(BootFacts other) {
-    return findings
-        .ovaIsWindows()
+    return platformMismatch(other)
+        .filter(any -> other.layout().isPresent() || findings.ovaIsWindows().isPresent());
+  }
+
+  private Optional<String> platformMismatch(BootFacts other) {
+    return isWindows(findings)
         .filter(isWindows -> requested.platform().isEmpty() && isWindows != other.isWindows())
+        .filter(any -> !hasSame(BootFactsResolver::isWindows, other))
         .map(isWindows -> isWindows ? WINDOWS : "Linux")
         .map(
-            stated ->
-                "the OVA states %s, but the platform of %s is %s; to change it, add --platform %1$s"
+            platform ->
+                "%s %s, but the platform of %s is %s; to change it, add --platform %2$s"
                     .formatted(
-                        stated,
+                        platformEvidence(),
+                        platform,
                         other.version(),
                         other.traits().platform().orElse(Build.DEFAULT_PLATFORM)));
+  }
+
+  private static Optional<Boolean> isWindows(BootFindings findings) {
+    return findings.ovaIsWindows().or(() -> findings.layout().flatMap(DiskLayout::isWindows));
+  }
+
+  private String platformEvidence() {
+    return findings.ovaIsWindows().isPresent() ? "the OVA states" : "the disk shows";
+  }
+
+  /**
+   * Whether a version had the same finding. Its boot facts are then the user's answer to that
+   * finding.
+   */
+  private boolean hasSame(Function<BootFindings, Optional<?>> finding, BootFacts other) {
+    return other.traits().findings().map(finding).equals(Optional.of(finding.apply(findings)));
   }
 
   /**
@@ -196,6 +250,7 @@ final class BootFactsResolver {
   private Optional<Firmware> onlyFirmware(Traits traits) {
     return findings
         .onlyFirmware()
+        .filter(any -> !request.allows(DiskCheck.FIRMWARE) || traits.bootMode().isEmpty())
         .filter(
             requiredFirmware ->
                 requiredFirmware == Firmware.UEFI

@@ -131,7 +131,8 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
     return new BootFactsResolver(request)
         .resolve(BootFacts.ofNewest(versions))
         .traits()
-        .withContent(NextVersionValidator.knownContent(request));
+        .withContent(NextVersionValidator.knownContent(request))
+        .withFindings(request.findings().filter(findings -> findings.layout().isPresent()));
   }
 
   private static void requireValidBootFacts(ImportRequest request) {

@@ -16,6 +16,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.DiskLayout;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.ImportAnswer.Outcome;
@@ -304,11 +305,15 @@ public final class ImportVersionMatcher {
    */
   private ImportVersionMatch checkBootFacts(ImportVersionMatch match) {
     BootFactsResolver bootFacts = new BootFactsResolver(request);
-    bootFacts.requireCompatibleBootMode();
     Optional<Image> matchingImage = match.image().or(() -> match.seed().map(SeedImport::original));
+    bootFacts.requireCompatibleBootMode(
+        matchingImage
+            .map(image -> BootFacts.of(state, image))
+            .or(() -> BootFacts.ofNewest(versions)));
     if (matchingImage.isEmpty()) {
-      new NextVersionValidator(versions, request).requireCompatible();
-      return match.withNotice(bootFacts.resolve(BootFacts.ofNewest(versions)).notice());
+      return match
+          .withNotice(new NextVersionValidator(versions, request).requireCompatible())
+          .withNotice(bootFacts.resolve(BootFacts.ofNewest(versions)).notice());
     }
     BootFacts facts = BootFacts.of(state, matchingImage.get());
     return match.withNotice(
@@ -373,6 +378,11 @@ public final class ImportVersionMatcher {
   public ImportAnswer dryRun() {
     ImportVersionMatch match = match();
     return toResponse(match).withToSign(statement(match).map(this::toSign));
+  }
+
+  /** Returns the defects that the next version may have, because its predecessor has them. */
+  public List<DiskLayout.DiskDefect> allowedDefects() {
+    return new NextVersionValidator(versions, request).allowedDefects();
   }
 
   private ImportAnswer.ToSign toSign(PublisherStatement statement) {

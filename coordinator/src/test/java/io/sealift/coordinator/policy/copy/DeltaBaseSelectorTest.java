@@ -266,6 +266,7 @@ final class DeltaBaseSelectorTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

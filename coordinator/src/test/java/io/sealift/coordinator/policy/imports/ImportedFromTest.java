@@ -59,7 +59,8 @@ class ImportedFromTest {
         Optional.of(file),
         Optional.empty(),
         Optional.empty(),
-        empty());
+        empty(),
+        Optional.empty());
   }
 
   @Test

@@ -53,7 +53,7 @@ final class VaultClient {
   private static final int MAX_RESPONSE_BYTES = 64 << 10;
   private static final int MAX_TOKEN_BYTES = 8 << 10;
   private static final Pattern SERVER_URL_PATTERN =
-      Pattern.compile("(https?)://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+])(:\\d{1,5})?(?=/)");
+      Pattern.compile("(https?)://([A-Za-z0-9][\\w.-]*|\\[[0-9A-Fa-f:]+])(:\\d{1,5})?(?=/)");
 
   /**
    * The result of a call to Vault's transit engine: the returned value, or Vault's reason for

@@ -1,5 +1,6 @@
 package io.sealift.agent.store.s3;
 
+import io.sealift.net.dial.WebUrl;
 import io.sealift.runtime.config.ConfigCheck;
 import io.sealift.runtime.config.ConfigKey;
 import io.sealift.runtime.config.ConfigType;
@@ -98,9 +99,10 @@ public final class BucketConfig {
   }
 
   static URI parseEndpoint(String text) {
-    if (!text.matches("https?://([A-Za-z0-9.-]+|\\[[0-9a-fA-F:]+])(:\\d{1,5})?(/[\\w./-]*)?")) {
-      throw new IllegalArgumentException("must be an address such as https://s3.example:9000");
+    try {
+      return WebUrl.parse(text).plainUri();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("must be an address such as https://s3.example:9000", e);
     }
-    return URI.create(text);
   }
 }

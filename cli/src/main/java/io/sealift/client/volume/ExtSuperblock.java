@@ -1,7 +1,13 @@
-package io.sealift.client.format;
+package io.sealift.client.volume;
 
+import io.sealift.client.format.BoundedImageReader;
+import io.sealift.client.format.ImageRefusedException;
+import io.sealift.protocol.api.DiskCheck;
+import io.sealift.protocol.api.DiskLayout.VolumeUsage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -9,15 +15,18 @@ import java.util.Optional;
  *
  * <p>Little-endian: 0 inodes, 4 blocks, 12 free blocks, 16 free inodes, 20 first block, 24 block
  * size, 32 blocks per group, 56 signature, 58 state, 76 revision, 88 inode size, 92 compatible
- * features, 96 incompatible features, 206 reserved descriptor blocks, 268 the journal's extents
- * (270 count, 274 depth, 280 entries with 4 length and 8 start), 584 blocks of metadata. The upper
- * halves of the counts are ignored, so sizes from 16 TiB on are too low.
+ * features, 96 incompatible features, 100 read-only features, 206 reserved descriptor blocks, 268
+ * the journal's extents (270 count, 274 depth, 280 entries with 4 length and 8 start), 332 the
+ * journal's size, 584 blocks of metadata. The upper halves of the counts are ignored, so sizes from
+ * 16 TiB on are too low.
  */
-record ExtSuperblock(BoundedImageReader volume, ByteBuffer fields) {
+record ExtSuperblock(BoundedImageReader volume, ByteBuffer fields) implements FileSystemHeader {
   private static final int CLEAN = 1;
   private static final int HAS_ERRORS = 2;
   private static final int NEEDS_RECOVERY = 4;
   private static final int JOURNAL_DEVICE = 8;
+  private static final int RESERVED_INODES = 11;
+  private static final int SPARSE_SUPER = 1;
   private static final int SPARSE_SUPER2 = 0x200;
 
   private static final int EXTENT_SIGNATURE = 0xf30a;
@@ -38,27 +47,42 @@ record ExtSuperblock(BoundedImageReader volume, ByteBuffer fields) {
     return blocksToBytes(unsignedInt(4));
   }
 
-  /** Describes why the file system is not whole or not at rest, with the cure. */
-  Optional<String> findDefect() throws IOException, ImageRefusedException {
+  @Override
+  public List<Flaw> findFlaws(String name) throws IOException, ImageRefusedException {
+    List<Flaw> flaws = new ArrayList<>();
     if ((fields.getShort(58) & HAS_ERRORS) != 0) {
-      return Optional.of("is marked as having errors; repair it with e2fsck");
+      flaws.add(
+          Flaw.ofFileSystem(
+              DiskCheck.DAMAGED, name, "is marked as having errors; repair it with e2fsck"));
     }
     if ((fields.getShort(58) & CLEAN) == 0 || (unsignedInt(96) & NEEDS_RECOVERY) != 0) {
-      return Optional.of(
-          "was not unmounted, so writes may be missing; shut the VM down or freeze it first");
+      flaws.add(Flaw.notUnmounted(name));
     }
-    // Each block group whose number is a power of 3 starts with a backup of this header.
-    for (long group = 1;
-        group < unsignedInt(4) / unsignedInt(32) && (unsignedInt(92) & SPARSE_SUPER2) == 0;
-        group *= 3) {
+    // With this layout, each block group whose number is a power of 3 starts with a backup of this
+    // header. Builders such as genext2fs use another layout, and write no backups.
+    boolean hasBackups =
+        (unsignedInt(100) & SPARSE_SUPER) != 0 && (unsignedInt(92) & SPARSE_SUPER2) == 0;
+    for (long group = 1; hasBackups && group < unsignedInt(4) / unsignedInt(32); group *= 3) {
       long offset = blocksToBytes(unsignedInt(20) + group * unsignedInt(32));
       if (volume.containsRange(offset, 1024)
           && volume.readPadded(offset, 1024).getShort(56) != fields.getShort(56)) {
-        return Optional.of(
-            "lacks its backup superblock at byte %d; get the whole file".formatted(offset));
+        flaws.add(Flaw.lacksBackupSuperblock(name, offset, sizeBytes()));
+        break;
       }
     }
-    return Optional.empty();
+    return flaws;
+  }
+
+  @Override
+  public VolumeUsage usage(String name) {
+    long metadataBytes =
+        unsignedInt(584) != 0
+            ? blocksToBytes(unsignedInt(584))
+            : unsignedInt(0) * fields.getChar(88) + unsignedInt(332);
+    return new VolumeUsage(
+        name,
+        blocksToBytes(unsignedInt(4) - unsignedInt(12)) - metadataBytes,
+        Optional.of(unsignedInt(0) - unsignedInt(16) - RESERVED_INODES));
   }
 
   /** Estimates how many bytes would not be zero after trimming. */

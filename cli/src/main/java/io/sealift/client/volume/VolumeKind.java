@@ -1,8 +1,9 @@
-package io.sealift.client.format;
+package io.sealift.client.volume;
 
+import io.sealift.client.format.BoundedImageReader;
+import io.sealift.client.format.ImageRefusedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 
 /**
  * The contents of a partition or of a disk without partitions, recognized by a signature as blkid
@@ -54,8 +55,10 @@ enum VolumeKind {
     ByteBuffer header = volume.readPadded(0, 2048);
     return switch (this) {
       case EXT -> ExtSuperblock.read(volume).sizeBytes();
+      case XFS -> XfsSuperblock.read(volume).sizeBytes();
+      case FAT16, FAT32 -> FatVolume.read(volume).sizeBytes();
       // These headers have a number of blocks, and the block size or its logarithm.
-      case XFS -> header.order(ByteOrder.BIG_ENDIAN).getLong(8) * header.getInt(4);
+
       case NTFS -> header.getLong(40) * header.getShort(11);
       case EROFS -> (long) header.getInt(1060) << header.get(1036);
       case ISO ->

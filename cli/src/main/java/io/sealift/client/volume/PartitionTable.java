@@ -1,5 +1,7 @@
-package io.sealift.client.format;
+package io.sealift.client.volume;
 
+import io.sealift.client.format.BoundedImageReader;
+import io.sealift.client.format.ImageRefusedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -15,10 +17,17 @@ import java.util.zip.CRC32;
  * @param partitions empty if the disk has no table, or a damaged one
  * @param diskBytes the smallest disk that the table fits on
  * @param isHybrid whether the MBR lists partitions beside a GPT
- * @param damage describes a GPT that is not whole
+ * @param isDamaged whether the disk has a GPT that cannot be read
+ * @param hasBackup whether the backup GPT is where the GPT says; empty without a readable GPT
+ * @param sectorBytes the sector size for which the table was written
  */
 record PartitionTable(
-    List<Partition> partitions, long diskBytes, boolean isHybrid, Optional<String> damage) {
+    List<Partition> partitions,
+    long diskBytes,
+    boolean isHybrid,
+    boolean isDamaged,
+    Optional<Boolean> hasBackup,
+    int sectorBytes) {
   static final int SECTOR_BYTES = 512;
 
   /** The GPT partition type "BIOS boot", 21686148-6449-6E6F-744E-656564454649. */
@@ -27,6 +36,13 @@ record PartitionTable(
   /** The types of an EFI system partition; in a GPT, C12A7328-F81F-11D2-BA4B-00A0C93EC93B. */
   static final Set<String> ESP = Set.of("ef", "28732ac11ff8d211ba4b00a0c93ec93b");
 
+  /** The MBR types of a partition that contains logical partitions. */
+  static final Set<String> EXTENDED = Set.of("05", "0f", "85");
+
+  /** The GPT partition type "Microsoft reserved", E3C9E316-0B5C-4DB8-817D-F92DF00215AE. */
+  static final String MICROSOFT_RESERVED = "16e3c9e35c0bb84d817df92df00215ae";
+
+  private static final int MAX_PARTITIONS = 32;
   private static final String PROTECTIVE_MBR_TYPE = "ee";
   private static final String GPT_SIGNATURE = "EFI PART";
   private static final int BOOT_CODE_BYTES = 440;
@@ -40,8 +56,9 @@ record PartitionTable(
    * An entry of the table.
    *
    * @param type in hexadecimal, in the order of the bytes on the disk
+   * @param isActive whether an MBR marks it as the partition to boot
    */
-  record Partition(int number, String type, long offset, long sizeBytes) {}
+  record Partition(int number, String type, long offset, long sizeBytes, boolean isActive) {}
 
   static PartitionTable read(BoundedImageReader disk) throws IOException, ImageRefusedException {
     List<Partition> primary = readMbr(disk);
@@ -52,7 +69,13 @@ record PartitionTable(
             .max()
             .orElse(0);
     if (primary.stream().noneMatch(partition -> partition.type.equals(PROTECTIVE_MBR_TYPE))) {
-      return new PartitionTable(primary, mbrEnd, false, Optional.empty());
+      return new PartitionTable(
+          withLogicalPartitions(disk, primary),
+          mbrEnd,
+          false,
+          false,
+          Optional.empty(),
+          SECTOR_BYTES);
     }
     int sectorBytes = disk.hasSignature(SECTOR_BYTES, GPT_SIGNATURE) ? SECTOR_BYTES : 4096;
     // The header names the sector of its backup, which is the last one of the disk.
@@ -65,15 +88,48 @@ record PartitionTable(
             ? Long.MAX_VALUE
             : (lastSector + 1) * sectorBytes;
     Optional<List<Partition>> entries = readGpt(disk, sectorBytes);
-    Optional<String> damage = Optional.empty();
-    if (entries.isEmpty()) {
-      damage = Optional.of("its GPT is damaged");
-    } else if (gptEnd <= disk.size() && !disk.hasSignature(gptEnd - sectorBytes, GPT_SIGNATURE)) {
-      damage =
-          Optional.of("its backup GPT is missing, so the disk's end may not have been written");
-    }
+    boolean hasBackup =
+        gptEnd > 2L * sectorBytes && disk.hasSignature(gptEnd - sectorBytes, GPT_SIGNATURE);
     return new PartitionTable(
-        entries.orElse(List.of()), Math.max(mbrEnd, gptEnd), primary.size() > 1, damage);
+        entries.orElse(List.of()).stream().limit(MAX_PARTITIONS).toList(),
+        Math.max(mbrEnd, gptEnd),
+        primary.size() > 1,
+        entries.isEmpty(),
+        entries.map(any -> hasBackup),
+        sectorBytes);
+  }
+
+  /**
+   * Follows the chain of boot records in the extended partition. Each lists one logical partition,
+   * and the next record.
+   */
+  private static List<Partition> withLogicalPartitions(
+      BoundedImageReader disk, List<Partition> primary) throws IOException, ImageRefusedException {
+    List<Partition> partitions = new ArrayList<>(primary);
+    Optional<Long> first = firstExtended(primary);
+    Optional<Long> next = first;
+    for (int number = 5; next.isPresent() && number <= MAX_PARTITIONS; number++) {
+      long offset = next.get();
+      List<Partition> entries = readMbr(disk.slice(offset, SECTOR_BYTES));
+      if (!entries.isEmpty() && !EXTENDED.contains(entries.get(0).type)) {
+        Partition entry = entries.get(0);
+        partitions.add(
+            new Partition(
+                number, entry.type, offset + entry.offset, entry.sizeBytes, entry.isActive));
+      }
+      next =
+          firstExtended(entries)
+              .map(distance -> first.orElseThrow() + distance)
+              .filter(later -> later != offset);
+    }
+    return partitions;
+  }
+
+  private static Optional<Long> firstExtended(List<Partition> entries) {
+    return entries.stream()
+        .filter(entry -> EXTENDED.contains(entry.type))
+        .map(Partition::offset)
+        .findFirst();
   }
 
   boolean hasAnyType(Set<String> types) {
@@ -119,7 +175,8 @@ record PartitionTable(
                 (entryOffset - FIRST_ENTRY_OFFSET) / ENTRY_BYTES + 1,
                 HexFormat.of().toHexDigits(mbr.get(entryOffset + 4)),
                 Integer.toUnsignedLong(mbr.getInt(entryOffset + 8)) * SECTOR_BYTES,
-                Integer.toUnsignedLong(mbr.getInt(entryOffset + 12)) * SECTOR_BYTES));
+                Integer.toUnsignedLong(mbr.getInt(entryOffset + 12)) * SECTOR_BYTES,
+                mbr.get(entryOffset) != 0));
       }
     }
     return partitions;
@@ -159,7 +216,8 @@ record PartitionTable(
                 entryOffset / entryBytes + 1,
                 HexFormat.of().formatHex(type),
                 firstSector * sectorBytes,
-                (entries.getLong(entryOffset + 40) - firstSector + 1) * sectorBytes));
+                (entries.getLong(entryOffset + 40) - firstSector + 1) * sectorBytes,
+                false));
       }
     }
     return Optional.of(partitions);
