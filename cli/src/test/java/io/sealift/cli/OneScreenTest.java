@@ -254,10 +254,10 @@ class OneScreenTest extends WithTransfers {
 
     assertThat(screen(0, "job list"))
         .hasLineCount(3)
-        .containsPattern("web:1 +succeeded +31 regions .* 31 jobs");
+        .containsPattern("web:1 +succeeded +30 regions .* 31 jobs");
     assertThat(screen(0, "job list web --limit 1"))
         .hasLineCount(4)
-        .contains("30 of 31 regions; shop-09", job, "archived after a day");
+        .contains("29 of 30 regions; shop-09", job, "archived after a day");
     assertThat(run("job list web:1").out()).hasLineCount(32).contains(SHOPS);
     assertThat(screen(0, "job list db")).contains("--state archived").doesNotContain("web");
     screen(2, "job list web:latest");
@@ -267,7 +267,7 @@ class OneScreenTest extends WithTransfers {
     engine.recover("shop-09");
     assertThat(screen(0, "job list")).contains("partially succeeded", "shop-09 cancelled");
     json("job retry " + job);
-    assertThat(screen(0, "job list")).containsPattern("web:2 +succeeded +31 regions .* 32 jobs");
+    assertThat(screen(0, "job list")).containsPattern("web:2 +succeeded +30 regions .* 32 jobs");
   }
 
   @Test
@@ -308,6 +308,7 @@ class OneScreenTest extends WithTransfers {
                     .put("detail", "Mount it. " + "word ".repeat(40));
             problem
                 .putObject("remedy")
+                .put("purpose", "if its disk is lost")
                 .put("command", "region accept-store")
                 .putArray("arguments")
                 .add("north");

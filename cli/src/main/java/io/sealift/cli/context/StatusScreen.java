@@ -119,9 +119,9 @@ final class StatusScreen {
   }
 
   /**
-   * Names up to five problems. The remaining rows go to their advice, and then to their
-   * consequences. A problem's advice is shown whole or not at all: its text has the harmless cure,
-   * and its command may be the last resort.
+   * Names up to five problems, and always gives the advice for the most urgent one. The remaining
+   * rows go to the others' advice, and then to their consequences. A problem's advice is shown
+   * whole or not at all: its text has the harmless cure, and its command may be the last resort.
    */
   void printProblems(List<Problem> problems, Instant now) {
     CommandHintFormatter hints = commandOutput.hints();
@@ -131,12 +131,13 @@ final class StatusScreen {
     List<Problem> sorted = mostUrgentFirst(problems);
     List<List<String>> problemLines = new ArrayList<>();
     for (Problem problem : sorted.stream().limit(ShortList.MAX_LISTED).toList()) {
-      List<String> title = ProblemFormatter.of(problem, hints, now).subList(0, 1);
-      if (countRows(title) > freeRows) {
+      List<String> advice = ProblemFormatter.of(problem.withConsequences(List.of()), hints, now);
+      List<String> lines = problemLines.isEmpty() ? advice : advice.subList(0, 1);
+      if (!problemLines.isEmpty() && countRows(lines) > freeRows) {
         break;
       }
-      problemLines.add(title);
-      freeRows -= countRows(title);
+      problemLines.add(lines);
+      freeRows -= countRows(lines);
     }
     List<Function<Problem, List<String>>> detailLevels =
         List.of(

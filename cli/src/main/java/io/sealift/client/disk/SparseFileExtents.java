@@ -2,7 +2,7 @@ package io.sealift.client.disk;
 
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Platform;
-import io.sealift.client.format.DiskFileRange;
+import io.sealift.client.format.HoleReliability;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -47,7 +47,7 @@ final class SparseFileExtents implements AutoCloseable {
 
   /** Opens the file a second time, to get a native descriptor for finding its holes. */
   static SparseFileExtents of(Path file) {
-    if (isSmall(file) || !Platform.isLinux() || !DiskFileRange.hasReliableHoles(file)) {
+    if (isSmall(file) || !Platform.isLinux() || HoleReliability.isInDoubt(file)) {
       return new SparseFileExtents(NO_DESCRIPTOR);
     }
     try {

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.regex.Pattern;
 
 /**
  * Where to read a disk image: a file, a block device, or a part of an archive.
@@ -17,8 +16,6 @@ import java.util.regex.Pattern;
  * @param offset where the image starts in the file
  */
 public record DiskFileRange(Path path, long offset, long sizeBytes) {
-  private static final Pattern RELIABLE_FILE_SYSTEMS =
-      Pattern.compile("ext[234]|xfs|btrfs|f2fs|tmpfs|overlay");
   private static final int FILE_TYPE_MASK = 0170000;
   private static final int BLOCK_DEVICE_TYPE = 0060000;
 
@@ -46,23 +43,5 @@ public record DiskFileRange(Path path, long offset, long sizeBytes) {
     return path.getFileSystem().supportedFileAttributeViews().contains("unix")
         && Files.getAttribute(path, "unix:mode") instanceof Integer mode
         && (mode & FILE_TYPE_MASK) == BLOCK_DEVICE_TYPE;
-  }
-
-  /**
-   * Whether the file's file system is known to report its holes correctly. Others have called
-   * written data a hole, such as ZFS, virtiofs, and so also network file systems. False if the file
-   * system is unknown.
-   */
-  public static boolean hasReliableHoles(Path path) {
-    try {
-      // A temporary file has no name any more, but its descriptor's link still names its directory.
-      boolean isUnlinked =
-          Files.isSymbolicLink(path)
-              && Files.readSymbolicLink(path).toString().endsWith(" (deleted)");
-      Path existing = isUnlinked ? Files.readSymbolicLink(path).resolveSibling(".") : path;
-      return RELIABLE_FILE_SYSTEMS.matcher(Files.getFileStore(existing).type()).matches();
-    } catch (IOException e) {
-      return false;
-    }
   }
 }

@@ -96,7 +96,7 @@ final class Sandbox implements AutoCloseable {
       RootPathChecks.requireSafeLocation(realPath);
       return Files.isRegularFile(realPath)
               && Files.isSameFile(realPath, file)
-              && DiskFileRange.hasReliableHoles(realPath)
+              && !HoleReliability.isInDoubt(realPath)
           ? Optional.of(realPath)
           : Optional.empty();
     } catch (IOException e) {

@@ -32,7 +32,7 @@ public enum Compression {
 
   /** The xz decoder's dictionary is on the heap, and must leave a quarter of it to the import. */
   private static final int XZ_MEMORY_KIB =
-      (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 4 * 3 >> 10);
+      (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 1024 * 3 / 4);
 
   /** The largest window of zstd is 2 GiB, as with {@code --long=31}. */
   private static final int MAX_ZSTD_WINDOW_BITS = 31;

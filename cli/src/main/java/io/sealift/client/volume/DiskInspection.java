@@ -130,12 +130,12 @@ public final class DiskInspection {
     if (truncation.isPresent()) {
       flaws.add(
           new Flaw(
-              new DiskDefect(DiskCheck.TRUNCATED, TABLE, table.diskBytes() - disk.size()),
+              DiskDefect.of(DiskCheck.TRUNCATED, TABLE, table.diskBytes() - disk.size()),
               truncation.get() + "; get the whole file"));
     } else if (table.isDamaged() && !isIso) {
       flaws.add(
           new Flaw(
-              new DiskDefect(DiskCheck.DAMAGED, TABLE, 0),
+              DiskDefect.of(DiskCheck.DAMAGED, TABLE, 0),
               "its GPT is damaged; get the whole file"));
     }
     for (Volume volume : volumes) {

@@ -139,7 +139,7 @@ record FatVolume(BoundedImageReader volume, ByteBuffer boot) {
                   (long) boot.getChar(14) * boot.getChar(11) + cluster * bits / Byte.SIZE,
                   Integer.BYTES)
               .getInt();
-      cluster = (word >>> (cluster * bits % Byte.SIZE)) & ((1 << Math.min(bits, 28)) - 1);
+      cluster = (word >>> (cluster * bits % Byte.SIZE)) & ((1L << Math.min(bits, 28)) - 1);
     }
     return BoundedImageReader.concatenate(clusters);
   }
@@ -154,7 +154,7 @@ record FatVolume(BoundedImageReader volume, ByteBuffer boot) {
 
   private long rootOffset() {
     long tableSectors = isFat32() ? Integer.toUnsignedLong(boot.getInt(36)) : boot.getChar(22);
-    return (boot.getChar(14) + (boot.get(16) & 0xff) * tableSectors) * boot.getChar(11);
+    return (boot.getChar(14) + (boot.get(16) & 0xffL) * tableSectors) * boot.getChar(11);
   }
 
   private long dataOffset() {

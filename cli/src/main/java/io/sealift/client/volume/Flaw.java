@@ -15,7 +15,7 @@ public record Flaw(DiskDefect defect, String message) {
    */
   static Flaw ofFileSystem(DiskCheck check, String volume, String predicate) {
     return new Flaw(
-        new DiskDefect(check, volume, 0), "the file system on %s %s".formatted(volume, predicate));
+        DiskDefect.of(check, volume, 0), "the file system on %s %s".formatted(volume, predicate));
   }
 
   static Flaw notUnmounted(String volume) {
@@ -27,9 +27,13 @@ public record Flaw(DiskDefect defect, String message) {
 
   static Flaw lacksBackupSuperblock(String volume, long offset, long volumeBytes) {
     return new Flaw(
-        new DiskDefect(DiskCheck.TRUNCATED, volume, volumeBytes - offset),
+        DiskDefect.of(DiskCheck.TRUNCATED, volume, volumeBytes - offset),
         "the file system on %s lacks its backup superblock at byte %d; get the whole file"
             .formatted(volume, offset));
+  }
+
+  public DiskCheck check() {
+    return DiskCheck.valueOf(defect.check().text());
   }
 
   /** Returns this flaw with a prefix such as "disk 1: " before its place and its message. */

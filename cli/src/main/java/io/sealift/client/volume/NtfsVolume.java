@@ -131,7 +131,7 @@ final class NtfsVolume implements FileSystemHeader {
   private Optional<Long> findInRoot(String name) throws IOException, ImageRefusedException {
     Pattern entry =
         Pattern.compile(
-            "(?is)\\x%02x.%s".formatted(name.length(), name.replaceAll(".", "[$0]\\\\x00")));
+            "(?is)\\x%02x.%s".formatted(name.length(), name.replaceAll("(.)", "[$1]\\\\x00")));
     for (int type : List.of(INDEX_ROOT, INDEX_BLOCKS)) {
       BoundedImageReader index = attribute(ROOT, type).slice(0, MAX_ROOT_BYTES);
       for (long offset = 0; offset < index.size(); offset += PAGE_BYTES) {

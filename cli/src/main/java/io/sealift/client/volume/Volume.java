@@ -67,14 +67,14 @@ record Volume(String name, String type, VolumeKind kind, BoundedImageReader read
     if (statedBytes - (isFat() ? 1 << 20 : 0) > reader.size()) {
       flaws.add(
           new Flaw(
-              new DiskDefect(DiskCheck.TRUNCATED, name, statedBytes - reader.size()),
+              DiskDefect.of(DiskCheck.TRUNCATED, name, statedBytes - reader.size()),
               "%s has %d bytes, but its file system needs %d; get the whole file"
                   .formatted(name, reader.size(), statedBytes)));
     }
     if (kind == VolumeKind.HIBERNATION) {
       flaws.add(
           new Flaw(
-              new DiskDefect(DiskCheck.UNCLEAN, name, 0),
+              DiskDefect.of(DiskCheck.UNCLEAN, name, 0),
               name + " has the memory of a hibernated system; shut the VM down"));
     }
     if (kind == VolumeKind.BTRFS && reader.readPadded(BTRFS_LOG_ROOT, Long.BYTES).getLong() != 0) {

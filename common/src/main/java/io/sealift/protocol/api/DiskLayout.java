@@ -61,17 +61,22 @@ public record DiskLayout(
    * @param place such as {@code partition 2} or {@code disk 1: partition 2}
    * @param missingBytes how much is cut off; 0 for other defects
    */
-  public record DiskDefect(DiskCheck check, String place, long missingBytes) {
+  public record DiskDefect(OpenEnum<DiskCheck> check, String place, long missingBytes) {
     public DiskDefect {
       requireName(place);
+      requireName(check.text());
       missingBytes = limit(missingBytes);
+    }
+
+    public static DiskDefect of(DiskCheck check, String place, long missingBytes) {
+      return new DiskDefect(OpenEnum.of(check), place, missingBytes);
     }
 
     /**
      * Whether the other defect is this one again. A disk that lacks a tenth more has a new defect.
      */
     public boolean covers(DiskDefect other) {
-      return check == other.check
+      return check.equals(other.check)
           && place.equals(other.place)
           && other.missingBytes <= missingBytes + missingBytes / 10;
     }

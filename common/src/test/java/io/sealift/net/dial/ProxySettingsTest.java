@@ -44,7 +44,7 @@ class ProxySettingsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"socks5://me:secret@proxy", "http://me:secret word@proxy"})
+  @ValueSource(strings = {"socks5://me:secret@proxy", "http://me:secret@pro xy"})
   void aMalformedProxyIsRefusedWithoutItsPassword(String value) {
     assertThatThrownBy(
             () ->

@@ -3,6 +3,7 @@ package io.sealift.net.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.sealift.runtime.config.ConfigReader;
 import java.util.Map;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -128,7 +129,16 @@ class KafkaSettingsTest {
   void aNameIsAName(String name) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new KafkaSettings("k:9092", Map.of(name, "x")))
-        .withMessage(name + ": a name is up to 200 letters, digits, dots, dashes and underscores");
+        .withMessage(
+            ConfigReader.printable(name)
+                + ": a name is up to 200 letters, digits, dots, dashes and underscores");
+  }
+
+  @Test
+  void theRestOfAWrappedLoginIsNotShown() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new KafkaSettings("k:9092", Map.of("\"s3cr3t\";", "")))
+        .withMessageNotContaining("s3cr3t");
   }
 
   @Test

@@ -202,7 +202,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
     fileOptions.allowsTruncated =
         allowed.contains(DiskCheck.TRUNCATED)
             || checkResponse.allowedDefects().orElse(List.of()).stream()
-                .anyMatch(defect -> defect.check() == DiskCheck.TRUNCATED);
+                .anyMatch(defect -> defect.check().is(DiskCheck.TRUNCATED));
     try (ImportSourceDisks source = fetch(input)) {
       List<HashedDisk> disks;
       try (ProgressDisplay display = progress()) {

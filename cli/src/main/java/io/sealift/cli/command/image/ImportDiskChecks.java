@@ -98,7 +98,7 @@ final class ImportDiskChecks {
       throws IOException, ImageRefusedException, InterruptedException {
     Optional<Flaw> flaw =
         flaws.stream()
-            .filter(each -> !allowed.contains(each.defect().check()) && !isInherited(each))
+            .filter(each -> !allowed.contains(each.check()) && !isInherited(each))
             .findFirst();
     // The defect is the likely cause of any difference from the version before, so it is named
     // first.
@@ -109,8 +109,7 @@ final class ImportDiskChecks {
             .outcome()
             .is(ImportAnswer.Outcome.NEW_VERSION)) {
       throw new ImageRefusedException(
-          "%s, or add --allow %s"
-              .formatted(flaw.get().message(), flaw.get().defect().check().word()));
+          "%s, or add --allow %s".formatted(flaw.get().message(), flaw.get().check().word()));
     }
   }
 
@@ -126,7 +125,7 @@ final class ImportDiskChecks {
   void explain(ImportRequest request, UserMessages messages)
       throws IOException, ImageRefusedException {
     flaws.stream()
-        .filter(flaw -> !allowed.contains(flaw.defect().check()))
+        .filter(flaw -> !allowed.contains(flaw.check()))
         .forEach(flaw -> messages.warn("as in the version before, " + flaw.message()));
     DiskInspection system = inspections.get(0);
     system.findBootObstacles(request.bootMode().map(Firmware::valueOf)).forEach(messages::warn);

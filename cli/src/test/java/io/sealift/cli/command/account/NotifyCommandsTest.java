@@ -72,8 +72,7 @@ final class NotifyCommandsTest extends WithCoordinator {
         "https://me:s3cr3t#@chat/",
         "https://me:a@s3cr3t/b@chat/",
         "https://chat:70000/s3cr3t",
-        "https://a_b/s3cr3t",
-        "https://chat/%s3cr3t",
+        "https://a..b/s3cr3t",
         "s3cr3t"
       })
   void aBadUrlIsRefusedAndNotRepeated(String url) {

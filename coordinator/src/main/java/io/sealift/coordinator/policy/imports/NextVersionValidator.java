@@ -103,8 +103,10 @@ public record NextVersionValidator(ImageVersions versions, ImportRequest request
     return previous
         .traits()
         .findings()
-        .map(BootFindings::processor)
-        .equals(request.findings().map(BootFindings::processor));
+        .filter(
+            findings ->
+                findings.processor().equals(request.findings().flatMap(BootFindings::processor)))
+        .isPresent();
   }
 
   private void requireArchitectureOfLoader(Optional<BootFacts> previous) {

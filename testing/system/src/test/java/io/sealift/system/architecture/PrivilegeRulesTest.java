@@ -17,6 +17,7 @@ class PrivilegeRulesTest {
   private static final String CHECKED =
       """
       from SymlinkSafeFile: Checksum DiskFile DiskFileRange ImageInspector ConcatenatedInputStream SandboxInputNbdServer QemuImageLock
+      from SymlinkSafeFile: ImportFormatResolver
       from PathConverter: ExportOutputOptions DiskCreationTransaction BlockDeviceWriter PartialExportFile FilePermissionCopier SocketFile
       from PathConverter: DemoCommand DemoImage DemoScenario TrialDirectoryGuard VmDiskFile
       after RootPathChecks: ClusterFinder TrialClusterStartupLock SiteLoginStore KafkaAdminOptions KnownSitesCache
@@ -24,7 +25,7 @@ class PrivilegeRulesTest {
       in the checked cache: TemplateDiskCache HookScriptPlatform ImageFollowCommand IncusPlatform OciRegistryPlatform TarFile
       in a checked site, or as its user: BrokerStorage FreePortFinder JournalRestorer
       in a checked site, or as its user: MachineLayout Role BackedUpSiteFiles SettingsFile
-      new temporary files: SingleClientNbdServer QemuImg StoreSettingsChange BackupDownloader ImportWorkspace PublisherSigningKey
+      new temporary files: SingleClientNbdServer QemuImg StoreSettingsChange BackupDownloader ImportWorkspace OvaArchive PublisherSigningKey
       in /etc, /proc or /sys: BlockDevice DoctorCommand SystemdFollowTimers HostName OutageTracker LocalRegionFinder
       in /etc, /proc or /sys: ProxmoxConfigReader SystemdServices
       in the build or installation: BillOfMaterials ClassTraining ManPages

@@ -10,6 +10,7 @@ import io.sealift.app.broker.FreePortFinder;
 import io.sealift.runtime.json.StrictJson;
 import io.sealift.testing.InstalledProgram;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -32,7 +33,8 @@ final class MonitoringStack implements AutoCloseable {
   private final List<Process> processes = new ArrayList<>();
   private final HttpClient http = HttpClient.newHttpClient();
   private final List<JsonNode> delivered = new CopyOnWriteArrayList<>();
-  private final HttpServer webhook = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+  private final HttpServer webhook =
+      HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
   private final String prometheus = "127.0.0.1:" + FreePortFinder.any();
   private final String alertmanager = "127.0.0.1:" + FreePortFinder.any();
   private final Path work;

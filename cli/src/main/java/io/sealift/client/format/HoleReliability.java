@@ -1,0 +1,45 @@
+package io.sealift.client.format;
+
+import com.sun.jna.Native;
+import com.sun.jna.Platform;
+import java.nio.file.Path;
+import java.util.Set;
+
+/**
+ * Decides whether a file system's word about holes counts. ZFS and virtiofs have called written
+ * data a hole, and a network file system repeats what its server says. Thread-safe.
+ */
+public final class HoleReliability {
+  /** The types of ext2 to ext4, XFS, Btrfs, F2FS, tmpfs and overlayfs, from linux/magic.h. */
+  private static final Set<Integer> RELIABLE_TYPES =
+      Set.of(0xef53, 0x58465342, 0x9123683e, 0xf2f52010, 0x01021994, 0x794c7630);
+
+  /** More than the size of {@code struct statfs}, which starts with the type. */
+  private static final int STATFS_WORDS = 32;
+
+  private HoleReliability() {}
+
+  /**
+   * Whether Linux has this file on a file system that is not known to be reliable. False on other
+   * systems.
+   */
+  public static boolean isInDoubt(Path file) {
+    long[] statistics = new long[STATFS_WORDS];
+    try {
+      return Platform.isLinux()
+          && (Libc.statfs(file.toString(), statistics) != 0
+              || !RELIABLE_TYPES.contains((int) statistics[0]));
+    } catch (LinkageError e) {
+      return true;
+    }
+  }
+
+  /** A separate class, so that other systems do not load JNA. */
+  private static final class Libc {
+    static {
+      Native.register(Libc.class, "c");
+    }
+
+    static native int statfs(String path, long[] statistics);
+  }
+}
