@@ -221,7 +221,9 @@ public final class CommandErrorHandler
       return isUnreadable
           ? "cannot find %s: its name or that of the working directory is not in the encoding %s; rename it, or set LC_ALL to a locale with its encoding"
               .formatted(missing.getFile(), System.getProperty("sun.jnu.encoding"))
-          : "no such file: " + missing.getFile();
+          // A URL without its scheme is taken for a path, and may have a password.
+          : "no such file: "
+              + String.valueOf(missing.getFile()).replaceFirst("[^/:]*:.*@", "USER:PASSWORD@");
     }
     if (exception instanceof AccessDeniedException denied) {
       // Name the service user in the message if the process started as root. Root is never denied

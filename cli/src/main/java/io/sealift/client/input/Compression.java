@@ -130,11 +130,14 @@ public enum Compression {
     }
 
     @Override
-    protected void afterRead(int count) throws IOException {
-      consumedBytes += count;
+    public int read(byte[] target, int offset, int length) throws IOException {
+      int count = super.read(target, offset, length);
+      // The names in a header have no zeros, but padding after the data may have any length.
+      consumedBytes = count > 0 && target[offset] != 0 ? consumedBytes + count : 0;
       if (consumedBytes > MAX_BYTES) {
         throw new IOException("a header is too long");
       }
+      return count;
     }
   }
 

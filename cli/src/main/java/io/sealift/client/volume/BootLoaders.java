@@ -31,6 +31,7 @@ record BootLoaders(
   private static final int SECTOR_BYTES = PartitionTable.SECTOR_BYTES;
   private static final int EFI_APPLICATION = 10;
   private static final int MAX_FAT_VOLUMES = 4;
+  private static final int MAX_SECTIONS = 32;
 
   /** The machine types of the PE format, which EFI programs have. */
   private static final Map<Integer, ProcessorFamily> PE_MACHINE_TYPES =
@@ -55,7 +56,8 @@ record BootLoaders(
     Map<String, ProcessorFamily> programs = new LinkedHashMap<>();
     for (Volume volume : volumes.stream().filter(Volume::isFat).limit(MAX_FAT_VOLUMES).toList()) {
       for (FatVolume.Entry file : FatVolume.read(volume.reader()).files()) {
-        processorOf(file.start()).ifPresent(processor -> programs.put(file.path(), processor));
+        processorOf(file.start(), file.sizeBytes())
+            .ifPresent(processor -> programs.put(file.path(), processor));
       }
     }
     String code = disk.readText(0, SECTOR_BYTES);
@@ -102,13 +104,25 @@ record BootLoaders(
     return new BootLoaders(false, problem, false, programs);
   }
 
-  /** A program starts with "MZ", and has the offset of "PE" at byte 60. */
-  private static Optional<ProcessorFamily> processorOf(BoundedImageReader file)
+  /**
+   * Returns the processor of a whole EFI program. A program starts with "MZ", and has the offset of
+   * its PE header at byte 60. That header has: 4 machine, 6 sections, 20 size of the rest, 92
+   * subsystem. Each section has 40 bytes, with 16 size and 20 offset.
+   */
+  private static Optional<ProcessorFamily> processorOf(BoundedImageReader file, long sizeBytes)
       throws IOException, ImageRefusedException {
-    ByteBuffer header = file.readPadded(file.readPadded(60, Integer.BYTES).getInt(), 94);
-    return file.hasSignature(0, "MZ")
+    long offset = file.readPadded(60, Integer.BYTES).getInt();
+    ByteBuffer header = file.readPadded(offset, 94);
+    boolean isProgram =
+        file.hasSignature(0, "MZ")
             && header.getInt(0) == 0x4550
-            && header.getChar(92) == EFI_APPLICATION
+            && header.getChar(92) == EFI_APPLICATION;
+    for (int index = 0; isProgram && index < Math.min(header.getChar(6), MAX_SECTIONS); index++) {
+      ByteBuffer section = file.readPadded(offset + 24 + header.getChar(20) + 40L * index, 24);
+      isProgram =
+          section.getInt(16) == 0 || (long) section.getInt(16) + section.getInt(20) <= sizeBytes;
+    }
+    return isProgram
         ? Optional.ofNullable(PE_MACHINE_TYPES.get((int) header.getChar(4)))
         : Optional.empty();
   }

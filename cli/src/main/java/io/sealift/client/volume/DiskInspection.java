@@ -156,10 +156,12 @@ public final class DiskInspection {
     DiskContent content = content();
     List<VolumeUsage> usage = new ArrayList<>();
     List<Firmware> firmware = new ArrayList<>();
-    if (content == DiskContent.SYSTEM) {
+    if (content == DiskContent.SYSTEM || content == DiskContent.DATA) {
       for (Volume volume : volumes) {
         usage.add(volume.usage(MAX_SCAN_BYTES / volumes.size()));
       }
+    }
+    if (content == DiskContent.SYSTEM) {
       if (loaders.hasBiosLoader()) {
         firmware.add(Firmware.BIOS);
       }
@@ -246,6 +248,13 @@ public final class DiskInspection {
         .biosProblem()
         .filter(any -> triesBios)
         .ifPresent(problem -> obstacles.add("a new VM cannot boot by BIOS: " + problem));
+    if (triesUefi
+        && loaders.efiPrograms().isEmpty()
+        && volumes.stream().anyMatch(volume -> volume.isFat() && volume.isForFirmware())) {
+      obstacles.add(
+          "a new VM cannot boot by UEFI: the EFI system partition has no complete boot loader;"
+              + " install one, for example with 'grub-install --removable'");
+    }
     if (table.sectorBytes() != PartitionTable.SECTOR_BYTES && !table.isDamaged()) {
       obstacles.add(
           "the disk has sectors of 4096 bytes, but VMs get sectors of 512 bytes and then find no"

@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
  */
 record FatVolume(BoundedImageReader volume, ByteBuffer boot) {
   private static final int ENTRY_BYTES = 32;
+  private static final int FILE_START_BYTES = 2048;
   private static final int MAX_FILES = 512;
   private static final int MAX_DIRECTORIES = 128;
   private static final int MAX_DIRECTORY_BYTES = 64 << 10;
@@ -35,9 +36,10 @@ record FatVolume(BoundedImageReader volume, ByteBuffer boot) {
    * A file or a directory.
    *
    * @param path without a leading slash, such as {@code EFI/BOOT/BOOTX64.EFI}
+   * @param sizeBytes 0 for a directory
    * @param start the first bytes of its content
    */
-  record Entry(String path, BoundedImageReader start) {}
+  record Entry(String path, long sizeBytes, BoundedImageReader start) {}
 
   static FatVolume read(BoundedImageReader volume) throws IOException, ImageRefusedException {
     return new FatVolume(volume, volume.readPadded(0, PartitionTable.SECTOR_BYTES));
@@ -58,6 +60,7 @@ record FatVolume(BoundedImageReader volume, ByteBuffer boot) {
     directories.add(
         new Entry(
             "",
+            0,
             isFat32()
                 ? clusters(boot.getInt(44), MAX_DIRECTORY_BYTES)
                 : volume.slice(rootOffset(), dataOffset() - rootOffset())));
@@ -94,12 +97,16 @@ record FatVolume(BoundedImageReader volume, ByteBuffer boot) {
       }
       if ((entry.get(11) & DIRECTORY) == 0) {
         if (entry.getInt(28) != 0 && files.size() < MAX_FILES && remainingFiles-- > 0) {
-          files.add(new Entry(path, clusters(cluster, 1024)));
+          files.add(
+              new Entry(
+                  path,
+                  Integer.toUnsignedLong(entry.getInt(28)),
+                  clusters(cluster, FILE_START_BYTES)));
         }
       } else if (path.matches("(?i)EFI(/BOOT)?") && directories.size() < 2 * MAX_DIRECTORIES) {
-        directories.addFirst(new Entry(path + "/", clusters(cluster, MAX_DIRECTORY_BYTES)));
+        directories.addFirst(new Entry(path + "/", 0, clusters(cluster, MAX_DIRECTORY_BYTES)));
       } else if (directories.size() < MAX_DIRECTORIES) {
-        directories.addLast(new Entry(path + "/", clusters(cluster, MAX_DIRECTORY_BYTES)));
+        directories.addLast(new Entry(path + "/", 0, clusters(cluster, MAX_DIRECTORY_BYTES)));
       }
     }
   }

@@ -101,7 +101,9 @@ record Volume(String name, String type, VolumeKind kind, BoundedImageReader read
           case BTRFS -> reader.readPadded(BTRFS_USED_BYTES, Long.BYTES).getLong();
           case SQUASHFS, EROFS -> kind.statedBytes(reader);
           case SWAP, HIBERNATION -> 0;
-          default -> reader.slice(0, Math.min(scanBytes, MAX_SCAN_BYTES)).countDataBytes();
+          // Every file system has a header in its first MiB, so data without one is only a remnant.
+          default ->
+              hasData() ? reader.slice(0, Math.min(scanBytes, MAX_SCAN_BYTES)).countDataBytes() : 0;
         };
     return new VolumeUsage(name, usedBytes, Optional.empty());
   }

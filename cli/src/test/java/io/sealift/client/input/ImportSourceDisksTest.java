@@ -173,7 +173,7 @@ class ImportSourceDisksTest {
   @EnumSource(names = {"GZIP", "BZIP2"})
   void aSignatureOrPaddingMayFollowTheData(Compression compression) throws Exception {
     byte[] packed = TestArchives.packed(compression, "disk".getBytes(UTF_8));
-    byte[] padded = Arrays.copyOf(packed, 1 << 20);
+    byte[] padded = Arrays.copyOf(packed, 20 << 20);
 
     assertThat(disks(padded)).containsExactly("disk");
     assertThat(notes).noneMatch(note -> note.contains("follow"));

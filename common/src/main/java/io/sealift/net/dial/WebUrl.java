@@ -45,7 +45,12 @@ public final class WebUrl {
 
   /** Whether a text is meant as a URL, of any scheme. */
   public static boolean isUrl(String text) {
-    return SCHEME.matcher(text).lookingAt();
+    return SCHEME.matcher(withTwoSlashes(text)).lookingAt();
+  }
+
+  /** Like curl, accepts one to three slashes. A CI tool that takes a URL for a path leaves one. */
+  private static String withTwoSlashes(String text) {
+    return text.replaceFirst("(?i)^(https?):/{1,3}", "$1://");
   }
 
   /**
@@ -79,7 +84,7 @@ public final class WebUrl {
    * @throws IllegalArgumentException if it is malformed, or has another scheme
    */
   public static WebUrl parseServer(String text, String defaultScheme) {
-    String url = isUrl(text) ? text : defaultScheme + "://" + text;
+    String url = isUrl(text) ? withTwoSlashes(text) : defaultScheme + "://" + text;
     int start = url.indexOf("://") + "://".length();
     int end = Math.max(start, url.lastIndexOf('@'));
     return parseRedirect(
@@ -106,7 +111,7 @@ public final class WebUrl {
                 host.replaceFirst("%[\\w.%-]+]$", "]"),
                 Integer.parseInt(Objects.toString(server.group(2), "80")));
         String origin =
-            text.substring(0, text.indexOf("://")).toLowerCase(Locale.ROOT)
+            text.substring(0, text.indexOf(':')).toLowerCase(Locale.ROOT)
                 + "://"
                 + host
                 + (server.group(2) == null ? "" : ":" + server.group(2));
@@ -125,11 +130,12 @@ public final class WebUrl {
   }
 
   private static String afterScheme(String text) {
-    Matcher scheme = SCHEME.matcher(text);
+    String url = withTwoSlashes(text);
+    Matcher scheme = SCHEME.matcher(url);
     if (!scheme.lookingAt() || !scheme.group(1).matches("(?i)https?")) {
       throw new IllegalArgumentException("only https:// and http:// URLs are supported");
     }
-    return text.substring(scheme.end());
+    return url.substring(scheme.end());
   }
 
   /** Percent-encodes what {@link URI} rejects, and the further characters. Valid escapes stay. */
@@ -156,7 +162,8 @@ public final class WebUrl {
    * Redacts a URL in any text, even a malformed one. For example, {@code
    * https://me:pw@host/a?sig=1} becomes {@code https://USER:PASSWORD@host/a?QUERY}.
    */
-  public static String withoutSecrets(String text) {
+  public static String withoutSecrets(String argument) {
+    String text = argument.replaceFirst("(?i)(^|=)(https?):/{1,3}", "$1$2://");
     String credentials = "://[^/?#]*@";
     try {
       var unused = parse(text.replaceFirst("(?s).*?://", "http://"));

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 /**
  * What an importing client has found inside its disks. The next version is compared with it.
  *
- * @param volumes the first disk's partitions and logical volumes, at most 64; empty unless the disk
- *     has a system
+ * @param volumes the first disk's partitions and logical volumes, at most 64; empty for an ISO
+ *     image and for unknown content
  * @param loaders the kinds of firmware with which a new VM finds a boot loader on the first disk
  * @param hasBackupGpt whether the first disk ends with the copy of its GPT; absent without a GPT
  * @param isWindows true for Windows, false for Linux; absent if the first disk shows neither or

@@ -227,12 +227,10 @@ public final class RootPathChecks {
         return Optional.of(new Exposure(cause.get(), resolved));
       }
       reliesOnTrust |= cause.isPresent();
-      if (reliesOnTrust
-          && entry.isLink
-          && !trusted.contains(parent.path.resolve(Files.readSymbolicLink(entry.path)))) {
+      if (reliesOnTrust && entry.isLink) {
         return Optional.of(
             new Exposure(
-                "the link %s leaves the trusted directory".formatted(entry.path), resolved));
+                "%s is a link in a directory of other users".formatted(entry.path), resolved));
       }
       if (entry.isLink && !(isLast && entry.isDescriptor())) {
         return linkCount == MAX_LINKS

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -41,11 +43,15 @@ record TrustedDirectories(List<Path> directories) {
   }
 
   /**
-   * Whether the services' user owns this file. It may be a compromised agent, so it is never
-   * trusted.
+   * Whether the services' user owns this file, or can write to it through its group. It may be a
+   * compromised agent, so it is never trusted.
    */
   static boolean belongsToServices(Path path) throws IOException {
-    return Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).getName().equals(ServiceUser.NAME);
+    PosixFileAttributes attributes =
+        Files.readAttributes(path, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+    return attributes.owner().getName().equals(ServiceUser.NAME)
+        || (attributes.group().getName().equals(ServiceUser.NAME)
+            && attributes.permissions().contains(PosixFilePermission.GROUP_WRITE));
   }
 
   /**

@@ -67,9 +67,11 @@ class TrustedDirectoriesTest {
   @Test
   void trustCoversNoProgramAndNothingOutside() throws IOException {
     Files.createSymbolicLink(share.resolve("link"), Path.of("/etc"));
+    Files.createSymbolicLink(share.resolve("self"), share);
+    Files.createSymbolicLink(share.resolve("up"), Path.of("self/../../etc"));
 
-    assertThat(check(share.toString(), "hook.sh", "../other", "link/shadow"))
-        .hasSize(3)
+    assertThat(check(share.toString(), "hook.sh", "../other", "link/shadow", "up/shadow"))
+        .hasSize(4)
         .allMatch(line -> line.contains("root does not trust"));
   }
 }

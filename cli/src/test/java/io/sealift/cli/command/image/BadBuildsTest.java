@@ -38,6 +38,11 @@ class BadBuildsTest extends WithTransfers {
       iso() { genisoimage -quiet -o d t; }
       second() { mke2fs -qF -t ext4 -d t -E offset=33554432 d 29M; }
       two() { truncate -s 64M d; printf '2M,29M\\n32M,29M\\n' | sfdisk -q d; code; ext; second; }
+      cut_loader() {
+        grub-mkimage -O x86_64-efi -p / -o program; truncate -s 4096 program
+        mcopy -o -i d@@1M program ::EFI/BOOT/BOOTX64.EFI
+      }
+      renumber() { printf '1M,1M\\n2M,29M\\n32M,29M\\n' | sfdisk -q --wipe never d; code; }
       logical() { table dos '1M,,E\\n2M,29M'; code; ext; }
       parted_code() { put 0 '\\372\\270\\0\\20\\216\\320\\274\\0\\260\\270'; }
       files 200K
@@ -81,6 +86,8 @@ class BadBuildsTest extends WithTransfers {
           esp; x86; ext    | esp; x86 debian/grubx64.efi; ext        | no boot loader in EFI/BOOT
           system           | table dos '2M,29M,L,*'; parted_code; ext | no boot loader for BIOS
           system           | system; put 392 'GRUB \\0'; put 92 '\\1' | no boot loader for BIOS
+          files 9M; two    | files 9M; two; dd if=/dev/zero of=d bs=1M seek=32 count=1 conv=notrunc | partition 2 is almost empty
+          esp; x86; ext    | esp; x86; ext; cut_loader               | without a boot loader
           logical          | logical; edit 'ssv state 3'             | partition 5 is marked
           system | system; truncate -s 9M d; truncate -s 32M d       | lacks its backup superblock
           system           | system; edit 'feature needs_recovery'   | was not unmounted
@@ -119,6 +126,7 @@ class BadBuildsTest extends WithTransfers {
           files 5M; bare      | files 0; table; ext
           noise 0 1           | truncate -s 1M d
           iso                 | iso
+          files 9M; two       | files 4M; two; renumber
           files 9M; two       | files 18M; two; rm t/*; second
           system              | table; code; mke2fs -qF -d t -E offset=2097152 d 9M; truncate -s 11M d
           """)
@@ -160,6 +168,16 @@ class BadBuildsTest extends WithTransfers {
   }
 
   @Test
+  void allowingALostLoaderDoesNotAllowAnEmptyRoot() throws Exception {
+    assertPasses(built("files 9M; two"));
+
+    assertEnded(
+        built("files 9M; two; rm t/*; second; put 0 '\\0\\0'", "--allow", "kind"),
+        4,
+        "partition 2 is almost empty");
+  }
+
+  @Test
   void forceAllowsEveryCheck() throws Exception {
     assertPasses(built("system"));
 
@@ -175,6 +193,7 @@ class BadBuildsTest extends WithTransfers {
           system gpt; truncate -s 31M d; truncate -s 32M d | unless the builder leaves it out
           system gpt; truncate -s 31M d                    | truncate -s 33554432
           esp; x86 debian/grubx64.efi; ext                 | but the loader is EFI/debian/grubx64.efi
+          esp; x86; ext; cut_loader                        | no complete boot loader
           esp; x86 BOOT/BOOTIA32.EFI; ext                  | install a 64-bit loader
           table dos '2M,29M,L,*'; parted_code; ext         | partition 1 has no boot loader
           table; noise 2 1; put 2097155 '\\055FVE-FS-'           | manage-bde

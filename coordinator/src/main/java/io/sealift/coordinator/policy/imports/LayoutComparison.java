@@ -6,7 +6,11 @@ import io.sealift.protocol.api.BootFindings.Firmware;
 import io.sealift.protocol.api.DiskLayout;
 import io.sealift.protocol.api.DiskLayout.VolumeUsage;
 import io.sealift.runtime.config.ByteSize;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Compares a system disk with its predecessor, volume by volume.
@@ -25,10 +29,38 @@ record LayoutComparison(DiskLayout layout, DiskLayout previous, VersionId versio
    */
   Optional<String> findEmptiedVolume() {
     long lostBytes = usedBytes(previous) - usedBytes(layout);
+    if (!hasLostRank(VolumeUsage::usedBytes, MIN_LOSS_BYTES)
+        && !hasLostRank(volume -> volume.files().orElse(0L), 1)) {
+      return Optional.empty();
+    }
     return previous.volumes().stream()
         .filter(old -> old.usedBytes() >= MIN_LOSS_BYTES && lostBytes >= old.usedBytes() / 2)
         .flatMap(old -> describeLoss(old).stream())
         .findFirst();
+  }
+
+  /**
+   * Compares the largest volumes with each other, then the second largest, and so on, because a
+   * build may renumber its partitions.
+   */
+  private boolean hasLostRank(Function<VolumeUsage, Long> size, long minSize) {
+    List<Long> oldSizes =
+        previous.volumes().stream().map(size).sorted(Comparator.reverseOrder()).toList();
+    List<Long> sizes =
+        layout.volumes().stream().map(size).sorted(Comparator.reverseOrder()).toList();
+    return IntStream.range(0, oldSizes.size())
+        .filter(rank -> oldSizes.get(rank) >= minSize)
+        .anyMatch(
+            rank ->
+                rank >= sizes.size()
+                    || sizes.get(rank) * NextVersionValidator.SUSPICIOUS_SHRINK_FACTOR
+                        < oldSizes.get(rank));
+  }
+
+  boolean changesPlatform() {
+    return layout.isWindows().isPresent()
+        && previous.isWindows().isPresent()
+        && !layout.isWindows().equals(previous.isWindows());
   }
 
   private Optional<String> describeLoss(VolumeUsage old) {

@@ -163,13 +163,15 @@ public record NextVersionValidator(ImageVersions versions, ImportRequest request
     boolean keepsFirmware =
         bootMode.orElse(firmware.name()).startsWith(firmware.name())
             && findings.flatMap(BootFindings::onlyFirmware).orElse(firmware) == firmware;
-    boolean isSystem =
-        findings.flatMap(BootFindings::content).equals(Optional.of(DiskContent.SYSTEM));
+    // Another operating system has other volumes, and needs --platform anyway.
+    boolean isSameSystem =
+        previous.traits().content().equals(Optional.of(DiskContent.SYSTEM))
+            && !comparison.changesPlatform();
     return Stream.of(
             comparison.findLostEnd().map(text -> new Conflict(DiskCheck.TRUNCATED, text)),
             comparison
                 .findEmptiedVolume()
-                .filter(any -> isSystem)
+                .filter(any -> isSameSystem)
                 .map(text -> new Conflict(DiskCheck.EMPTY, text)),
             comparison
                 .findLostLoader(firmware)
