@@ -70,7 +70,7 @@ class MonitoringIT {
         () -> {
           assertThat(monitoring.shown(OVERVIEW, "Engine owners")).containsExactly("1");
           assertThat(monitoring.shown(OVERVIEW, "Sites without contact")).containsExactly("0");
-          assertThat(monitoring.shown(OVERVIEW, "Running jobs")).containsExactly("0");
+          assertThat(monitoring.shown(OVERVIEW, "Open jobs")).containsExactly("0");
           assertThat(monitoring.shown(OVERVIEW, SITES))
               .containsExactlyInAnyOrder("north | 1", "south | 1");
           assertThat(monitoring.shown(OVERVIEW, PROBLEMS))
@@ -92,7 +92,7 @@ class MonitoringIT {
             ClusterClient.copy(imageId, "north", "south").put("maxBytesPerSecond", 128 << 10));
     await(
         () -> {
-          assertThat(monitoring.shown(OVERVIEW, "Running jobs")).containsExactly("1");
+          assertThat(monitoring.shown(OVERVIEW, "Open jobs")).containsExactly("1");
           assertThat(runningCopies()).singleElement().asString().contains("web:1");
         });
     client.call(JobApi.LIMIT_JOB.of(jobId), new JobApi.JobLimit(Optional.of(0L), Optional.empty()));
@@ -173,7 +173,7 @@ class MonitoringIT {
         () -> {
           assertThat(monitoring.shown(OVERVIEW, "Engine owners")).containsExactly("0");
           assertThat(monitoring.shown(OVERVIEW, "Sites without contact")).isEmpty();
-          assertThat(monitoring.shown(OVERVIEW, "Running jobs")).isEmpty();
+          assertThat(monitoring.shown(OVERVIEW, "Open jobs")).isEmpty();
           assertThat(monitoring.shown(OVERVIEW, PROBLEMS))
               .containsExactly("No coordinator answers | NEEDS_PERSON | NaN");
           for (String table :
