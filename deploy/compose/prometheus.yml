@@ -17,3 +17,6 @@ scrape_configs:
     tls_config: { ca_file: tls/ca.pem }
     static_configs:
       - targets: [coordinator-1.edge:9104, coordinator-2.edge:9104]
+  - job_name: sealift-proxy
+    static_configs:
+      - targets: [api.edge:8405]

@@ -55,7 +55,7 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            No coordinator makes decisions: requests are accepted, but wait
+            No coordinator makes decisions. Start one; if one runs, check Kafka
           runbook: docs/reference/alerts.md#sealiftnoengineowner
       - alert: SealiftSeveralEngineOwners
         expr: sum(sealift_engine_owner) > 1

@@ -114,7 +114,7 @@ tests:
           - exp_labels:
               severity: critical
             exp_annotations:
-              summary: "No coordinator makes decisions: requests are accepted, but wait"
+              summary: "No coordinator makes decisions. Start one; if one runs, check Kafka"
               runbook: "docs/reference/alerts.md#sealiftnoengineowner"
   - name: SealiftNoEngineOwner is quiet
     interval: 1m

@@ -17,8 +17,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -52,6 +54,14 @@ public final class TopicMonitor implements AutoCloseable {
    */
   private static final int HEALTHY_PATH_INTERVALS = 20;
 
+  /**
+   * The number of topic checks between two requests to the partitions' leaders, while they answer.
+   */
+  private static final int LEADER_INTERVALS = 5;
+
+  /** This many requests take longer than Kafka needs to replace a dead leader. */
+  private static final int MAX_LEADER_TIMEOUTS = 4;
+
   private final Topics names;
   private final KafkaHealth health;
   private final Supplier<Map<String, Set<AclOperation>>> requiredTopics;
@@ -64,6 +74,10 @@ public final class TopicMonitor implements AutoCloseable {
   private final Worker topicWorker = SystemRuntime.INSTANCE.worker("topic-monitor");
   private volatile BooleanSupplier isResting = () -> false;
   private int skippedTopicChecks;
+  private boolean checksLeaders;
+  private final Set<TopicPartition> replicatedPartitions = new HashSet<>();
+  private int skippedLeaderChecks;
+  private int leaderTimeouts;
   private final Worker pathWorker = SystemRuntime.INSTANCE.worker("kafka-path");
   private int skippedPathChecks;
 
@@ -98,6 +112,7 @@ public final class TopicMonitor implements AutoCloseable {
             health,
             () -> KafkaAcls.topicsOf(settings.topics(), regions.get(), role),
             recreationListener);
+    monitor.checksLeaders = role.equals(KafkaRole.COORDINATOR);
     monitor.topicWorker.repeat(Duration.ZERO, INTERVAL, monitor::checkTopics);
     monitor.pathWorker.repeat(PATH_INTERVAL, PATH_INTERVAL, () -> monitor.checkPath(settings));
     return monitor;
@@ -141,6 +156,8 @@ public final class TopicMonitor implements AutoCloseable {
       health.markUnreachable();
       return;
     }
+    boolean hasLeaders = !checksLeaders || doLeadersAnswer(client);
+    replicatedPartitions.clear();
     var descriptions =
         client
             .describeTopics(
@@ -151,7 +168,16 @@ public final class TopicMonitor implements AutoCloseable {
       String component = "topic " + topic;
       try {
         var description = AdminFutures.await(entry.getValue());
-        health.markReachable();
+        if (hasLeaders) {
+          health.markReachable();
+        } else {
+          health.markUnreachable();
+        }
+        description.partitions().stream()
+            .filter(partition -> partition.replicas().size() > 1)
+            .forEach(
+                partition ->
+                    replicatedPartitions.add(new TopicPartition(topic, partition.partition())));
         findProblem(topic, description.partitions().size(), description.authorizedOperations())
             .ifPresentOrElse(
                 problem -> health.report(component, problem), () -> health.markResolved(component));
@@ -172,6 +198,29 @@ public final class TopicMonitor implements AutoCloseable {
     }
     health.recordLaggingBrokers(
         laggingBrokersByTopic.values().stream().flatMap(Set::stream).distinct().sorted().toList());
+  }
+
+  /**
+   * Returns false if the leader of a replicated partition stays silent. Without a majority, Kafka
+   * elects no new leaders, and the remaining brokers still describe all topics as healthy.
+   */
+  private boolean doLeadersAnswer(Admin client) throws InterruptedException {
+    if (leaderTimeouts > 0
+        || (!replicatedPartitions.isEmpty() && ++skippedLeaderChecks >= LEADER_INTERVALS)) {
+      skippedLeaderChecks = 0;
+      Map<TopicPartition, OffsetSpec> request = new HashMap<>();
+      replicatedPartitions.forEach(partition -> request.put(partition, OffsetSpec.latest()));
+      try {
+        var unused = AdminFutures.await(client.listOffsets(request).all());
+        leaderTimeouts = 0;
+      } catch (TimeoutException e) {
+        leaderTimeouts++;
+      } catch (KafkaException e) {
+        // Any refusal is an answer. The descriptions show what it means.
+        leaderTimeouts = 0;
+      }
+    }
+    return leaderTimeouts < MAX_LEADER_TIMEOUTS;
   }
 
   /** Returns the ids of the brokers whose replica of a partition is not in sync. */

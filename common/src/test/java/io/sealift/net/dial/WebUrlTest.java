@@ -23,17 +23,16 @@ class WebUrlTest {
 
   @ParameterizedTest
   @CsvSource(
-      delimiter = ' ',
       textBlock =
           """
-              HTTP://file_server:8000/a http://file_server:8000/a ''
-              http://host:/a http://host/a ''
-              https:/me:pw@host/a https://host/a me:pw
-              https://b\u00fccher.example/\u00fc[1]|100% https://xn--bcher-kva.example/%C3%BC%5B1%5D%7C100%25 ''
-              http://127.0.0.1:8000/disk@2.img http://127.0.0.1:8000/disk@2.img ''
-              https://cdn.example:8443/web@1.2/a?to=me@b https://cdn.example:8443/web@1.2/a?to=me@b ''
-              https://me:p@ss+100%@[::1]:1/a#part https://[::1]:1/a me:p@ss+100%
-              https://token@host/a https://host/a token:
+              HTTP://file_server:8000/a, http://file_server:8000/a, ''
+              http://host:/a, http://host/a, ''
+              https:/me:pw@host/a, https://host/a, me:pw
+              https://b\u00fccher.example/\u00fc[1]|100%, https://xn--bcher-kva.example/%C3%BC%5B1%5D%7C100%25, ''
+              http://127.0.0.1:8000/disk@2.img, http://127.0.0.1:8000/disk@2.img, ''
+              https://cdn.example:8443/web@1.2/a?to=me@b, https://cdn.example:8443/web@1.2/a?to=me@b, ''
+              https://me:p@ss+100%@[::1]:1/a#part, https://[::1]:1/a, me:p@ss+100%
+              https://token@host/a, https://host/a, token:
           """)
   void whatCurlAcceptsIsRead(String text, URI uri, String credentials) {
     WebUrl url = WebUrl.parse(text);

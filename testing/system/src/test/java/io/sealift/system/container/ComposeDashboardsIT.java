@@ -112,8 +112,8 @@ class ComposeDashboardsIT {
             () -> {
               JsonNode targets =
                   prometheus.ask("targets?state=active").path("data").path("activeTargets");
-              // Two coordinators, and two agents in each of three regions.
-              assertThat(targets).hasSize(8);
+              // The proxy, two coordinators, and two agents in each of three regions.
+              assertThat(targets).hasSize(9);
               assertThat(targets)
                   .allSatisfy(target -> assertThat(target.path("health").asText()).isEqualTo("up"));
             });

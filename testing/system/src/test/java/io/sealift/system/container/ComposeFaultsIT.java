@@ -61,6 +61,23 @@ class ComposeFaultsIT {
     cluster.containers(TARGET).forEach(cluster::awaitCheck);
   }
 
+  @Test
+  void aKafkaWithoutItsMajorityIsNamedInsteadOfTheSites() {
+    ClusterUser user = new ClusterUser(cluster);
+    cluster.awaitReplicas();
+
+    cluster.kill(Role.KAFKA.withNumber(2), Role.KAFKA.withNumber(3));
+
+    user.await(
+        "Kafka as the cause",
+        () ->
+            user.client()
+                .get("/v1/problems")
+                .path("problems")
+                .valueStream()
+                .anyMatch(problem -> problem.path("code").asText().equals("KAFKA_UNAVAILABLE")));
+  }
+
   /** A container of the target's region whose agent works now. */
   private String busyAgent(ClusterUser user) {
     List<String> busy = new ArrayList<>();
