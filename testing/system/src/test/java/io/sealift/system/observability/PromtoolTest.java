@@ -49,6 +49,8 @@ class PromtoolTest {
         .readTree(file.toFile())
         .path("scrape_configs")
         .valueStream()
+        // Only Compose has a proxy, and its answer is empty.
+        .filter(job -> !job.path("job_name").asText().equals("sealift-proxy"))
         .map(job -> job.path("scheme") + " " + job.at("/tls_config/server_name"))
         .toList();
   }
