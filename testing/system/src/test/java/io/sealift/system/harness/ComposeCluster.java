@@ -111,9 +111,12 @@ public final class ComposeCluster implements Cluster {
               () -> {
                 assertThat(prometheus.answers("count_over_time(sealift_backup_safe[1m]) > 2"))
                     .isTrue();
-                // The disk is that of the test's machine.
-                assertThat(prometheus.ask("alerts").findValuesAsText("alertname"))
-                    .allMatch(name -> name.endsWith("Full"));
+                // The disk is that of the test's machine. A new cluster on one machine rightly
+                // warns of its backups.
+                assertThat(prometheus.ask("alerts").findValues("labels"))
+                    .map(labels -> labels.path("code").asText(labels.path("alertname").asText()))
+                    .allMatch(
+                        name -> name.matches(".*(Full|_FULL)|BACKUP_LOCAL|RECOVERY_KEY_UNCHECKED"));
               });
       started = true;
       return cluster;
