@@ -48,6 +48,12 @@ class ParserFuzzIT {
 
     String log =
         run(
+            // A direct child would inherit this JVM's peak memory, which the fuzzer counts as its
+            // own.
+            "sh",
+            "-c",
+            "\"$@\"; exit",
+            "sh",
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx384m",
             "-XX:+UseSerialGC",
