@@ -44,6 +44,7 @@ import io.sealift.coordinator.query.JobArchive;
 import io.sealift.coordinator.request.KafkaAuditExchange;
 import io.sealift.coordinator.request.KafkaNonceLog;
 import io.sealift.coordinator.site.KafkaSiteMessenger;
+import io.sealift.coordinator.site.WitnessedCommandSender;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
@@ -242,7 +243,12 @@ public final class Coordinator implements AutoCloseable {
     registerCloseable(PeriodicCommands.start(replica, sender, keyUses, agents.hosts(), runtime));
     var coordinatorHealth = new CoordinatorHealth(health, roster, failure, diskShortage);
     var commands =
-        new SpaceCheckingCommandSender(coordinatorHealth.watching(sender), diskShortage, runtime);
+        new WitnessedCommandSender(
+            new SpaceCheckingCommandSender(
+                coordinatorHealth.watching(sender), diskShortage, runtime),
+            replica,
+            agents.views(),
+            runtime);
     startApi(commands, archive, nonceLog, ticketSigner, coordinatorHealth, messenger);
     logStart(engine);
   }

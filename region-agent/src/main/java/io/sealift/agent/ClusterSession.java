@@ -268,7 +268,8 @@ final class ClusterSession {
     observer.andThen(services::dialBack).accept(message);
     if (message instanceof ViewMessage.ClaimAnswered response) {
       membership.onClaimResponse(response);
-    } else if (message instanceof ViewMessage.RollCall) {
+    } else if (message instanceof ViewMessage.RollCall
+        || message instanceof ViewMessage.PositionReached) {
       reporter.idleState().wake();
     }
   }

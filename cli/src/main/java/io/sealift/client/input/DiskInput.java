@@ -11,8 +11,18 @@ import java.util.Optional;
  * The place from which an import reads disks: a local file, standard input, a URL or an NBD export.
  */
 public sealed interface DiskInput {
-  /** A file or a block device, or {@link StdinDisk#ARGUMENT} for standard input. */
-  record FromFile(Path path) implements DiskInput {
+  /**
+   * A file or a block device, or {@link StdinDisk#ARGUMENT} for standard input.
+   *
+   * @param isPrivateCopy whether this process has written the file, and has verified its checksum
+   *     if there is one
+   */
+  record FromFile(Path path, boolean isPrivateCopy) implements DiskInput {
+    /** Names a file that other programs may change. */
+    public FromFile(Path path) {
+      this(path, false);
+    }
+
     @Override
     public Optional<String> fileName() {
       return path.equals(StdinDisk.ARGUMENT)

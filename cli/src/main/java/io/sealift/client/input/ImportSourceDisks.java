@@ -71,7 +71,7 @@ public final class ImportSourceDisks implements AutoCloseable {
       for (DiskInput input : inputs) {
         if (input instanceof DiskInput.FromFile file) {
           sourceDisks.add(
-              file.path(),
+              file,
               file.path().equals(StdinDisk.ARGUMENT) ? stdin : Optional.empty(),
               checksum.filter(any -> sourceDisks.disks.isEmpty()));
         } else {
@@ -127,8 +127,10 @@ public final class ImportSourceDisks implements AutoCloseable {
     }
   }
 
-  private void add(Path file, Optional<StdinDisk> stdin, Optional<Checksum> checksum)
+  private void add(
+      DiskInput.FromFile source, Optional<StdinDisk> stdin, Optional<Checksum> checksum)
       throws IOException, InterruptedException, CommandFailure {
+    Path file = source.path();
     String displayName = stdin.isPresent() ? StdinDisk.DISPLAY_NAME : file.toString();
     if (stdin.isEmpty() && displayName.equals(StdinDisk.DISPLAY_NAME)) {
       displayName = "./" + displayName; // The format rules must not mistake this file for the pipe.
@@ -156,7 +158,8 @@ public final class ImportSourceDisks implements AutoCloseable {
       add(
           checksum.isEmpty()
               ? whole
-              : verify(whole, new ExpectedChecksum(checksum.get(), displayName)),
+              : verify(
+                  whole, new ExpectedChecksum(checksum.get(), displayName), source.isPrivateCopy()),
           displayName);
       if (!DiskFile.Identity.of(file).equals(identity)) {
         throw CommandFailure.refused("%s changed during the import".formatted(file));
@@ -178,12 +181,15 @@ public final class ImportSourceDisks implements AutoCloseable {
   /**
    * Makes sure that the checksum covers the very bytes that are imported. A raw disk is verified
    * while it is hashed. Any other file is copied while it is verified, because a second read could
-   * return other bytes.
+   * return other bytes. A download is such a copy already.
    */
-  private DiskFileRange verify(DiskFileRange file, ExpectedChecksum checksum)
+  private DiskFileRange verify(DiskFileRange file, ExpectedChecksum checksum, boolean isPrivateCopy)
       throws IOException, ImageRefusedException, CommandFailure {
     if (formatResolver.isReadInPlace(checksum.fileName(), new ImageInspector().detectKind(file))) {
       unverifiedChecksum = Optional.of(checksum);
+      return file;
+    }
+    if (isPrivateCopy) {
       return file;
     }
     try (InputStream stream = workspace.read(List.of(file), "checksum", "reading")) {

@@ -50,6 +50,10 @@ public enum FuzzedParser {
   SURVEY_ANSWERS;
 
   private static final int SECTOR = 512;
+
+  /** The largest seed sets the size of all inputs. NTFS alone fills a megabyte with its log. */
+  private static final int MAX_SEED_BYTES = 64 << 10;
+
   private static final Path FILE = Path.of("fuzzed");
 
   /** Called by Jazzer. */
@@ -150,7 +154,9 @@ public enum FuzzedParser {
     if (this == DISK) {
       for (int start = 0; start < file.length; start += SECTOR) {
         byte[] sector = Arrays.copyOfRange(file, start, start + SECTOR);
-        if (start + SECTOR >= file.length || !Arrays.equals(sector, new byte[SECTOR])) {
+        boolean hasRoom = input.position() < MAX_SEED_BYTES;
+        if (start + SECTOR >= file.length
+            || (hasRoom && !Arrays.equals(sector, new byte[SECTOR]))) {
           input.putChar((char) (start / SECTOR)).put(sector);
         }
       }

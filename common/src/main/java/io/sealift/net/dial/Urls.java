@@ -5,7 +5,6 @@ import java.net.URI;
 import java.net.URLDecoder;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -69,20 +68,5 @@ public final class Urls {
    */
   public static String decode(String text) {
     return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
-  }
-
-  /** Returns {@code USER:PASSWORD} from a URL's encoded credentials. The password may be empty. */
-  public static String credentials(String encoded) {
-    String decoded = decode(encoded);
-    return decoded.contains(":") ? decoded : decoded + ":";
-  }
-
-  /**
-   * Returns the header value for Basic authentication (RFC 7617): {@code Basic} and the base64 of
-   * {@code credentials}, which are {@code USER:PASSWORD}.
-   */
-  public static String basicAuthorization(String credentials) {
-    return "Basic "
-        + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
   }
 }

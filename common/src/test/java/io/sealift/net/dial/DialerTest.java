@@ -168,7 +168,7 @@ class DialerTest {
 
     try (DialedConnection dialed = dialer.openTls(trust, LONG, LONG)) {
       assertThat(dialed.socket().getInputStream().read()).isEqualTo(7);
-      assertThat(atProxy).contains("Proxy-Authorization: " + Urls.basicAuthorization("me:secret"));
+      assertThat(atProxy).contains("Proxy-Authorization: Basic bWU6c2VjcmV0");
       assertThatThrownBy(() -> dialed.route().toPort(9102).open(LONG))
           .isInstanceOfSatisfying(ProxyException.class, e -> assertThat(e.isRefusal()).isTrue())
           .hasMessageContainingAll("the proxy 127.0.0.1:", "CONNECT to port 9102")

@@ -51,7 +51,9 @@ class WebUrlTest {
     HttpProxy proxy = settings.proxyFor(URI.create("https://head_office")).orElseThrow();
 
     assertThat(proxy).hasToString("squid_proxy:3128");
-    assertThat(proxy.authorization()).contains(Urls.basicAuthorization("me:" + password));
+    assertThat(proxy.authorization())
+        .contains(
+            "Basic " + Base64.getEncoder().encodeToString(("me:" + password).getBytes(UTF_8)));
   }
 
   @ParameterizedTest

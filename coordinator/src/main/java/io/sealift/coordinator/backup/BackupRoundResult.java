@@ -168,7 +168,7 @@ record BackupRoundResult(
     if (!status.storedLocations().isEmpty()) {
       return status.toJson(BackupState.SAFE, "");
     }
-    if (remoteSites().findAny().isEmpty()) {
+    if (isSingleMachine()) {
       return status.toJson(BackupState.LOCAL, "the cluster has only one machine");
     }
     return status.toJson(BackupState.UNSENT, "no branch has received it yet");
@@ -189,7 +189,17 @@ record BackupRoundResult(
   }
 
   boolean lacksOffMachineStorage() {
-    return !own.isEmpty() && !hasExternalDirectory() && remoteSites().findAny().isEmpty();
+    return !own.isEmpty() && !hasExternalDirectory() && isSingleMachine();
+  }
+
+  /**
+   * Whether all regions are known to run on this machine. After a restore, a region's machine is
+   * unknown until it reports.
+   */
+  private boolean isSingleMachine() {
+    return regions.stream()
+        .allMatch(
+            region -> region.report().isPresent() ? region.isLocal() : region.ringId().isEmpty());
   }
 
   private boolean hasExternalDirectory() {

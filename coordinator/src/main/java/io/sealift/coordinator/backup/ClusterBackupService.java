@@ -84,6 +84,7 @@ public final class ClusterBackupService implements AutoCloseable {
   private final Worker worker;
   private final Map<Region, SiteBackupSynchronizer> synchronizers = new ConcurrentHashMap<>();
   private final Map<String, Instant> laggingSince = new ConcurrentHashMap<>();
+  private boolean wasConfirmed = true;
   private final AtomicBoolean hasChanges = new AtomicBoolean();
   private final AtomicLong requestCount = new AtomicLong();
   private volatile BackupRoundResult result = BackupRoundResult.NONE;
@@ -257,6 +258,11 @@ public final class ClusterBackupService implements AutoCloseable {
     List<StoredBackup> stored = scheduler.list(key);
     // Send nothing before a restore is confirmed, because the sites may hold newer backups.
     boolean isConfirmed = replica.read(Restore::of).map(Restore::confirmed).orElse(true);
+    if (isConfirmed && !wasConfirmed) {
+      // No backup was allowed until now, so none is late.
+      laggingSince.clear();
+    }
+    wasConfirmed = isConfirmed;
     boolean maySend = isConfirmed && sites.owner().getAsBoolean();
     Set<RegionId> recipients =
         maySend ? rotation.recipients(stored, regions, key, clock) : Set.of();

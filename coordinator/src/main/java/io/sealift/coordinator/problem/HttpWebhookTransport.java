@@ -1,7 +1,7 @@
 package io.sealift.coordinator.problem;
 
 import io.sealift.net.dial.ProxySettings;
-import io.sealift.net.dial.Urls;
+import io.sealift.net.dial.WebUrl;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
@@ -30,9 +30,9 @@ public record HttpWebhookTransport(ProxySettings proxies) implements WebhookClie
   @Override
   public CompletableFuture<BufferedResponse> send(URI url, String contentType, byte[] body) {
     Map<String, String> headers = new HashMap<>(Map.of("content-type", contentType));
-    Urls.userInfo(url)
-        .map(Urls::credentials)
-        .ifPresent(login -> headers.put("Authorization", Urls.basicAuthorization(login)));
+    WebUrl.parseRedirect(url.toString())
+        .authorization()
+        .ifPresent(value -> headers.put("Authorization", value));
     try {
       var target = HttpTarget.of(url, Optional.empty(), proxiesFor(url));
       return new HttpCall("POST", url, headers, target, TIMEOUT)

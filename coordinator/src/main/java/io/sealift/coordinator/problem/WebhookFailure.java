@@ -3,6 +3,7 @@ package io.sealift.coordinator.problem;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sealift.net.dial.Urls;
+import io.sealift.net.dial.WebUrl;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.operations.doctor.SecretRedactor;
 import io.sealift.protocol.api.WebhookFormat;
@@ -100,10 +101,12 @@ public record WebhookFailure(String summary, Optional<String> quotation) {
         .forEach(redactor::register);
     String redacted = text;
     if (Urls.userInfo(url).isPresent()) {
-      String login = Urls.credentials(Urls.userInfo(url).orElseThrow());
-      redactor.register(Urls.basicAuthorization(login).substring("Basic ".length()));
+      String login = Urls.decode(Urls.userInfo(url).orElseThrow());
+      WebUrl.parseRedirect(url.toString())
+          .authorization()
+          .ifPresent(value -> redactor.register(value.substring("Basic ".length())));
       // Unlike the redactor, also hide a short password. Without a password, the user is a token.
-      String password = login.substring(login.indexOf(':') + 1);
+      String password = login.replaceFirst("(?s)^[^:]*:?", "");
       redactor.register(password.isEmpty() ? login.replace(":", "") : "");
       redacted = password.isEmpty() ? redacted : redacted.replace(password, SecretRedactor.HIDDEN);
     }

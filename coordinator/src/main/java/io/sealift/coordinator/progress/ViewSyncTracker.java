@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +66,7 @@ public final class ViewSyncTracker {
   private record Report(ViewApplied view, Instant at, List<Integer> unsentPages) {}
 
   private record SyncWaiter(
-      long number, Set<RegionId> regions, CompletableFuture<Void> completion) {}
+      long number, Predicate<Instant> isSatisfied, CompletableFuture<Void> completion) {}
 
   private final LiveAgents agents;
   private final Map<RegionId, DesiredView> desiredViews = new HashMap<>();
@@ -75,6 +76,7 @@ public final class ViewSyncTracker {
   private long waiterCount;
   private boolean isWaitingEnabled;
   private Optional<Instant> computedAt = Optional.empty();
+  private Optional<JournalPosition> journalEnd = Optional.empty();
 
   ViewSyncTracker(LiveAgents agents) {
     this.agents = agents;
@@ -284,13 +286,37 @@ public final class ViewSyncTracker {
    * Completes when the running agents of these regions have applied all changes so far, and at the
    * latest after 3 seconds.
    */
-  public synchronized CompletionStage<Void> whenApplied(
-      Set<RegionId> regions, Scheduler scheduler) {
+  public CompletionStage<Void> whenApplied(Set<RegionId> regions, Scheduler scheduler) {
+    return await(
+        now -> regions.stream().noneMatch(region -> isWorthWaiting(region, now)), scheduler);
+  }
+
+  /**
+   * Completes when the running agents of these regions have confirmed the journal's current
+   * position, and at the latest after 3 seconds. Only sites that get no view are sent that
+   * position, so use it only during a restore.
+   */
+  public CompletionStage<Void> whenWitnessed(Set<RegionId> regions, Scheduler scheduler) {
+    return await(
+        now -> regions.stream().noneMatch(region -> lacksJournalEnd(region, now)), scheduler);
+  }
+
+  /** Records the position that the sites without a view are being sent. */
+  public synchronized void setJournalEnd(JournalPosition end) {
+    journalEnd = Optional.of(end);
+  }
+
+  private synchronized boolean lacksJournalEnd(RegionId region, Instant now) {
+    return journalEnd.filter(end -> lacksPosition(region, end, now)).isPresent();
+  }
+
+  private synchronized CompletionStage<Void> await(
+      Predicate<Instant> isSatisfied, Scheduler scheduler) {
     if (!isWaitingEnabled) {
       return CompletableFuture.completedFuture(null);
     }
     CompletableFuture<Void> completion = new CompletableFuture<>();
-    waiters.add(new SyncWaiter(++waiterCount, regions, completion));
+    waiters.add(new SyncWaiter(++waiterCount, isSatisfied, completion));
     return scheduler.orTimeout(completion, CONFIRMATION_TIMEOUT).exceptionally(timeout -> null);
   }
 
@@ -322,8 +348,7 @@ public final class ViewSyncTracker {
       computedAt = Optional.of(now);
     }
     for (SyncWaiter waiter : waiters) {
-      if (waiter.number() <= sequence
-          && waiter.regions().stream().noneMatch(region -> isWorthWaiting(region, now))) {
+      if (waiter.number() <= sequence && waiter.isSatisfied().test(now)) {
         waiter.completion().complete(null);
       }
     }

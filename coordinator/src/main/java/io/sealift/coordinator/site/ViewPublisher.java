@@ -151,8 +151,12 @@ public final class ViewPublisher {
         || sites.values().stream().anyMatch(site -> site.isHeadDue)) {
       updateAll(isOwner, now);
     }
-    if (isOwner && !regionsWithoutView.isEmpty()) {
-      positionAnnouncer.announce(journal.read(JournalRevision::history), regionsWithoutView, now);
+    if (!regionsWithoutView.isEmpty()) {
+      JournalHistory history = journal.read(JournalRevision::history);
+      viewSync.setJournalEnd(history.end());
+      if (isOwner) {
+        positionAnnouncer.announce(history, regionsWithoutView, now);
+      }
     }
     lastChangeCount = changeCount;
     wasOwner = isOwner;

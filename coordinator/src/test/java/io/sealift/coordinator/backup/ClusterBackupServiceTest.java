@@ -409,6 +409,31 @@ class ClusterBackupServiceTest {
   }
 
   @Test
+  void aBackupIsNotLateJustAfterTheConfirmationOfARestore() throws Exception {
+    Restore restore = new Restore(now, List.of(), false, 0, Optional.empty());
+    put(restore);
+    decide();
+    rounds(1);
+    now = now.plus(Duration.ofHours(1));
+    rounds(1);
+
+    put(restore.withConfirmed(true));
+    rounds(1);
+
+    assertThat(problems()).isEmpty();
+  }
+
+  @Test
+  void aSiteThatHasNotReportedSinceARestoreIsNoReasonToAddOne() throws Exception {
+    Files.delete(new CoordinatorDataDirectory(home).backupsOf(SOUTH).resolve("report.json"));
+    restart(Optional.empty());
+    offlineFor(Duration.ofSeconds(10));
+
+    assertThat(backups.lacksOffMachineStorage()).isFalse();
+    assertThat(headOffice().state().is(BackupState.PENDING)).isTrue();
+  }
+
+  @Test
   void aRottenFileOfAnOfflineSiteIsOnlyThatSitesProblem() throws Exception {
     Path file =
         new BackupDirectory(new CoordinatorDataDirectory(home).backupsOf(SOUTH)).files().get(0);

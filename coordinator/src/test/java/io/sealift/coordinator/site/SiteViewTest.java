@@ -9,16 +9,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.decision.FakeRegions;
 import io.sealift.coordinator.decision.TestName;
 import io.sealift.coordinator.decision.TestRule;
+import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ViewSyncTracker;
 import io.sealift.coordinator.query.TestStateReader;
 import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
+import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.ImageNameRecord;
@@ -32,6 +36,7 @@ import io.sealift.model.KeyRingId;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.KeyPermission;
+import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.ViewApplied;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.view.DecisionSequenceNumber;
@@ -44,7 +49,9 @@ import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
 import io.sealift.runtime.json.StrictJson;
+import io.sealift.runtime.schedule.ManualRuntime;
 import io.sealift.runtime.schedule.SystemRuntime;
+import io.sealift.runtime.telemetry.TraceParentFactory;
 import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -411,6 +418,35 @@ class SiteViewTest {
 
     assertThat(applied).isCompleted();
     assertThat(behind()).contains("its agents have not confirmed the changes yet");
+  }
+
+  @Test
+  void duringARestoreACommandIsAnsweredOnceTheSiteKnowsItsPosition() {
+    put(new Restore(cluster.now, List.of(), false, 0, Optional.empty()));
+    AgentMessage.AgentRegistered agent =
+        TestAgents.agent("a", SOUTH, 1, 1, cluster.now)
+            .withEpoch(Optional.of(JournalRevision.history(cluster.state).end().journal()));
+    agents.recordRegistration(agent, cluster.now);
+    var outcome = new CommandOutcome("c-1", Optional.of("web"), Optional.empty(), cluster.now);
+    CommandSender sender =
+        new WitnessedCommandSender(
+            (account, trace, command, key) -> CompletableFuture.completedFuture(outcome),
+            journal,
+            viewSync,
+            new ManualRuntime(() -> cluster.now));
+
+    var answer =
+        sender.send(
+            Account.FIRST_ADMINISTRATOR,
+            new TraceParentFactory().newTrace(),
+            new Command.AcceptStore("south"));
+    publish();
+    assertThat(answer).isNotDone();
+
+    var announced = (ViewMessage.PositionReached) sent.get(0);
+    agents.recordRegistration(agent.withSeen(Optional.of(announced.state())), cluster.now);
+    step();
+    assertThat(answer).isCompletedWithValue(outcome);
   }
 
   @Test

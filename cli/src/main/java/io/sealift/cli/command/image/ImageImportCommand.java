@@ -129,7 +129,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
     fileOptions.check(input);
     if (force) {
       allowed = EnumSet.allOf(DiskCheck.class);
-    } else if (fileOptions.allowsTruncated) {
+    } else if (fileOptions.allowsTruncated()) {
       allowed.add(DiskCheck.TRUNCATED);
     }
     if (keyFile != null) {
@@ -199,11 +199,11 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
       }
     }
     // A disk whose predecessor was cut off is judged later, by how much it lacks.
-    fileOptions.allowsTruncated =
+    boolean mayBeTruncated =
         allowed.contains(DiskCheck.TRUNCATED)
             || checkResponse.allowedDefects().orElse(List.of()).stream()
                 .anyMatch(defect -> defect.check().is(DiskCheck.TRUNCATED));
-    try (ImportSourceDisks source = fetch(input)) {
+    try (ImportSourceDisks source = fetch(input, mayBeTruncated)) {
       List<HashedDisk> disks;
       try (ProgressDisplay display = progress()) {
         disks = fileOptions.hash(source, display, this::printNote);
@@ -238,7 +238,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
     }
   }
 
-  private ImportSourceDisks fetch(ImportInput input)
+  private ImportSourceDisks fetch(ImportInput input, boolean mayBeTruncated)
       throws IOException, InterruptedException, CommandFailure {
     try (ProgressDisplay display = progress()) {
       input.fetch(display);
@@ -249,7 +249,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
       throw e;
     }
     try (ProgressDisplay display = progress()) {
-      return fileOptions.open(input, input(), display, messages());
+      return fileOptions.open(input, mayBeTruncated, input(), display, messages());
     }
   }
 

@@ -84,7 +84,8 @@ final class ImportDiskChecks {
           .withAllow(Optional.of(List.copyOf(allowed)).filter(checks -> !checks.isEmpty()));
     }
     messages.accept(
-        "the head office needs an upgrade to compare the partitions with the version before");
+        "the head office needs an upgrade to compare the partitions with the version before"
+            + (allowed.isEmpty() ? "" : ", and takes only --force until then"));
     return request
         .withFindings(Optional.of(findings.withLayout(Optional.empty())))
         .withForce(Optional.of(true).filter(any -> allowed.size() == DiskCheck.values().length));

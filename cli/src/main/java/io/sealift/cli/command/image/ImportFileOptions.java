@@ -66,7 +66,7 @@ final class ImportFileOptions {
   @Option(
       names = "--allow-truncated",
       description = "Import a disk that is shorter than its partition table says.")
-  boolean allowsTruncated;
+  private boolean allowsTruncated;
 
   @Option(
       names = "--temp-dir",
@@ -131,17 +131,29 @@ final class ImportFileOptions {
         : DownloadDirectory.in(temporaryDirectory);
   }
 
-  /** Opens the system disk or OVA, which must be downloaded already, and the data disks. */
+  boolean allowsTruncated() {
+    return allowsTruncated;
+  }
+
+  /**
+   * Opens the system disk or OVA, which must be downloaded already, and the data disks.
+   *
+   * @param mayBeTruncated whether to open a disk that is shorter than its partition table says
+   */
   ImportSourceDisks open(
-      ImportInput importInput, InputStream input, ProgressDisplay display, UserMessages messages)
+      ImportInput importInput,
+      boolean mayBeTruncated,
+      InputStream input,
+      ProgressDisplay display,
+      UserMessages messages)
       throws IOException, InterruptedException, CommandFailure {
     try {
       return ImportSourceDisks.open(
           Stream.concat(Stream.of(importInput.disk()), dataDisks.stream()).toList(),
-          new ImportFormatResolver(format(), allowsTruncated),
+          new ImportFormatResolver(format(), mayBeTruncated),
           new ImportWorkspace(tempDirectory(), maxUnpackedBytes, display, messages),
           Optional.of(new StdinDisk(input, Optional.ofNullable(sizeBytes))),
-          importInput.unverifiedChecksum());
+          importInput.checksum());
     } catch (CommandFailure e) {
       throw importInput.handleRefusal(e);
     }
@@ -153,7 +165,7 @@ final class ImportFileOptions {
       throws IOException, InterruptedException, CommandFailure {
     importInput.fetch(display);
     List<HashedDisk> disks;
-    try (ImportSourceDisks source = open(importInput, input, display, messages)) {
+    try (ImportSourceDisks source = open(importInput, allowsTruncated, input, display, messages)) {
 
       disks = hash(source, display, messages);
     }

@@ -80,14 +80,12 @@ final class ImportInput implements AutoCloseable {
   }
 
   DiskInput disk() {
-    return input instanceof DiskInput.FromUrl ? new DiskInput.FromFile(path()) : input;
+    return input instanceof DiskInput.FromUrl ? new DiskInput.FromFile(path(), true) : input;
   }
 
-  /**
-   * Returns the checksum that the reader of the input must verify. A download has verified its own.
-   */
-  Optional<Checksum> unverifiedChecksum() {
-    return expectedChecksum.filter(any -> download.isEmpty());
+  /** Returns the checksum that the reader of the input must verify. */
+  Optional<Checksum> checksum() {
+    return expectedChecksum;
   }
 
   /** Downloads the file if it has a URL, and checks its checksum. */

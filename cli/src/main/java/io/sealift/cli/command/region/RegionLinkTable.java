@@ -38,7 +38,7 @@ public final class RegionLinkTable {
     if (!groups.isEmpty()) {
       commandOutput.line("");
       commandOutput.table(
-          List.of("COPIES FROM", "TO", "ROUND TRIP", "LAST RATE", "LINK"),
+          List.of("COPIES FROM", "TO", "ROUND TRIP", "LAST RATE PER AGENT", "LINK"),
           groups.values().stream().map(RegionLinkTable::row).toList());
     }
   }

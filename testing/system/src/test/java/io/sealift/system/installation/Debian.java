@@ -47,10 +47,10 @@ public final class Debian {
     return build("platforms").toString();
   }
 
-  /** The package of Sealift 0.1.0, built from its commit. */
-  static Path firstRelease() {
+  /** The package of an earlier release, such as 0.1.0, built from its commit. */
+  static Path release(String version) {
     requirePrograms("git", "mvn");
-    return build("first-release");
+    return build("release-" + version);
   }
 
   private static Path machines() {

@@ -15,8 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The real release 0.1.0 sets up a head office and two branches behind NAT. apt then brings this
- * build to the head office and to {@code south}, while {@code shop} stays behind. {@link UpgradeIT}
- * tests apt's repository, with a stand-in for a later release.
+ * build to the head office and to {@code south}, while {@code shop} stays behind. Later, sites of
+ * 0.1.0 and 0.2.0 come through a restore. {@link UpgradeIT} tests apt's repository, with a stand-in
+ * for a later release.
  *
  * <p>Its three machines need both processors: beside other clusters, it takes twice as long.
  */
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExpectedErrors("needs a newer Sealift than 0.1.0") // Until the head office has its old journal.
 class FirstUpgradeIT {
   private static final String FIRST = "0.1.0";
+  private static final String SECOND = "0.2.0";
   private static final String CURRENT = ProgramRelease.CURRENT.version().text();
   private static final Path GUIDE = Path.of("../../docs/guides/upgrade.md");
   private static final String TRUST = "--trust /etc/publisher.pub";
@@ -38,9 +40,11 @@ class FirstUpgradeIT {
   @Test
   void anOldBranchGoesOnWorkingWithTheUpgradedHeadOffice(@TempDir Path directory)
       throws IOException {
-    Path oldPackage = Debian.firstRelease();
+    Path oldPackage = Debian.release(FIRST);
+    Path secondPackage = Debian.release(SECOND);
     try (Lab lab = new Lab(directory)) {
       Shell.run("cp", oldPackage.toString(), lab.shared() + "/old.deb");
+      Shell.run("cp", secondPackage.toString(), lab.shared() + "/second.deb");
       Shell.run("cp", "src/test/resources/platforms/qm", lab.shared().toString());
       Sites sites =
           new Sites(
@@ -59,6 +63,7 @@ class FirstUpgradeIT {
       sites.checkTheBackups();
       sites.openTheEncryptedDisks();
       sites.takeSouthBack();
+      sites.restoreWithSitesOfBothEarlierReleases();
       sites.takeTheHeadOfficeBack();
       sites.openTheEncryptedDisks();
     }
@@ -231,20 +236,53 @@ class FirstUpgradeIT {
       assertThat(office.run("sealift region list")).containsPattern("(?m)^south .* " + FIRST);
     }
 
+    /** The backup lacks version 7, which only the sites can bring back. */
+    void restoreWithSitesOfBothEarlierReleases() throws IOException {
+      south.run("apt install /mnt/second.deb </dev/null");
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(office.run("sealift region list"))
+                      .containsPattern("(?m)^south .* " + SECOND));
+      office.run("cp $(sealift backup create | sed -n 's/.*last backup is //p') new.backup");
+      assertThat(publish(7)).contains("web:7 is released");
+
+      restore("new.backup");
+
+      for (Machine branch : branches()) {
+        for (int version : List.of(2, 6, 7)) {
+          await()
+              .untilAsserted(
+                  () ->
+                      branch.run(
+                          "sealift image export web:%d --output restored.raw --force"
+                              .formatted(version)));
+          branch.run("cmp restored.raw /mnt/web-%d.raw".formatted(version));
+        }
+      }
+      assertThat(publish(8)).contains("web:8 is released");
+      branches().forEach(branch -> awaitTemplate(branch, 8));
+      south.run("apt install --allow-downgrades /mnt/old.deb </dev/null");
+    }
+
     void takeTheHeadOfficeBack() throws IOException {
       office.run("apt install --allow-downgrades /mnt/old.deb </dev/null");
+      restore("old.backup");
+      await().untilAsserted(() -> office.run("sealift image export web:2 -r north -o back.raw"));
+      office.run("cmp back.raw /mnt/web-2.raw");
+    }
 
+    /** Restores and confirms a backup of the head office with the commands of the guide. */
+    private void restore(String backup) throws IOException {
       for (PageCommands.Block block : PageCommands.blocks(GUIDE)) {
         if (block.section().equals("Go back") && block.isSession()) {
           office.run(
               block.commands().stream()
+                  .map(line -> line.replace("old.backup", backup))
                   .map(line -> line.replace("confirm-restore", "confirm-restore --yes"))
                   .toList());
         }
       }
-
-      await().untilAsserted(() -> office.run("sealift image export web:2 -r north -o back.raw"));
-      office.run("cmp back.raw /mnt/web-2.raw");
     }
 
     /** Changes a few pages of the version before, and returns the output of the signed import. */
