@@ -111,7 +111,9 @@ public final class ApiJson {
       List<T> rows = new ArrayList<>();
       for (JsonNode row : array) {
         ObjectNode lowerCaseRow = NODES.objectNode();
-        row.forEachEntry((name, value) -> lowerCaseRow.set(name.toLowerCase(Locale.ROOT), value));
+        row.forEachEntry(
+            (name, value) ->
+                lowerCaseRow.set(name.toLowerCase(Locale.ROOT).replace(" ", ""), value));
         rows.add(type.cast(decode(lowerCaseRow, type, "a row")));
       }
       return rows;

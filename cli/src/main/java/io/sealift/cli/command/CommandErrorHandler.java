@@ -184,7 +184,8 @@ public final class CommandErrorHandler
     err.flush();
   }
 
-  private static ExitCode exitCode(Exception exception) {
+  /** Returns the exit code with which a command ends after this failure. */
+  public static ExitCode exitCode(Exception exception) {
     if (exception instanceof CommandFailure failure) {
       return failure.exitCode();
     }

@@ -1,10 +1,14 @@
 package io.sealift.client.follow;
 
+import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.UserMessages;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -15,14 +19,27 @@ import java.util.stream.Stream;
  * Manages OpenStack Glance images through the {@code openstack} program, which reads its
  * credentials from {@code OS_*}.
  */
-record GlancePlatform(ImageFollowConfig config, HostCommandRunner runner)
+record GlancePlatform(ImageFollowConfig config, HostCommandRunner runner, UserMessages messages)
     implements VmTemplatePlatform {
   private static final Set<String> INCOMPLETE_STATUSES =
       Set.of("queued", "saving", "uploading", "importing", "killed");
 
+  /**
+   * Ends the ownership tag of each image whose format Sealift has stated itself. Release 0.2.0
+   * always uploaded qcow2, and let {@code --set} give it any label.
+   */
+  private static final String FORMAT_MARK = " format checked";
+
+  private static final String[] LIST_IMAGES = {
+    "openstack", "image", "list", "--long", "--format=json"
+  };
+  private static final long GIB = 1L << 30;
+
   private record GlanceImage(
       String id,
       Optional<String> name,
+      Optional<String> diskformat,
+      Optional<String> containerformat,
       String status,
       String visibility,
       Optional<String> project,
@@ -31,11 +48,19 @@ record GlancePlatform(ImageFollowConfig config, HostCommandRunner runner)
     List<String> userTags() {
       return tags.stream().filter(tag -> TemplateOwnershipTag.parse(tag, id).isEmpty()).toList();
     }
+
+    Optional<TemplateOwnershipTag> ownershipTag() {
+      boolean isMislabelled =
+          tags.stream().noneMatch(tag -> tag.endsWith(FORMAT_MARK))
+              && !(diskformat.equals(Optional.of("qcow2"))
+                  && containerformat.equals(Optional.of("bare")));
+      return TemplateOwnershipTag.parse(String.join(" ", tags), id)
+          .map(tag -> isMislabelled ? tag.asMislabelled() : tag);
+    }
   }
 
   private List<GlanceImage> listImages() throws IOException, InterruptedException {
-    return runner.runForJsonList(
-        GlanceImage.class, "openstack", "image", "list", "--long", "--format=json");
+    return runner.runForJsonList(GlanceImage.class, LIST_IMAGES);
   }
 
   private static GlanceImage findImage(List<GlanceImage> images, Template template)
@@ -49,9 +74,10 @@ record GlancePlatform(ImageFollowConfig config, HostCommandRunner runner)
   @Override
   public List<Template> list() throws IOException, InterruptedException, CommandFailure {
     String project =
-        runner.run("openstack", "token", "issue", "--format=value", "--column=project_id").strip();
+        runner.list("openstack", "token", "issue", "--format=value", "--column=project_id").strip();
     List<Template> templates = new ArrayList<>();
-    for (GlanceImage image : listImages()) {
+    for (GlanceImage image :
+        ApiJson.decodeRows(runner.list(LIST_IMAGES), GlanceImage.class, "openstack")) {
       // Check the owning project, because an OpenStack administrator also sees other projects'
       // images.
       boolean isOwn = image.project().equals(Optional.of(project));
@@ -61,14 +87,18 @@ record GlancePlatform(ImageFollowConfig config, HostCommandRunner runner)
       boolean isComplete = !INCOMPLETE_STATUSES.contains(image.status());
       config
           .ownedTag(
-              isOwn
-                  ? TemplateOwnershipTag.parse(String.join(" ", image.tags()), image.id())
-                  : Optional.empty(),
+              isOwn ? image.ownershipTag() : Optional.empty(),
               hasName,
               "the image %s with the name %s".formatted(image.id(), config.name()))
           .ifPresent(tag -> templates.add(new Template(image.id(), tag, isComplete, hasName)));
     }
     return templates;
+  }
+
+  /** Counts the raw copy of the disk, which is sparse. */
+  @Override
+  public long scratchBytes(TemplateSpec template) {
+    return ReservedSettings.wantsRaw(config) ? template.fileBytes() : 0;
   }
 
   @Override
@@ -89,14 +119,38 @@ record GlancePlatform(ImageFollowConfig config, HostCommandRunner runner)
     if (config.bus().equals(Optional.of(DiskBus.SCSI))) {
       properties.put("hw_scsi_model", "virtio-scsi");
     }
+    properties.put("min_disk", Long.toString((template.sizeBytes() + GIB - 1) / GIB));
     properties.putAll(config.settings());
+    // Without a chosen format, the cloud's import may convert the image into the one that its
+    // storage needs.
+    String format = properties.remove(ReservedSettings.DISK_FORMAT);
+    GlanceImport glanceImport = new GlanceImport(runner, messages);
+    boolean isImport = format == null && glanceImport.isOffered();
+
     String id = UUID.randomUUID().toString();
     List<String> command = new ArrayList<>(List.of("openstack", "image", "create", "--id=" + id));
-    command.addAll(
-        List.of("--tag=" + tag.text(id), "--disk-format=qcow2", "--file=" + disks.write().get(0)));
+    command.add("--tag=" + tag.text(id) + FORMAT_MARK);
+    command.add("--disk-format=" + Objects.requireNonNullElse(format, "qcow2"));
+    command.add(
+        "--file=" + fileToUpload(new CachedDisk(disks.write().get(0), template.sizeBytes())));
     properties.forEach((key, value) -> command.add("--property=%s=%s".formatted(key, value)));
+    if (isImport) {
+      command.add("--import");
+    }
     command.add(tag.numberedName());
     var unused = runner.run(command);
+    if (isImport) {
+      glanceImport.await(id);
+    }
+  }
+
+  private Path fileToUpload(CachedDisk disk) throws IOException {
+    if (!ReservedSettings.wantsRaw(config)) {
+      return disk.qcow2();
+    }
+    Path raw = TemplateDiskCache.createScratchDirectory(runner.directory()).resolve("disk.raw");
+    disk.writeRaw(raw);
+    return raw;
   }
 
   /**
@@ -143,6 +197,13 @@ record GlancePlatform(ImageFollowConfig config, HostCommandRunner runner)
 
   @Override
   public void remove(Template template) throws IOException, InterruptedException {
-    runner.run("openstack", "image", "delete", template.id());
+    try {
+      runner.run("openstack", "image", "delete", template.id());
+    } catch (IOException e) {
+      // Glance answers 409 Conflict while clones in Ceph need the image.
+      throw String.valueOf(e.getMessage()).matches("(?s).*(ConflictException|\\b409: ).*")
+          ? new TemplateInUseException("servers use it", e)
+          : e;
+    }
   }
 }

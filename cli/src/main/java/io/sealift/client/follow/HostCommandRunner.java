@@ -17,8 +17,32 @@ import java.util.function.Predicate;
  * input. One thread uses it.
  *
  * @param directory the tools' working directory, private to one {@link ImageFollowConfig}
+ * @param listings the outputs of {@link #list} since the last other command
  */
-public record HostCommandRunner(Path directory, Map<String, String> environment) {
+public record HostCommandRunner(
+    Path directory, Map<String, String> environment, Map<List<String>, String> listings) {
+  public HostCommandRunner(Path directory, Map<String, String> environment) {
+    this(directory, environment, new HashMap<>());
+  }
+
+  /** Returns a runner for another entry of the same pass, which shares this one's listings. */
+  public HostCommandRunner in(Path otherDirectory) {
+    return new HostCommandRunner(otherDirectory, environment, listings);
+  }
+
+  /**
+   * Runs a program that changes nothing, or repeats its output if no other command has run since.
+   * So the names of a pattern share one listing of the platform.
+   */
+  String list(String... command) throws IOException, InterruptedException {
+    String output = listings.get(List.of(command));
+    if (output == null) {
+      output = execute(List.of(command)).out();
+      listings.put(List.of(command), output);
+    }
+    return output;
+  }
+
   /**
    * Directories to append to {@code PATH}, because cron's {@code PATH} lacks the directory of
    * Proxmox's {@code qm}.
@@ -81,6 +105,11 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
   }
 
   Output run(List<String> command) throws IOException, InterruptedException {
+    listings.clear();
+    return execute(command);
+  }
+
+  private Output execute(List<String> command) throws IOException, InterruptedException {
     String secretPattern = NEEDED_SECRETS.getOrDefault(command.get(0), "");
     Process process =
         processBuilder(command, name -> !Subprocesses.isSecret(name) || name.matches(secretPattern))
@@ -100,7 +129,7 @@ public record HostCommandRunner(Path directory, Map<String, String> environment)
 
   /**
    * Runs a program that prints a JSON array. Decodes each element as {@code type}, after converting
-   * the JSON field names to lower case.
+   * the JSON field names to lower case without spaces.
    */
   <T> List<T> runForJsonList(Class<T> type, String... command)
       throws IOException, InterruptedException {

@@ -3,12 +3,20 @@ package io.sealift.client.follow;
 import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.UserMessages;
+import io.sealift.client.trust.DigestCheck;
+import io.sealift.client.trust.TrustedKeysFile;
+import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.Hashes;
 import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.view.DecisionSequenceNumber;
+import io.sealift.runtime.privilege.RootPathChecks;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -17,10 +25,12 @@ import java.util.TreeMap;
  * The settings of one {@code image follow} subscription: which image a host tracks in which region,
  * and where its template goes.
  *
- * @param image as {@code web} or {@code ACCOUNT/web}
- * @param name the name on the platform: letters, digits, dots and hyphens
- * @param kind {@code proxmox}, {@code incus}, {@code glance}, {@code registry} or {@code run}
- * @param place the storage, the repository or the program; empty for the other kinds
+ * @param image as {@code web} or {@code ACCOUNT/web}, or an {@link ImagePattern}
+ * @param name the name on the platform: letters, digits, dots and hyphens. For a pattern, the
+ *     pattern
+ * @param kind {@code proxmox}, {@code incus}, {@code glance}, {@code registry}, {@code dir} or
+ *     {@code run}
+ * @param place the storage, the repository, the directory or the program; empty for the other kinds
  * @param keep how many templates stay, the current one included; at least 1
  * @param settings the platform options to set on each new template
  * @param bus the disk bus of new templates; the default depends on the guest system
@@ -47,12 +57,84 @@ public record ImageFollowConfig(
    */
   public static final String RUN = "run";
 
+  /** The value of {@link #kind} that keeps plain files in a directory. */
+  public static final String DIRECTORY = "dir";
+
+  /**
+   * Matches the template names that all platforms and systemd accept. Names such as {@code web.v7}
+   * are excluded, because they are reserved for older versions.
+   */
+  private static final String TEMPLATE_NAME =
+      "(?!.*\\.v[0-9]+$)[A-Za-z0-9]([A-Za-z0-9.-]{0,48}[A-Za-z0-9])?";
+
+  /**
+   * Whether the name suits a template of this kind of platform. A file's name may also have
+   * underscores.
+   */
+  public static boolean isTemplateName(String name, String kind) {
+    return (kind.equals(DIRECTORY) ? name.replace('_', '-') : name).matches(TEMPLATE_NAME);
+  }
+
+  /** Returns the pattern, if this entry follows all images that match one. */
+  public Optional<ImagePattern> pattern() {
+    return ImagePattern.parse(image);
+  }
+
+  /**
+   * Returns the entry that this pattern's entry stands for with one matching image. Empty if the
+   * image's name cannot name a template.
+   */
+  public Optional<ImageFollowConfig> forImage(String match) {
+    String templateName = match.substring(match.indexOf('/') + 1);
+    boolean isRegistry = kind.equals("registry");
+    if (!isTemplateName(templateName, kind)
+        || (isRegistry && !templateName.equals(templateName.toLowerCase(Locale.ROOT)))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new ImageFollowConfig(
+            match,
+            region,
+            templateName,
+            kind,
+            isRegistry ? place + "/" + templateName : place,
+            keep,
+            settings,
+            bus,
+            reserveBytes,
+            trust));
+  }
+
+  /** Whether this entry for one image takes the place of the entry that a pattern has for it. */
+  public boolean overrides(ImageFollowConfig ofPattern) {
+    return id().equals(ofPattern.id())
+        || (image.equals(ofPattern.image) && destination().equals(ofPattern.destination()));
+  }
+
+  /**
+   * Verifies an image's digest, and its signature if this entry needs one. Call it before every
+   * change, including a rollback to an existing template.
+   *
+   * @param account the account of the host's access key
+   * @throws UntrustedImageException if no trusted key has signed the version
+   */
+  public void requireTrusted(AccountId account, ImageJson version)
+      throws IOException, CommandFailure {
+    DigestCheck.require(image, version);
+    if (trust.isPresent()) {
+      Path file = Path.of(trust.get());
+      RootPathChecks.requireOnlyRoot(file, "--trust", "copy it to a directory of root");
+      var unused = TrustedKeysFile.read(file).require(image, account, version);
+    }
+  }
+
   /**
    * Returns this subscription's id on its host: the template name and the platform kind, such as
-   * {@code web-incus}.
+   * {@code web-incus}. A pattern has underscores for its slash and its star, which systemd would
+   * not accept.
    */
   public String id() {
-    return name + "-" + kind;
+    return name.replaceAll("[/*]", "_") + "-" + kind;
   }
 
   /**
@@ -68,7 +150,7 @@ public record ImageFollowConfig(
    * program.
    *
    * @throws CommandFailure with {@code USAGE} if the destination is malformed, or does not support
-   *     {@code --bus}
+   *     {@code --bus} or a setting
    */
   public VmTemplatePlatform platform(HostCommandRunner runner, UserMessages messages)
       throws CommandFailure {
@@ -76,20 +158,24 @@ public record ImageFollowConfig(
       throw CommandFailure.usage(
           "--bus: only for proxmox and glance; elsewhere, each VM chooses its bus");
     }
+    ReservedSettings.require(this);
     if (kind.equals(RUN)) {
       return new HookScriptPlatform(this, runner);
+    } else if (destination().startsWith("dir:/")) {
+      return new DirectoryPlatform(this);
     } else if (destination().matches("proxmox:[A-Za-z][\\w.-]*")) {
       return new ProxmoxPlatform(
           this, runner, new ProxmoxConfigReader(ProxmoxConfigReader.DEFAULT_ROOT), messages);
     } else if (destination().equals("incus")) {
       return new IncusPlatform(this, runner);
     } else if (destination().equals("glance")) {
-      return new GlancePlatform(this, runner);
+      return new GlancePlatform(this, runner, messages);
     } else if (destination().matches("registry:[\\w.-]+(:[0-9]+)?(/[a-z0-9._-]+)+")) {
       return new OciRegistryPlatform(this, runner);
     }
     throw CommandFailure.usage(
-        "--into: must be proxmox:STORAGE, incus, glance, or registry:HOST/PATH without a tag");
+        "--into: must be proxmox:STORAGE, incus, glance, registry:HOST/PATH without a tag, or"
+            + " dir:PATH with an absolute path");
   }
 
   TemplateOwnershipTag ownershipTag(

@@ -59,7 +59,8 @@ record IncusPlatform(ImageFollowConfig config, HostCommandRunner runner)
   @Override
   public List<Template> list() throws IOException, InterruptedException, CommandFailure {
     List<Template> templates = new ArrayList<>();
-    for (IncusImage image : listImages()) {
+    String listing = runner.list("incus", "query", IMAGES + "?recursion=1");
+    for (IncusImage image : ApiJson.decodeRows(listing, IncusImage.class, "incus")) {
       boolean hasName = image.hasAlias(config.name());
       // Every listed image is complete, because Incus hides unfinished imports.
       config

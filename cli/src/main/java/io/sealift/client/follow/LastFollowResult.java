@@ -6,6 +6,7 @@ import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.runtime.schedule.Backoff;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -107,7 +108,15 @@ public record LastFollowResult(
    */
   public void saveAndReport(Path directory, Reporter reporter, Instant now, UserMessages messages)
       throws InterruptedException {
+    reportIfDue(reporter, now, messages).save(directory, messages);
+  }
 
+  /**
+   * Sends this result as {@link #saveAndReport} does, and returns it with the time of its last
+   * report.
+   */
+  public LastFollowResult reportIfDue(Reporter reporter, Instant now, UserMessages messages)
+      throws InterruptedException {
     Optional<Instant> lastReportedAt = reportedAt;
     try {
       if (lastReportedAt
@@ -119,9 +128,18 @@ public record LastFollowResult(
     } catch (IOException e) {
       messages.warn("the head office gets this result later: " + e.getMessage());
     }
+    return new LastFollowResult(report, at, wanted, failures, byTimer, lastReportedAt);
+  }
+
+  /** Deletes the last result, so that the directory's entry counts as inactive. */
+  public static void delete(Path directory) throws IOException {
+    Files.deleteIfExists(directory.resolve(FILE));
+  }
+
+  /** Saves this result without a report. A failure is only a warning. */
+  public void save(Path directory, UserMessages messages) {
     try {
-      ClientStateFileCodec.file(directory.resolve(FILE), LastFollowResult.class)
-          .update(new LastFollowResult(report, at, wanted, failures, byTimer, lastReportedAt));
+      ClientStateFileCodec.file(directory.resolve(FILE), LastFollowResult.class).update(this);
     } catch (IOException e) {
       messages.warn("cannot save this result: " + e.getMessage());
     }

@@ -17,23 +17,6 @@ import java.util.stream.IntStream;
  * such as CPU, firmware and disks. Values from {@code --set} override the defaults.
  */
 record ProxmoxHardware(ImageFollowConfig config, TemplateSpec template) {
-  /**
-   * Options that {@code --set} must not change: they identify Sealift's templates, or would prevent
-   * creating an empty, stopped VM.
-   */
-  private static final Set<String> RESERVED_OPTIONS =
-      Set.of(
-          "name",
-          "description",
-          "smbios1",
-          "vmid",
-          "template",
-          "start",
-          "lock",
-          "archive",
-          "force",
-          "unique",
-          "protection");
 
   /** How many disks Proxmox allows on each bus. */
   private static final Map<DiskBus, Integer> SLOTS_BY_BUS =
@@ -54,20 +37,29 @@ record ProxmoxHardware(ImageFollowConfig config, TemplateSpec template) {
    * Refuses an arm64 image, more disks than the bus has slots, an invalid boot order, and {@code
    * --set} options that Sealift sets itself.
    */
-  void check() throws CommandFailure {
+  void check() throws UnfitImageException, CommandFailure {
+    ReservedSettings.require(config);
     if (template.isArm()) {
-      throw CommandFailure.refused(
+      throw new UnfitImageException(
           template.tag().source() + " is for arm64, which Proxmox does not run");
     }
     if (template.disks().size() > slotCount(bus())
         || (needsCloudInit() && cloudInitSlot().isEmpty())) {
-      throw CommandFailure.refused(
+      throw new UnfitImageException(
           "the bus %s has too few places for the %d disks of %s and a cloud-init drive; choose another --bus"
               .formatted(bus().word(), template.disks().size(), template.tag().source()));
     }
-    for (String option : config.settings().keySet()) {
-      if (RESERVED_OPTIONS.contains(option) || diskSlots().contains(option)) {
-        throw CommandFailure.usage("--set: Sealift sets %s itself".formatted(option));
+    Set<String> options = createOptions().keySet();
+    for (String key : config.settings().keySet()) {
+      ReservedSettings.requireProxmoxOption(key, diskSlots());
+      // For qm, an abbreviation is the same option, so one of the two values would be lost.
+      Optional<String> abbreviated =
+          options.stream()
+              .filter(option -> !config.settings().containsKey(option) && option.startsWith(key))
+              .findFirst();
+      if (abbreviated.isPresent()) {
+        throw CommandFailure.usage(
+            "--set: write %s in full, as %s".formatted(key, abbreviated.get()));
       }
     }
     checkBootOrder();
@@ -78,6 +70,7 @@ record ProxmoxHardware(ImageFollowConfig config, TemplateSpec template) {
     Set<String> devices = new TreeSet<>(createOptions().keySet());
     devices.addAll(diskSlots());
     devices.addAll(smallVolumes().keySet());
+    devices.removeIf(device -> device.matches("efidisk0|tpmstate0"));
     Matcher order = BOOT_ORDER.matcher(config.settings().getOrDefault("boot", ""));
     for (String device :
         order.find() ? List.of(order.group(1).split(";", -1)) : List.<String>of()) {

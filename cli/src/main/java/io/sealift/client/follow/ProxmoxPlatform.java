@@ -2,10 +2,14 @@ package io.sealift.client.follow;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.UserMessages;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,6 +46,9 @@ record ProxmoxPlatform(
   /** Limits the retries when two nodes race to create the same template. */
   private static final int MAX_ATTEMPTS = 5;
 
+  private static final String LAST_VM_FILE = "last-vm";
+  private static final String UNREFERENCED_DISKS = "destroy-unreferenced-disks";
+
   @Override
   public void check() throws IOException, InterruptedException {
     var unusedNode = configReader.node();
@@ -65,8 +72,32 @@ record ProxmoxPlatform(
             .ifPresent(
                 tag -> templates.add(new Template(vm.id(), tag, !vm.isUnfinished(), hasName)));
       }
+      if (isLocal(vm)
+          && vm.ownershipTag().isEmpty()
+          && vm.option("lock").matches("create|destroyed")) {
+        rememberedTag(vm.id())
+            .ifPresent(tag -> templates.add(new Template(vm.id(), tag, false, false)));
+      }
     }
     return templates;
+  }
+
+  /**
+   * Notes the VM that {@code qm} is about to create or destroy. For a moment, its configuration
+   * then has only a lock, so a kill would leave a VM without an ownership tag.
+   */
+  private void rememberVm(String id, TemplateOwnershipTag tag) {
+    try {
+      AtomicFile.writePrivate(runner.directory().resolve(LAST_VM_FILE), tag.text(id));
+    } catch (IOException e) {
+      // Go on, because a rollback must also work on a full disk.
+      messages.warn("cannot note the VM %s in the cache: %s".formatted(id, Directories.reason(e)));
+    }
+  }
+
+  private Optional<TemplateOwnershipTag> rememberedTag(String id) throws IOException {
+    Path file = runner.directory().resolve(LAST_VM_FILE);
+    return TemplateOwnershipTag.parse(Files.exists(file) ? Files.readString(file) : "", id);
   }
 
   /**
@@ -160,6 +191,7 @@ record ProxmoxPlatform(
               "uuid=" + uuid,
               "description",
               tagText + "\n" + ProxmoxVm.UNFINISHED_MARKER));
+      rememberVm(id, template.tag());
       var unused = qm("create", id, options);
       // Look for rivals after creating the VM, so that one of two racing nodes sees the other.
       if (otherNodeTemplates(template.tag()).isEmpty()) {
@@ -244,7 +276,14 @@ record ProxmoxPlatform(
 
   private void importDisks(String id, ProxmoxHardware hardware, DiskFiles disks)
       throws IOException, InterruptedException, CommandFailure {
-    var unused = qm("set", id, hardware.driveOptions(disks.write()));
+    Map<String, String> drives = hardware.driveOptions(disks.write());
+    if ("1".equals(configReader.storage(config.place()).get("snapshot-as-volume-chain"))) {
+      // On such an LVM storage, Proxmox gives a cloud-init drive in qcow2 a name that it then
+      // refuses.
+      drives.replaceAll(
+          (slot, drive) -> drive.endsWith(":cloudinit") ? drive + ",format=raw" : drive);
+    }
+    var unused = qm("set", id, drives);
     // Verify the result: 'qm template' exits with 0 even if a disk's conversion fails.
     String reason = qm("template", id, Map.of()).reason();
     ProxmoxVm vm = configReader.vm(id);
@@ -352,20 +391,51 @@ record ProxmoxPlatform(
   public void remove(Template template) throws IOException, InterruptedException {
     ProxmoxVm vm = configReader.vm(template.id());
     if (isLocal(vm)) {
-      // For an incomplete template, also destroy unreferenced disks, which a killed import leaves.
-      Map<String, String> forceOptions = Map.of("skiplock", "1", "destroy-unreferenced-disks", "1");
-      var unused = qm("destroy", vm.id(), template.isComplete() ? Map.of() : forceOptions);
+      rememberVm(vm.id(), template.tag());
+      destroy(template);
     } else {
       String reason =
           run(
                   List.of("pvesh", "delete", "/nodes/%s/qemu/%s".formatted(vm.node(), vm.id())),
-                  Map.of())
+                  Map.of("purge", "1"))
               .reason();
       // Verify the result: pvesh exits with 0 even if its task fails.
       if (configReader.vms().stream().anyMatch(remaining -> remaining.id().equals(vm.id()))) {
         throw new IOException("node %s has not removed it: %s".formatted(vm.node(), reason));
       }
     }
+  }
+
+  private void destroy(Template template) throws IOException, InterruptedException {
+    // Without "purge", Proxmox refuses a VM that a replication job or the HA manager lists.
+    Map<String, String> options = new TreeMap<>(Map.of("purge", "1"));
+    if (template.isComplete()) {
+      destroy(template.id(), options);
+      return;
+    }
+    options.put("skiplock", "1");
+    try {
+      // A killed import leaves volumes that the configuration does not name.
+      options.put(UNREFERENCED_DISKS, "1");
+      destroy(template.id(), options);
+    } catch (IOException e) {
+      // The search for them fails while any storage is offline, which must not block all versions.
+      options.remove(UNREFERENCED_DISKS);
+      destroy(template.id(), options);
+      messages.warn(
+          "a disk of the unfinished VM %s may be left; look for it with: pvesm list %s --vmid %1$s"
+              .formatted(template.id(), config.place()));
+    }
+  }
+
+  private void destroy(String id, Map<String, String> options)
+      throws IOException, InterruptedException {
+    // qm only warns about a disk that it cannot remove.
+    qm("destroy", id, options)
+        .out()
+        .lines()
+        .filter(line -> line.startsWith("WARN:"))
+        .forEach(line -> messages.warn("qm destroy: " + line.substring("WARN:".length()).strip()));
   }
 
   @Override

@@ -66,6 +66,11 @@ public final class RollbackGuard {
     this.saved = this.file.readOrEmpty().filter(state -> state.image().equals(config.image()));
   }
 
+  /** Returns the image that a state file belongs to. Empty if the file is missing or damaged. */
+  public static Optional<String> imageOf(Path file) {
+    return ClientStateFileCodec.file(file, Saved.class).readOrEmpty().map(Saved::image);
+  }
+
   /**
    * Returns whether to install the site's latest version; false if the site merely lags behind this
    * host. First saves the newest release or rollback decision, so that the site cannot replay an

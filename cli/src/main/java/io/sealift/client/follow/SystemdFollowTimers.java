@@ -124,9 +124,25 @@ public final class SystemdFollowTimers {
     return Files.exists(SETTINGS_DIRECTORY.resolve(config.id() + ".json"));
   }
 
-  /** Whether a timer is installed with exactly the settings of {@code config}. */
-  public static boolean isInstalledWithSameSettings(ImageFollowConfig config) throws IOException {
-    return list().stream().map(Saved::entry).anyMatch(config::equals);
+  /**
+   * Returns the entries that this host's timers have for an image or a template name. They include
+   * those of matching patterns, unless an entry for that one image overrides them.
+   */
+  public static List<ImageFollowConfig> entriesFor(String image) throws IOException {
+    List<ImageFollowConfig> all =
+        isAvailable() ? list().stream().map(Saved::entry).toList() : List.of();
+    Stream<ImageFollowConfig> ofPatterns =
+        all.stream()
+            .filter(
+                entry ->
+                    !ImagePattern.isPattern(image)
+                        && entry.pattern().filter(pattern -> pattern.matches(image)).isPresent())
+            .flatMap(entry -> entry.forImage(image).stream())
+            .filter(derived -> all.stream().noneMatch(entry -> entry.overrides(derived)));
+    return Stream.concat(
+            all.stream().filter(entry -> List.of(entry.image(), entry.name()).contains(image)),
+            ofPatterns)
+        .toList();
   }
 
   /**
@@ -220,14 +236,18 @@ public final class SystemdFollowTimers {
     }
     Map<String, String> environment = runner.environment();
     String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
+    boolean isDirectory = config.kind().equals(ImageFollowConfig.DIRECTORY);
     Stream<String> writable =
         Stream.of(
             String.valueOf(runner.directory().getParent()),
             home + "/.config",
             home + "/.cache",
             environment.getOrDefault("XDG_CONFIG_HOME", ""),
-            environment.getOrDefault("XDG_CACHE_HOME", ""));
+            environment.getOrDefault("XDG_CACHE_HOME", ""),
+            isDirectory ? config.place() : "");
     return ClasspathResources.text(SystemdFollowTimers.class, "limits-client.conf")
+        // A trusted directory may belong to another user, such as the web server's.
+        + (isDirectory ? "CapabilityBoundingSet=CAP_DAC_OVERRIDE\n" : "")
         + writable
             .filter(path -> path.startsWith("/"))
             .map(

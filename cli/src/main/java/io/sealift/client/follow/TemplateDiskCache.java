@@ -108,7 +108,7 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
   }
 
   /** Deletes partial files, and cached disks whose index is {@code diskCount} or higher. */
-  void prune(int diskCount) throws IOException {
+  public void prune(int diskCount) throws IOException {
     deleteUnfinished();
     List<Path> neededDisks = IntStream.range(0, diskCount).mapToObj(this::disk).toList();
     delete(

@@ -22,6 +22,7 @@ public record TemplateOwnershipTag(
     String name,
     String contentHash,
     DecisionSequenceNumber sequenceNumber) {
+  private static final String MISLABELLED = "mislabelled";
   private static final Pattern TAG_PATTERN =
       Pattern.compile(
           "sealift (\\S+):([0-9]{1,9}) as (\\S+) content (\\S+) object (\\S+)"
@@ -81,6 +82,18 @@ public record TemplateOwnershipTag(
     return source().equals(other.source())
         && name.equals(other.name)
         && contentHash.equals(other.contentHash);
+  }
+
+  /**
+   * Returns the tag of a template whose stated format contradicts its bytes. No wanted template has
+   * it.
+   */
+  TemplateOwnershipTag asMislabelled() {
+    return new TemplateOwnershipTag(image, version, name, MISLABELLED, sequenceNumber);
+  }
+
+  boolean isMislabelled() {
+    return contentHash.equals(MISLABELLED);
   }
 
   /** Returns the image's name and version, such as {@code web:7}. */

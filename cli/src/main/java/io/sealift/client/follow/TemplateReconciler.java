@@ -1,27 +1,17 @@
 package io.sealift.client.follow;
 
-import io.sealift.client.disk.DiskFile;
-import io.sealift.client.disk.Qcow2ClusterReader;
 import io.sealift.client.follow.VmTemplatePlatform.Template;
-import io.sealift.client.format.BoundedImageReader;
-import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.SiteImageCatalog;
-import io.sealift.client.trust.DigestCheck;
-import io.sealift.client.trust.TrustedKeysFile;
-import io.sealift.client.volume.DiskInspection;
-import io.sealift.model.AccountId;
-import io.sealift.model.FailureException;
+import io.sealift.client.volume.NonDiskMedium;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.VersionJson.VersionState;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.protocol.view.VersionWithdrawalHistory;
-import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -124,7 +114,7 @@ public final class TemplateReconciler {
     latest.notice().ifPresent(messages);
     isPilot = latest.state().is(VersionState.READY);
     ImageJson image = latest.image();
-    requireTrusted(catalog.account(), image);
+    config.requireTrusted(catalog.account(), image);
     TemplateOwnershipTag tag =
         config.ownershipTag(image.version(), image.build().orElseThrow(), history.stamp());
     tag.requireReadable();
@@ -149,20 +139,6 @@ public final class TemplateReconciler {
     version = Optional.of(tag.version());
     rollbackGuard.recordCurrentVersion(tag.version());
     removeObsolete(others, tag.version(), history, true);
-  }
-
-  /**
-   * Verifies the image's digest, and its signature if required. Runs before every change, including
-   * a rollback to an existing template.
-   */
-  private void requireTrusted(AccountId account, ImageJson image)
-      throws IOException, CommandFailure {
-    DigestCheck.require(config.image(), image);
-    if (config.trust().isPresent()) {
-      Path file = Path.of(config.trust().get());
-      RootPathChecks.requireOnlyRoot(file, "--trust", "copy it to a directory of root");
-      var unused = TrustedKeysFile.read(file).require(config.image(), account, image);
-    }
   }
 
   /**
@@ -204,8 +180,8 @@ public final class TemplateReconciler {
       TemplateOwnershipTag tag, ImageJson image, ImageSource source, TemplatePruner pruner)
       throws IOException, InterruptedException, CommandFailure {
     if (image.disks().size() > 1 && !platform.supportsMultipleDisks()) {
-      throw CommandFailure.refused(
-          "%s has %d disks, but %s takes one; use --run with your own program"
+      throw new UnfitImageException(
+          "%s has %d disks, but %s takes one; use --into dir:PATH, or --run with your own program"
               .formatted(tag.source(), image.disks().size(), config.kind()));
     }
     if (cleanupError.isPresent()) {
@@ -284,17 +260,13 @@ public final class TemplateReconciler {
       return disks;
     }
 
-    private void requireHardDisk(Path qcow2) throws IOException, CommandFailure {
-      try (DiskFile file = DiskFile.open(qcow2, Files.size(qcow2))) {
-        Optional<String> medium =
-            new DiskInspection(BoundedImageReader.of(Qcow2ClusterReader.of(file))).nonDiskMedium();
-        if (medium.isPresent()) {
-          throw CommandFailure.refused(
-              "%s is %s and no hard disk, so it makes no template; get the file with 'image export', or use --run"
-                  .formatted(template.tag().source(), medium.get()));
-        }
-      } catch (FailureException | ImageRefusedException e) {
-        throw new IOException(e.getMessage(), e);
+    private void requireHardDisk(Path qcow2) throws IOException {
+      Optional<NonDiskMedium> medium =
+          new CachedDisk(qcow2, template.disks().get(0).sizeBytes()).nonDiskMedium();
+      if (medium.isPresent()) {
+        throw new UnfitImageException(
+            "%s is %s and no hard disk, so it makes no template; use --into dir:PATH"
+                .formatted(template.tag().source(), medium.get().description()));
       }
     }
 
@@ -324,6 +296,8 @@ public final class TemplateReconciler {
         if (hasLatest) {
           remove(template, "replaced");
         }
+      } else if (template.tag().isMislabelled()) {
+        remove(template, "mislabelled");
       } else if (history.withdrawn().contains(templateVersion)) {
         remove(template, "withdrawn");
       } else if (templateVersion > latest && history.hasTakenBack(templateVersion)) {
@@ -356,7 +330,12 @@ public final class TemplateReconciler {
     } catch (IOException e) {
       retainedIds.add(template.id());
       removalFailed = true;
-      messages.warn("kept %s: %s".formatted(description, e.getMessage()));
+      String line = "kept %s: %s".formatted(description, e.getMessage());
+      if (e instanceof TemplateInUseException) {
+        messages.accept(line);
+      } else {
+        messages.warn(line);
+      }
       if (!template.isComplete()) {
         cleanupError = Optional.of("cannot remove %s: %s".formatted(description, e.getMessage()));
       }

@@ -51,8 +51,8 @@ public interface VmTemplatePlatform {
    * Returns the needed and the free space for a new template. Empty if the platform does not report
    * its space.
    *
-   * @throws CommandFailure with {@code REFUSED} if the platform cannot run the image, or {@code
-   *     USAGE} if the user sets an option that Sealift sets itself
+   * @throws UnfitImageException if the platform cannot run the image
+   * @throws CommandFailure with {@code USAGE} if the user sets an option that Sealift sets itself
    */
   default Optional<SpaceCheck> spaceCheck(TemplateSpec template)
       throws IOException, InterruptedException, CommandFailure {
@@ -82,7 +82,8 @@ public interface VmTemplatePlatform {
    * Makes a complete template the current one: moves the configured template name to it from {@code
    * others}, along with the user's tags and permissions.
    */
-  void makeCurrent(Template target, List<Template> others) throws IOException, InterruptedException;
+  void makeCurrent(Template target, List<Template> others)
+      throws IOException, InterruptedException, CommandFailure;
 
   /**
    * Returns the reason why an old template must be kept, or empty if it may be removed. Checking
@@ -96,7 +97,8 @@ public interface VmTemplatePlatform {
   /**
    * Deletes a template.
    *
-   * @throws IOException if the platform refuses
+   * @throws TemplateInUseException if the platform finds that VMs need it
+   * @throws IOException if the platform refuses for another reason
    */
   void remove(Template template) throws IOException, InterruptedException;
 

@@ -215,10 +215,9 @@ public final class ImportSourceDisks implements AutoCloseable {
     boolean isArchive =
         FileKind.isCompressedTar(displayName)
             || (name.endsWith(".tar") && formatResolver.format().isEmpty());
-    ImageRefusedException.refuseIf(
-        isArchive && TarIndex.startsWithoutDisk(file, kind.flatMap(Compression::of)),
-        "it is an archive of files, such as a container's template, and no disk; to copy it as a"
-            + " file, import the uncompressed tar with --format raw");
+    if (isArchive && TarIndex.startsWithoutDisk(file, kind.flatMap(Compression::of))) {
+      return List.of(archiveOfFiles(file, name, kind.flatMap(Compression::of)));
+    }
     Optional<Compression> compression = formatResolver.compression(displayName, kind);
     if (compression.isPresent()) {
       source = workspace.unpack(List.of(file), name, compression.get());
@@ -240,6 +239,26 @@ public final class ImportSourceDisks implements AutoCloseable {
           "%s does not end with a whole sector, so it may be cut off or no disk".formatted(name));
     }
     return List.of(new RawDisk(workspace.toRaw(image, name, image.sizeBytes()), image.sizeBytes()));
+  }
+
+  /**
+   * Takes a tar archive of files, such as a container's template, as it is. Only its compression is
+   * removed, because versions of a compressed file share no blocks.
+   */
+  private RawDisk archiveOfFiles(DiskFileRange file, String name, Optional<Compression> compression)
+      throws IOException, InterruptedException, ImageRefusedException, CommandFailure {
+    DiskFileRange tar = file;
+    if (compression.isPresent()) {
+      tar = workspace.unpack(List.of(file), name, compression.get());
+      workspace.release(file.path());
+      workspace.note(
+          "%s is imported as an uncompressed tar archive; hosts get it as a .tar file"
+              .formatted(name));
+    }
+    ImageRefusedException.refuseIf(
+        !formatResolver.allowsTruncated() && !TarIndex.hasEndMarker(tar),
+        "the archive is cut off; get the whole file, or add --allow truncated");
+    return new RawDisk(tar.path(), tar.sizeBytes());
   }
 
   @Override

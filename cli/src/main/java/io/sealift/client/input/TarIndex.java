@@ -68,7 +68,11 @@ final class TarIndex {
       for (int count = 0; count < SAMPLED_FILES; count++) {
         TarArchiveEntry entry = tar.getNextEntry();
         if (entry == null) {
-          return count > 1;
+          return count > 0;
+        }
+        if (entry.isDirectory()
+            && entry.getName().matches("([^/]+/){0,2}(bin|boot|dev|etc|rootfs|usr)/")) {
+          return true; // A root file system, whose files may have any name and size.
         }
         if (entry.isFile()
             && (entry.getRealSize() > SAMPLED_BYTES
@@ -82,6 +86,15 @@ final class TarIndex {
     } catch (IOException | RuntimeException e) {
       return false;
     }
+  }
+
+  /** Whether the file ends with the two empty records that end each complete tar archive. */
+  static boolean hasEndMarker(DiskFileRange archive) throws IOException {
+    byte[] marker = new byte[2 * RECORD_BYTES];
+    return archive.sizeBytes() >= marker.length
+        && archive.sizeBytes() % RECORD_BYTES == 0
+        && Arrays.equals(
+            readBytes(archive, archive.sizeBytes() - marker.length, marker.length), marker);
   }
 
   /**

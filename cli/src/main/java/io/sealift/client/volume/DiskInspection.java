@@ -38,6 +38,7 @@ public final class DiskInspection {
   private final BoundedImageReader disk;
   private final PartitionTable table;
   private final boolean isIso;
+  private final boolean isTar;
   private final List<Volume> volumes = new ArrayList<>();
   private final BootLoaders loaders;
 
@@ -45,7 +46,10 @@ public final class DiskInspection {
   public DiskInspection(BoundedImageReader disk) throws IOException, ImageRefusedException {
     this.disk = disk;
     table = PartitionTable.read(disk);
-    isIso = VolumeKind.ISO.matches(disk);
+    // An archive may hold an ISO image or a file system at any offset, but a disk has its table
+    // first.
+    isTar = table.partitions().isEmpty() && FileKind.of(disk).contains(FileKind.TAR);
+    isIso = !isTar && VolumeKind.ISO.matches(disk);
     for (var partition : table.partitions()) {
       if (!isIso && !PartitionTable.EXTENDED.contains(partition.type())) {
         add(
@@ -95,14 +99,12 @@ public final class DiskInspection {
     return volumes.stream().anyMatch(volume -> volume.isAnyOf(kinds));
   }
 
-  /** Names the kind of file, such as "an ISO image", if the bytes are no hard disk. */
-  public Optional<String> nonDiskMedium() throws IOException, ImageRefusedException {
+  /** Returns the kind of file, if the bytes are no hard disk. */
+  public Optional<NonDiskMedium> nonDiskMedium() {
     if (isIso) {
-      return Optional.of("an ISO image");
+      return Optional.of(NonDiskMedium.ISO);
     }
-    return FileKind.of(disk).contains(FileKind.TAR)
-        ? Optional.of("a tar archive")
-        : Optional.empty();
+    return Optional.of(NonDiskMedium.TAR).filter(any -> isTar);
   }
 
   /**
@@ -232,7 +234,7 @@ public final class DiskInspection {
   public List<String> findBootObstacles(Optional<Firmware> bootMode)
       throws IOException, ImageRefusedException {
     List<String> obstacles = new ArrayList<>();
-    if (isIso) {
+    if (isIso || isTar) {
       return obstacles;
     }
     boolean triesUefi =

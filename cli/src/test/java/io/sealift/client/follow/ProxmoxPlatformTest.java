@@ -191,6 +191,31 @@ final class ProxmoxPlatformTest {
     assertThat(version).as("the kills have hit").isGreaterThan(12);
   }
 
+  @Test
+  void aVmThatAKillHasLeftWithoutItsTagIsRemoved() throws Exception {
+    Path death = Files.createFile(node.file("run/dies-nameless"));
+    assertThatThrownBy(() -> node.release(1)).hasMessageContaining("exit code 137");
+    Files.delete(death);
+
+    node.release(1);
+
+    assertThat(node.names()).containsExactly("web");
+  }
+
+  @Test
+  void anotherStorageThatIsOfflineBlocksNoVersion() throws Exception {
+    node.run("qm imitate storage nas nfs 100");
+    Files.writeString(node.file("run/unreachable"), "nas");
+    Files.writeString(node.file("run/no-bases"), "0");
+    assertThatThrownBy(() -> node.release(1)).hasMessageContaining("has not converted");
+    Files.delete(node.file("run/no-bases"));
+
+    node.release(1);
+
+    assertThat(node.names()).containsExactly("web");
+    assertThat(node.notes).anyMatch(line -> line.contains("pvesm list local-lvm --vmid"));
+  }
+
   private void assertArranged(String tags) throws IOException {
     assertThat(node.config("web")).contains("\ntags: " + tags + "\n");
     assertThat(node.file("etc/pve/user.cfg"))

@@ -21,6 +21,7 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -29,7 +30,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A region in memory with the image {@code web}. Its disks are qcow2 headers and zeros. */
-final class TestSite implements TemplateReconciler.ImageSource {
+public final class TestSite implements TemplateReconciler.ImageSource {
   static final RegionId SOUTH = new RegionId("south");
   static final long MIB = 1 << 20;
 
@@ -73,6 +74,24 @@ final class TestSite implements TemplateReconciler.ImageSource {
         Optional.empty(),
         Optional.empty(),
         Optional.empty());
+  }
+
+  /** Returns a site's catalogue in which each name has one released version. */
+  public static SiteImageCatalog catalogOf(List<String> names, int version) {
+    var history =
+        new VersionWithdrawalHistory(
+            new DecisionSequenceNumber(1, version), List.of(), 0, List.of());
+    return new SiteImageCatalog(
+        SOUTH,
+        OWNER,
+        names.stream()
+            .map(
+                name ->
+                    with(
+                        released(
+                            json(version, 1).name(name).createdAt(Instant.EPOCH).build(), true),
+                        history))
+            .toList());
   }
 
   /** A version that is not the latest one is withdrawn. */

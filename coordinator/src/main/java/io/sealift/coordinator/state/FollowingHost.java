@@ -92,6 +92,7 @@ public record FollowingHost(
           case "run" -> List.of("--run", "PROGRAM");
           case "incus", "glance" -> List.of("--into", kind);
           case "proxmox" -> List.of("--into", "proxmox:STORAGE");
+          case "dir" -> List.of("--into", "dir:PATH");
           default -> List.of("--into", "PLATFORM");
         });
     return new Remedy(

@@ -6,6 +6,7 @@ import io.sealift.cli.argument.TrustedPublishersOption;
 import io.sealift.client.follow.DiskBus;
 import io.sealift.client.follow.HostCommandRunner;
 import io.sealift.client.follow.ImageFollowConfig;
+import io.sealift.client.follow.ImagePattern;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.trust.TrustedKeysFile;
 import io.sealift.model.RegionId;
@@ -27,13 +28,6 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code image follow} that make up a {@link ImageFollowConfig}. */
 final class FollowOptions {
-  /**
-   * Matches the VM template names that all hypervisor platforms and systemd accept. Names such as
-   * {@code web.v7} are excluded, because they are reserved for the templates of older versions.
-   */
-  private static final String TEMPLATE_NAME_PATTERN =
-      "(?!.*\\.v[0-9]+$)[A-Za-z0-9]([A-Za-z0-9.-]{0,48}[A-Za-z0-9])?";
-
   private static final int DEFAULT_KEEP = 2;
   private static final String SSH_KEYS = "sshkeys";
 
@@ -46,7 +40,9 @@ final class FollowOptions {
   @Option(
       names = "--into",
       paramLabel = "PLATFORM",
-      description = "proxmox:STORAGE, incus, glance, or registry:HOST/PATH for KubeVirt.")
+      description =
+          "proxmox:STORAGE, incus, glance, registry:HOST/PATH for KubeVirt, or dir:PATH for plain"
+              + " files.")
   private @Nullable String into;
 
   @Option(
@@ -74,8 +70,9 @@ final class FollowOptions {
       names = "--set",
       paramLabel = "KEY=VALUE",
       description =
-          "An option of qm, such as memory=4096, or a property of the image on other platforms. An"
-              + " empty value removes it from a timer.")
+          "An option of qm, such as memory=4096, or a property of the image on other platforms. On"
+              + " glance and dir, disk_format=raw gives raw files. An empty value removes a setting"
+              + " from a timer.")
   private Map<String, String> settings = new TreeMap<>();
 
   @Option(
@@ -159,8 +156,18 @@ final class FollowOptions {
       throw CommandFailure.usage("give either --into PLATFORM or --run PROGRAM");
     }
     requireValid(kind().orElseThrow());
+    if (ImagePattern.isPattern(image)) {
+      if (ImagePattern.parse(image).isEmpty()) {
+        throw CommandFailure.usage(
+            "NAME: a pattern is the start of a name and one star, such as 'till-*' or 'alice/*'");
+      }
+      if (name != null) {
+        throw CommandFailure.usage("--as: not with a pattern; each template gets its image's name");
+      }
+      return image;
+    }
     String templateName = name == null ? image.substring(image.indexOf('/') + 1) : name;
-    if (!templateName.matches(TEMPLATE_NAME_PATTERN)) {
+    if (!ImageFollowConfig.isTemplateName(templateName, kind().orElseThrow())) {
       throw CommandFailure.usage(
           "--as: \"%s\" cannot name a template; choose up to 50 letters, digits and hyphens"
               .formatted(templateName));
@@ -176,6 +183,9 @@ final class FollowOptions {
         program != null
             ? new HostCommandRunner(Path.of(""), environment).findProgram(program).toString()
             : String.valueOf(into).replaceFirst("[^:]*:?", "");
+    if (kind().equals(Optional.of(ImageFollowConfig.DIRECTORY))) {
+      location = Path.of(location).normalize().toString();
+    }
     return new ImageFollowConfig(
         image,
         region(),
@@ -281,7 +291,7 @@ final class FollowOptions {
    * region, template name and destination.
    */
   static List<String> identifyingArguments(ImageFollowConfig config) {
-    return arguments(config).subList(0, 4);
+    return arguments(config).subList(0, config.pattern().isPresent() ? 3 : 4);
   }
 
   /**
@@ -290,8 +300,10 @@ final class FollowOptions {
    */
   static List<String> arguments(ImageFollowConfig config) {
     List<String> arguments =
-        new ArrayList<>(
-            List.of(config.image(), "--region=" + config.region(), "--as=" + config.name()));
+        new ArrayList<>(List.of(config.image(), "--region=" + config.region()));
+    if (config.pattern().isEmpty()) {
+      arguments.add("--as=" + config.name());
+    }
     arguments.addAll(
         config.kind().equals(ImageFollowConfig.RUN)
             ? List.of("--run=" + config.place())

@@ -2,6 +2,7 @@ package io.sealift.cli.command.image;
 
 import io.sealift.client.SavedContexts;
 import io.sealift.client.follow.ImageFollowConfig;
+import io.sealift.client.follow.SystemdFollowTimers;
 import io.sealift.client.report.CommandFailure;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,11 @@ import java.util.Map;
  * @param userHome Java's {@code user.home}, which is "?" for a uid without a user entry
  */
 record FollowPaths(Map<String, String> environment, String userHome) {
+  /** Returns the paths that a saved entry uses: those of its timer, or else {@code this}. */
+  FollowPaths of(SystemdFollowTimers.Saved saved) {
+    return saved.variables().map(variables -> new FollowPaths(variables, userHome)).orElse(this);
+  }
+
   /**
    * Returns the directory for downloads and results.
    *
@@ -34,8 +40,8 @@ record FollowPaths(Map<String, String> environment, String userHome) {
   }
 
   /**
-   * Returns the rollback guard's state file, preferably outside the deletable cache. Release 0.1.0
-   * put it into the cache if HOME was not set, and such a file stays in use.
+   * Returns the state file of a rollback guard or a pattern, preferably outside the deletable
+   * cache. Release 0.1.0 put it into the cache if HOME was not set, and such a file stays in use.
    */
   Path rollbackStateFile(ImageFollowConfig config) throws CommandFailure {
     String name = config.id() + ".json";

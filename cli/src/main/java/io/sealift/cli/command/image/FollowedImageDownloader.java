@@ -19,15 +19,12 @@ import io.sealift.protocol.api.Empty;
 import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.ImageJson;
-import io.sealift.protocol.api.ImageName;
-import io.sealift.protocol.api.ImageStatus;
 import io.sealift.runtime.file.SidecarPath;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -37,14 +34,13 @@ import java.util.stream.IntStream;
  * thread-safe.
  */
 final class FollowedImageDownloader implements ImageFollowUpdater.Cluster {
-  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(15);
+  static final Duration REPORT_TIMEOUT = Duration.ofSeconds(15);
 
   private final TemplateDiskCache cache;
   private final SiteRequestRouter sites;
   private final Supplier<ProgressDisplay> displayFactory;
   private final UserMessages messages;
-  private Optional<SiteImageCatalog> catalog = Optional.empty();
-  private Optional<IOException> failure = Optional.empty();
+  private final CachedSiteCatalog catalog;
   private long receivedBytes;
 
   /**
@@ -54,11 +50,12 @@ final class FollowedImageDownloader implements ImageFollowUpdater.Cluster {
    */
   FollowedImageDownloader(
       TemplateDiskCache cache,
-      SiteRequestRouter sites,
+      CachedSiteCatalog catalog,
       Supplier<ProgressDisplay> displayFactory,
       UserMessages messages) {
     this.cache = cache;
-    this.sites = sites;
+    this.catalog = catalog;
+    this.sites = catalog.sites();
     this.displayFactory = displayFactory;
     this.messages = messages;
   }
@@ -77,29 +74,9 @@ final class FollowedImageDownloader implements ImageFollowUpdater.Cluster {
     return receivedBytes;
   }
 
-  /** Fetches the site's catalogue once, and caches the result or the failure. */
   @Override
   public SiteImageCatalog catalog() throws IOException, InterruptedException {
-    if (catalog.isEmpty() && failure.isEmpty()) {
-      Optional<String> name = ImageName.parse(cache.config().image()).map(ImageName::name);
-      try {
-        catalog =
-            Optional.of(
-                sites.askOnlySite(cache.config().region().value(), site -> site.list(name)));
-      } catch (IOException e) {
-        failure = Optional.of(e);
-      }
-    }
-    return catalog.orElseThrow(failure::orElseThrow);
-  }
-
-  /** Whether the region has lost its latest version, as after the replacement of its machine. */
-  boolean hasLostLatest() throws InterruptedException {
-    try {
-      return catalog().find(cache.config().image()).image().status().is(ImageStatus.LOST);
-    } catch (IOException e) {
-      return false; // The error is cached, and the next call of catalog() throws it again.
-    }
+    return catalog.get();
   }
 
   @Override

@@ -8,14 +8,15 @@ import io.sealift.client.ClientSettings;
 import io.sealift.client.RestFailure;
 import io.sealift.client.follow.HostCommandRunner;
 import io.sealift.client.follow.ImageFollowConfig;
-import io.sealift.client.follow.RollbackGuard;
+import io.sealift.client.follow.ImagePattern;
+import io.sealift.client.follow.LastFollowResult;
+import io.sealift.client.follow.PatternState;
 import io.sealift.client.follow.SystemdFollowTimers;
 import io.sealift.client.follow.SystemdFollowTimers.Saved;
 import io.sealift.client.follow.TemplateDiskCache;
 import io.sealift.client.follow.TemplateReconciler;
 import io.sealift.client.follow.VmTemplatePlatform;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.Remedy;
@@ -50,8 +51,21 @@ import picocli.CommandLine.Parameters;
     })
 @SuppressWarnings("try") // The locks only have to be held.
 public final class ImageFollowCommand extends ClientCommand {
-  @Parameters(arity = "0..1", paramLabel = "NAME", description = "The image: web, or ACCOUNT/web.")
+  private static final String QUOTING_ADVICE =
+      "quote the pattern, as in 'till-*', so that the shell does not expand it";
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "NAME",
+      description =
+          "The image: web, or ACCOUNT/web. A quoted pattern such as 'till-*' follows all names that"
+              + " start so, also later ones.")
   private String image = "";
+
+  /** The shell passes several names if it has expanded a pattern to the files that match it. */
+  @Parameters(index = "1..*", hidden = true)
+  private List<String> furtherNames = new ArrayList<>();
 
   @Mixin private FollowOptions options = new FollowOptions();
 
@@ -85,8 +99,14 @@ public final class ImageFollowCommand extends ClientCommand {
     if ((host != null && !stop) || (stop && once)) {
       throw CommandFailure.usage(stop ? "--stop: not with --once" : "--host: needs --stop");
     }
-    if (acceptsOlder && (stop || image.isEmpty())) {
-      throw CommandFailure.usage("--accept-older: needs a NAME, and no --stop");
+    if (!furtherNames.isEmpty()) {
+      throw CommandFailure.usage("NAME: give only one; " + QUOTING_ADVICE);
+    }
+    if (acceptsOlder && (stop || image.isEmpty() || ImagePattern.isPattern(image))) {
+      throw CommandFailure.usage("--accept-older: needs one NAME, and no --stop");
+    }
+    if (host != null && ImagePattern.isPattern(image)) {
+      throw CommandFailure.usage("--host: needs one NAME, and no pattern");
     }
     if (hints().account().isPresent() && host == null) {
       throw CommandFailure.usage(
@@ -98,7 +118,7 @@ public final class ImageFollowCommand extends ClientCommand {
     if (!image.isEmpty()) {
       super.run();
     } else if (options.isEmpty() && !once && !stop) {
-      commandOutput.result(Map.of("entries", FollowTimerTable.print(commandOutput)));
+      commandOutput.result(Map.of("entries", FollowTimerTable.print(commandOutput, paths())));
     } else {
       throw CommandFailure.usage("NAME: name the image, such as web");
     }
@@ -123,6 +143,14 @@ public final class ImageFollowCommand extends ClientCommand {
         if (isByTimer() && !hasPassBegun) {
           reportRefusal(client, e);
         }
+        if (e instanceof RestFailure refusal
+            && refusal.isNotFound()
+            && !isByTimer()
+            && Files.exists(Path.of(image))) {
+          throw CommandFailure.usage(
+              "NAME: %s is a file, and no image in the region; %s".formatted(image, QUOTING_ADVICE),
+              e);
+        }
         throw e;
       }
     }
@@ -132,8 +160,13 @@ public final class ImageFollowCommand extends ClientCommand {
   private void reportRefusal(ApiClient client, Exception failure) throws InterruptedException {
     try {
       Optional<Saved> timer = findTimer();
-      if (timer.isPresent()) {
-        ImageFollowUpdater.reportRefusal(timer.get(), failure, client, messages());
+      for (FollowedName name :
+          timer.isEmpty() ? List.<FollowedName>of() : FollowedName.of(timer.get(), paths())) {
+        // A name of a pattern has no result after it has left the site.
+        if (!ImagePattern.isPattern(image) || LastFollowResult.read(name.directory()).isPresent()) {
+          ImageFollowUpdater.reportRefusal(
+              name.entry(), name.directory(), failure, client, messages());
+        }
       }
     } catch (IOException | CommandFailure e) {
       warn("cannot report the failure to the head office: " + e.getMessage());
@@ -147,13 +180,11 @@ public final class ImageFollowCommand extends ClientCommand {
   /** Returns the options, merged into the saved settings of the matching systemd timer, if any. */
   private ImageFollowConfig resolveConfig(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
-    Optional<ImageFollowConfig> saved =
-        options.hasDestination() ? Optional.empty() : findTimer().map(Saved::entry);
+    Optional<ImageFollowConfig> saved = options.hasDestination() ? Optional.empty() : findEntry();
     if (saved.isEmpty()) {
       ImageFollowConfig requested = configFromOptions(client);
       saved =
-          timers()
-              .map(Saved::entry)
+          SystemdFollowTimers.entriesFor(image).stream()
               .filter(
                   existing ->
                       FollowOptions.identifyingArguments(existing)
@@ -183,8 +214,7 @@ public final class ImageFollowCommand extends ClientCommand {
     String name = options.check(image);
     if (!options.hasRegion()) {
       Optional<ImageFollowConfig> existing =
-          timers()
-              .map(Saved::entry)
+          Stream.concat(timers().map(Saved::entry), SystemdFollowTimers.entriesFor(image).stream())
               .filter(config -> config.name().equals(name) && options.matches(config))
               .findAny();
       options.setRegion(
@@ -216,32 +246,26 @@ public final class ImageFollowCommand extends ClientCommand {
     } else if (!once) {
       setEarlyExitHint("no timer was installed; repeat the command when the cause is fixed");
     }
-    TemplateDiskCache cache = TemplateDiskCache.create(runner.directory(), config);
-    SiteRequestRouter sites = siteRouter(client);
-    if (!once && !SystemdFollowTimers.isInstalled(config)) {
-      new FollowedImageLookup(client, config.image())
-          .awaitFirstCopy(sites, config.region(), platform, messages());
-    }
-    var downloader = new FollowedImageDownloader(cache, sites, this::progress, messages());
-    if (!once && !SystemdFollowTimers.isInstalled(config) && downloader.hasLostLatest()) {
-      platform.check();
-      installWithoutPass(client, config, runner);
+    var unusedCache = TemplateDiskCache.create(runner.directory(), config);
+    var catalog = new CachedSiteCatalog(siteRouter(client), config);
+    var session =
+        new FollowSession(
+            catalog, runner, paths(), Host.local(config, isByTimer()), this::progress, messages());
+    if (config.pattern().isPresent()) {
+      followPattern(client, config, runner, session);
       return;
     }
-    hasPassBegun = true;
-    HostReport report;
-    try (FileChannel unusedLock = cache.lock()) {
-      report =
-          new ImageFollowUpdater(
-                  cache,
-                  platform,
-                  downloader,
-                  new RollbackGuard(
-                      paths().rollbackStateFile(config), config, acceptsOlder, messages()),
-                  Host.local(config, isByTimer()),
-                  messages())
-              .run();
+    if (!once && !SystemdFollowTimers.isInstalled(config)) {
+      new FollowedImageLookup(client, config.image())
+          .awaitFirstCopy(catalog.sites(), config.region(), platform, messages());
+      if (catalog.hasLostLatest()) {
+        platform.check();
+        installWithoutPass(client, config, runner);
+        return;
+      }
     }
+    hasPassBegun = true;
+    HostReport report = session.update(config, acceptsOlder);
     if (!once) {
       installTimer(client, config, runner);
       SystemdFollowTimers.runNow(config, runner);
@@ -251,9 +275,13 @@ public final class ImageFollowCommand extends ClientCommand {
         report,
         Map.of(
             "receivedBytes",
-            downloader.receivedBytes(),
+            session.receivedBytes(),
             "hasTimer",
-            SystemdFollowTimers.isInstalled(config)));
+            Host.local(config, false).hasTimer()));
+    printState(config, report);
+  }
+
+  private void printState(ImageFollowConfig config, HostReport report) {
     commandOutput.line(
         "%s in %s is %s:%d"
             .formatted(
@@ -261,6 +289,54 @@ public final class ImageFollowCommand extends ClientCommand {
                 config.destination(),
                 config.image(),
                 report.version().orElseThrow()));
+  }
+
+  /**
+   * Installs the timer even if single names fail, because the other names must not wait for them.
+   */
+  private void followPattern(
+      ApiClient client, ImageFollowConfig config, HostCommandRunner runner, FollowSession session)
+      throws IOException, InterruptedException, CommandFailure {
+    List<ImageFollowConfig> otherEntries =
+        timers().map(Saved::entry).filter(entry -> !entry.image().equals(config.image())).toList();
+    for (ImageFollowConfig other : otherEntries) {
+      if (other.kind().equals(config.kind())
+          && other.pattern().filter(config.pattern().orElseThrow()::overlaps).isPresent()) {
+        throw CommandFailure.usage(
+                "NAME: %s overlaps %s, which this host follows into %s"
+                    .formatted(config.image(), other.image(), other.destination()))
+            .with(stopRemedy("first end that", other));
+      }
+    }
+    hasPassBegun = true;
+    PatternPass.Result result = session.updateAll(config, otherEntries);
+    if (!once) {
+      installTimer(client, config, runner);
+      if (result.failure().isEmpty()) {
+        SystemdFollowTimers.runNow(config, runner);
+      }
+      clearEarlyExitHint();
+      printTimerNote(config);
+    }
+    result
+        .reports()
+        .forEach(report -> printState(config.forImage(report.image()).orElseThrow(), report));
+    if (result.failure().isPresent()) {
+      throw result.failure().get();
+    }
+    if (result.reports().isEmpty()) {
+      printNote("%s has no image for %s yet".formatted(config.region(), config.image()));
+    }
+    commandOutput.result(
+        Map.of(
+            "pattern",
+            config.image(),
+            "names",
+            result.reports(),
+            "receivedBytes",
+            session.receivedBytes(),
+            "hasTimer",
+            SystemdFollowTimers.isInstalled(config)));
   }
 
   /**
@@ -330,23 +406,32 @@ public final class ImageFollowCommand extends ClientCommand {
         config, runner, command, usesSavedLogin ? Map.of() : settings.variables());
   }
 
-  /** Returns the saved settings of the systemd timer that matches the image and the options. */
-  private Optional<Saved> findTimer() throws IOException, CommandFailure {
-    List<Saved> matches =
-        timers()
-            .filter(timer -> List.of(timer.entry().image(), timer.entry().name()).contains(image))
-            .filter(timer -> options.matches(timer.entry()))
+  /**
+   * Returns the entry that matches the image and the options. It may be one that a pattern stands
+   * for.
+   */
+  private Optional<ImageFollowConfig> findEntry() throws IOException, CommandFailure {
+    List<ImageFollowConfig> matches =
+        SystemdFollowTimers.entriesFor(image).stream()
+            .filter(options::matches)
+            .filter(entry -> !stop || SystemdFollowTimers.isInstalled(entry))
             .toList();
     if (matches.size() > 1) {
-      ImageFollowConfig first = matches.get(0).entry();
       throw CommandFailure.usage("this host has %d entries for %s".formatted(matches.size(), image))
           .with(
               Remedy.of(
                   "name one, for example",
                   "image follow",
-                  FollowOptions.identifyingArgumentsWith(first, stop ? "--stop" : "--once")));
+                  FollowOptions.identifyingArgumentsWith(
+                      matches.get(0), stop ? "--stop" : "--once")));
     }
     return matches.stream().findFirst();
+  }
+
+  /** Returns the saved settings of the systemd timer that matches the image and the options. */
+  private Optional<Saved> findTimer() throws IOException, CommandFailure {
+    Optional<ImageFollowConfig> entry = findEntry();
+    return timers().filter(timer -> entry.equals(Optional.of(timer.entry()))).findFirst();
   }
 
   /**
@@ -358,6 +443,11 @@ public final class ImageFollowCommand extends ClientCommand {
     Optional<Saved> saved = findTimer();
     if (saved.isPresent()) {
       return saved.get();
+    } else if (SystemdFollowTimers.entriesFor(image).stream().anyMatch(options::matches)) {
+      throw CommandFailure.refused(
+              "a pattern follows %s; stop the pattern, or take the image out of this region"
+                  .formatted(image))
+          .with(Remedy.of("to see all timers", "image follow"));
     } else if (options.hasDestination()) {
       ImageFollowConfig config = configFromOptions(client);
       if (!SystemdFollowTimers.isInstalled(config)
@@ -375,24 +465,52 @@ public final class ImageFollowCommand extends ClientCommand {
     ImageFollowConfig config = saved.entry();
     HostCommandRunner runner = new HostCommandRunner(Path.of(saved.directory()), environment());
     TemplateDiskCache cache = TemplateDiskCache.create(runner.directory(), config);
+    FollowPaths paths = paths().of(saved);
     if (SystemdFollowTimers.isInstalled(config)) {
       SystemdFollowTimers.remove(config, runner);
     }
-    try (FileChannel unusedLock = cache.lock()) {
-      // Stopping the timer may have interrupted a template's creation, so clean up after it now.
-      try {
-        new TemplateReconciler(
-                cache, config.platform(runner, messages()), Optional.empty(), messages())
-            .completeTemplates();
-      } catch (IOException | CommandFailure e) {
-        warn("cannot look for an unfinished template: " + e.getMessage());
+    List<ImageFollowConfig> reported = new ArrayList<>();
+    for (FollowedName name : FollowedName.of(saved, paths)) {
+      deleteFiles(name, paths);
+      reported.add(name.entry());
+    }
+    if (config.pattern().isPresent()) {
+      PatternState.read(paths.rollbackStateFile(config)).skipped().stream()
+          .filter(skipped -> !skipped.isUnfit())
+          .forEach(skipped -> config.forImage(skipped.image()).ifPresent(reported::add));
+      try (FileChannel unusedLock = cache.lock()) {
+        Files.deleteIfExists(paths.rollbackStateFile(config));
+        Directories.delete(runner.directory());
       }
-      Directories.delete(runner.directory());
-      Files.deleteIfExists(paths().rollbackStateFile(config));
     }
     commandOutput.result(config);
     commandOutput.line(
         "stopped %s in %s; its templates stay".formatted(config.name(), config.destination()));
+    for (ImageFollowConfig entry : reported) {
+      removeReport(client, entry);
+    }
+  }
+
+  private void deleteFiles(FollowedName name, FollowPaths paths)
+      throws IOException, InterruptedException, CommandFailure {
+    ImageFollowConfig config = name.entry();
+    TemplateDiskCache cache = TemplateDiskCache.create(name.directory(), config);
+    try (FileChannel unusedLock = cache.lock()) {
+      // Stopping the timer may have interrupted a template's creation, so clean up after it now.
+      try {
+        VmTemplatePlatform platform =
+            config.platform(new HostCommandRunner(name.directory(), environment()), messages());
+        new TemplateReconciler(cache, platform, Optional.empty(), messages()).completeTemplates();
+      } catch (IOException | CommandFailure e) {
+        warn("cannot look for an unfinished template: " + e.getMessage());
+      }
+      Directories.delete(name.directory());
+      Files.deleteIfExists(paths.rollbackStateFile(config));
+    }
+  }
+
+  private void removeReport(ApiClient client, ImageFollowConfig config)
+      throws IOException, InterruptedException {
     var removal =
         new HostReportApi.HostRemoval(
             config.image(),

@@ -4,6 +4,7 @@ import io.sealift.cli.command.CommandErrorHandler;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.HostName;
+import io.sealift.client.RestFailure;
 import io.sealift.client.follow.ImageFollowConfig;
 import io.sealift.client.follow.InsufficientSpaceException;
 import io.sealift.client.follow.LastFollowResult;
@@ -12,10 +13,12 @@ import io.sealift.client.follow.RollbackGuard;
 import io.sealift.client.follow.SystemdFollowTimers;
 import io.sealift.client.follow.TemplateDiskCache;
 import io.sealift.client.follow.TemplateReconciler;
+import io.sealift.client.follow.UnfitImageException;
 import io.sealift.client.follow.VmTemplatePlatform;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.client.report.UserMessages;
+import io.sealift.client.site.SiteImageCatalog;
 import io.sealift.client.trust.UntrustedImageException;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.api.HostReportApi.HostReport;
@@ -51,9 +54,15 @@ public record ImageFollowUpdater(
    *
    * @param matchesTimer whether its timer has exactly the settings of this pass
    * @param byTimer false if a user has typed the command
+   * @param byPattern whether the pass is one of several that a {@link PatternPass} makes
    */
   public record Host(
-      String name, InstantSource clock, boolean hasTimer, boolean matchesTimer, boolean byTimer) {
+      String name,
+      InstantSource clock,
+      boolean hasTimer,
+      boolean matchesTimer,
+      boolean byTimer,
+      boolean byPattern) {
     HostReport report(ImageFollowConfig config, Optional<Integer> version, Optional<String> error) {
       return new HostReport(
           config.image(),
@@ -66,10 +75,26 @@ public record ImageFollowUpdater(
           Optional.of(ProgramRelease.CURRENT));
     }
 
+    /**
+     * Whether to check the platform: in each manual run, and in the timer's first run, because
+     * systemd uses another environment and other limits.
+     */
+    boolean mustCheckPlatform(Optional<LastFollowResult> lastResult) {
+      return !byTimer || lastResult.filter(LastFollowResult::byTimer).isEmpty();
+    }
+
     static Host local(ImageFollowConfig config, boolean byTimer) throws IOException {
-      boolean hasTimer = SystemdFollowTimers.isInstalled(config);
-      boolean matches = hasTimer && SystemdFollowTimers.isInstalledWithSameSettings(config);
-      return new Host(thisHost(), InstantSource.system(), hasTimer, matches, byTimer);
+      List<ImageFollowConfig> entries = SystemdFollowTimers.entriesFor(config.image());
+      boolean hasTimer =
+          SystemdFollowTimers.isInstalled(config)
+              || entries.stream().anyMatch(entry -> entry.id().equals(config.id()));
+      return new Host(
+          thisHost(),
+          InstantSource.system(),
+          hasTimer,
+          entries.contains(config),
+          byTimer,
+          config.pattern().isPresent());
     }
   }
 
@@ -82,14 +107,17 @@ public record ImageFollowUpdater(
    * its hook or its trust file was refused. The host keeps the version that it has.
    */
   static void reportRefusal(
-      SystemdFollowTimers.Saved timer, Exception failure, ApiClient client, UserMessages messages)
+      ImageFollowConfig config,
+      Path directory,
+      Exception failure,
+      ApiClient client,
+      UserMessages messages)
       throws IOException, InterruptedException {
-    Path directory = Path.of(timer.directory());
     Optional<LastFollowResult> lastResult = LastFollowResult.read(directory);
-    Host host = Host.local(timer.entry(), true);
+    Host host = Host.local(config, true);
     HostReport report =
         host.report(
-            timer.entry(),
+            config,
             lastResult.flatMap(result -> result.report().version()),
             Optional.of(TextSanitizer.of(CommandErrorHandler.message(failure))));
     Instant now = host.clock().instant();
@@ -121,9 +149,7 @@ public record ImageFollowUpdater(
         new TemplateReconciler(
             cache, platform, lastResult.flatMap(result -> result.report().version()), messages);
     try {
-      // Check the hypervisor platform in each manual run, and in the systemd timer's first run,
-      // because systemd uses another environment and other limits.
-      if (!host.byTimer() || lastResult.filter(LastFollowResult::byTimer).isEmpty()) {
+      if (!host.byPattern() && host.mustCheckPlatform(lastResult)) {
         platform.check();
       }
       reconciler.run(cluster, rollbackGuard);
@@ -138,6 +164,9 @@ public record ImageFollowUpdater(
               Optional.of(TextSanitizer.of(CommandErrorHandler.message(e))));
       throw withAcceptOlderHint(e);
     } catch (IOException | CommandFailure e) {
+      if (e instanceof UnfitImageException && host.byPattern() && reconciler.version().isEmpty()) {
+        throw e; // The pattern skips this image, which is no failure of the host.
+      }
       // Report the failure to the head office, unless the options differ from the installed
       // timer's, or this first run may just have a typo: a report would register the host there.
       // A failure of a pilot version always counts, because it must hold the release.
@@ -146,7 +175,8 @@ public record ImageFollowUpdater(
           : lastResult.isPresent()
               || reconciler.hasTriedPilotVersion()
               || e instanceof InsufficientSpaceException
-              || e instanceof UntrustedImageException) {
+              || e instanceof UntrustedImageException
+              || host.byPattern()) {
         var unused =
             report(
                 lastResult,
@@ -154,7 +184,7 @@ public record ImageFollowUpdater(
                 reconciler,
                 Optional.of(TextSanitizer.of(CommandErrorHandler.message(e))));
       }
-      if (e instanceof InsufficientSpaceException) {
+      if (e instanceof InsufficientSpaceException || e instanceof UnfitImageException) {
         throw CommandFailure.refused(String.valueOf(e.getMessage()), e);
       }
       throw e;
@@ -227,7 +257,16 @@ public record ImageFollowUpdater(
    */
   private Optional<String> latestChangeToken() throws InterruptedException {
     try {
-      SiteImage latest = cluster.catalog().find(cache.config().image());
+      return changeToken(cluster.catalog(), cache.config().image());
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the token of {@link #latestChangeToken} for an image in a catalogue. */
+  static Optional<String> changeToken(SiteImageCatalog catalog, String image) {
+    try {
+      SiteImage latest = catalog.find(image);
       return latest
           .history()
           .map(
@@ -240,7 +279,7 @@ public record ImageFollowUpdater(
                           latest.image().signatures().orElse(List.of()).stream()
                               .map(SignatureJson::signer)
                               .toList())));
-    } catch (IOException e) {
+    } catch (RestFailure e) {
       return Optional.empty();
     }
   }

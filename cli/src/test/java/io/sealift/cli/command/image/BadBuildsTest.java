@@ -262,10 +262,20 @@ class BadBuildsTest extends WithTransfers {
 
   @ParameterizedTest
   @ValueSource(strings = {"ct.tar", "ct.tar.gz", "ct.tar.zst"})
-  void aContainerTemplateIsNamed(String name) throws Exception {
+  void aContainerTemplateNeedsNoOption(String name) throws Exception {
     shell(FUNCTIONS + "mkdir t/etc; tar -C t -caf %s .".formatted(name));
 
-    assertEnded(importing(directory.resolve(name)), 4, "container's template");
+    assertPasses(importing(directory.resolve(name)));
+  }
+
+  @Test
+  void aCutContainerTemplateIsRefused() throws Exception {
+    shell(
+        FUNCTIONS
+            + "mkdir t/etc; head -c 1M /dev/urandom >t/etc/z; tar -C t -c ./etc | head -c 512K"
+            + " >ct.tar");
+
+    assertEnded(importing(directory.resolve("ct.tar")), 4, "the archive is cut off");
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.policy.ImageReference;
 import io.sealift.coordinator.policy.RequestFieldValidator;
 import io.sealift.coordinator.policy.replication.PilotVersion;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.VersionId;
@@ -101,7 +102,11 @@ public record HostReportDecider(
   private void requireMayChange(FollowingHost host) {
     boolean isScoped = accessKeyId.filter(state().accessKeys()::isScoped).isPresent();
     Optional<String> holder = host.accessKeyId().filter(state().accessKeys()::isValid);
-    if (isScoped && holder.isPresent() && !isOwn(host) && !host.isSilent(state())) {
+    if (isScoped
+        && holder.isPresent()
+        && !isOwn(host)
+        && !hasJoinedAgain(host)
+        && !host.isSilent(state())) {
       throw withRemedy(
           RefusedException.notPermitted(
               "host",
@@ -111,6 +116,16 @@ public record HostReportDecider(
           host.report().region(),
           host.report().host());
     }
+  }
+
+  /** Whether both keys come from a {@code join} of the report's region, as after a restore. */
+  private boolean hasJoinedAgain(FollowingHost host) {
+    return Stream.of(accessKeyId, host.accessKeyId())
+        .map(
+            id ->
+                id.flatMap(state().accessKeys()::find)
+                    .flatMap(Account.StoredAccessKey::joinedRegion))
+        .allMatch(Optional.of(host.report().region())::equals);
   }
 
   private void requireFreeSlot(FollowingHost host, RegionId region) {

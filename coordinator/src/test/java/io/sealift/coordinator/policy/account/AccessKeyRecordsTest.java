@@ -241,6 +241,21 @@ class AccessKeyRecordsTest {
                     .contains("reports with another access key"));
   }
 
+  @Test
+  void aMachineThatJoinsAgainReplacesTheFailureThatItHasReported() {
+    Account account = cluster.state.account(ACME).orElseThrow();
+    Account joined =
+        account.withAccessKeys(
+            account.accessKeys().stream()
+                .map(key -> key.withJoinedRegion(Optional.of(SOUTH)))
+                .toList());
+    cluster.state.apply(joined.key(), joined);
+    offerSecondVersionToPilot();
+    reportFailure(GENUINE, "pve1");
+
+    assertThat(report(STOLEN, "pve1", 2).refusal()).isEmpty();
+  }
+
   @ParameterizedTest
   @EnumSource(Ending.class)
   void aHostTakesItsNameBackAfterwards(Ending ending) {

@@ -1,10 +1,11 @@
 package io.sealift.system.installation;
 
+import static io.sealift.system.installation.FollowingMachine.AWAIT_STALL;
+import static io.sealift.system.installation.FollowingMachine.STOP_TIMERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.runtime.json.StrictJson;
 import io.sealift.system.harness.Role;
-import io.sealift.system.process.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,58 +29,18 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class FollowIT {
-  /** The host has its own home, with only a pull key. It reaches the platforms through relays. */
-  private static final String HOST =
-      """
-      export HOME=/root/host INCUS_SOCKET=/run/relayed-incus PATH=/usr/local/bin:$PATH
-      export OS_AUTH_URL=http://127.0.0.1:5000/v3 OS_USERNAME=admin OS_PASSWORD='a b$' OS_PROJECT_NAME=admin
-      export OS_USER_DOMAIN_ID=default OS_PROJECT_DOMAIN_ID=default
-      mkdir -p $HOME; cd
-      """;
-
-  private static final String SET_UP =
-      """
-      apt install /mnt/sealift*.deb
-      sealift server init --host north.example --region north
-      sealift account key-create administrator --allow pull --region north >/mnt/host.login
-      install /mnt/platforms/qm /usr/local/bin; ln -s qm /usr/local/bin/pvesh
-      PATH=/usr/local/bin:$PATH; qm imitate cluster; qm imitate storage files dir 1000; qm imitate pool golden
-      cat >/etc/docker/registry/config.yml <<END
-      version: 0.1
-      storage: {filesystem: {rootdirectory: /var/lib/docker-registry}, delete: {enabled: true}}
-      http: {addr: "127.0.0.1:5001"}
-      END
-      systemctl restart docker-registry
-      printf '%s\\n' '[[registry]]' 'location = "localhost:5002"' 'insecure = true' \\
-        >/etc/containers/registries.conf
-      cat >/etc/systemd/system/relays.service <<END
-      [Service]
-      ExecStart=sh -c '/mnt/platforms/relay 5002 5001 & /mnt/platforms/relay /run/relayed-incus /var/lib/incus/unix.socket'
-      [Install]
-      WantedBy=multi-user.target
-      END
-      systemctl enable --now relays
-      head -c 24M /dev/urandom >web.raw
-      """;
-
-  /** The tests start each pass themselves, so that no timer runs between two of their steps. */
-  private static final String STOP_TIMERS = "systemctl stop 'sealift-follow@*.timer'";
-
-  private static final String AWAIT_STALL =
-      "timeout 3m sh -c 'until [ -e /run/stalled ]; do sleep 0.2; done'";
-
   private final List<HostPlatform> platforms = List.of(HostPlatform.values());
   private Optional<Lab> lab = Optional.empty();
+  private FollowingMachine following;
   private Machine machine;
 
   @BeforeAll
   void setUp(@TempDir Path directory) throws IOException {
     Lab opened = new Lab(directory);
     lab = Optional.of(opened);
-    Shell.run("cp", "-r", "src/test/resources/platforms", opened.shared().toString());
-    machine = opened.boot("north.example", Debian.withPlatforms());
-    machine.run(Machine.QUICK_START, SET_UP);
-    host("sealift login </mnt/host.login", "timeout 5m /mnt/platforms/start-glance");
+    following = FollowingMachine.boot(opened);
+    machine = following.machine();
+    host("timeout 5m /mnt/platforms/start-glance");
     release(1);
   }
 
@@ -91,7 +52,7 @@ class FollowIT {
   }
 
   private String host(String... commands) {
-    return machine.run(HOST, String.join("\n", commands));
+    return following.host(commands);
   }
 
   private String on(HostPlatform platform, String... commands) {
@@ -100,7 +61,7 @@ class FollowIT {
 
   /** Returns the message of a command that ends with the exit code of a refusal. */
   private String refused(String command) {
-    return host("code=0; %s 2>&1 || code=$?; test $code = 4".formatted(command));
+    return following.exits(4, command);
   }
 
   /** Changes one MiB of the disk, and imports it. */

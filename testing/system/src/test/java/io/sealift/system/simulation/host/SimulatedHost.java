@@ -206,7 +206,7 @@ public final class SimulatedHost {
                   new HostConnection(cluster, this, process, cache, key),
                   new RollbackGuard(
                       directory.resolve("decisions.json"), config, acceptsOlder, messages),
-                  new ImageFollowUpdater.Host(name, process, true, true, byTimer),
+                  new ImageFollowUpdater.Host(name, process, true, true, byTimer, false),
                   messages)
               .run();
       failure = Optional.empty();

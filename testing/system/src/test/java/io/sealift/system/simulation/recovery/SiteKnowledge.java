@@ -179,7 +179,23 @@ public final class SiteKnowledge {
         isAware
             ? OptionalLong.empty()
             : OptionalLong.of(JournalRevision.journalEpoch(cluster.office().state()));
+    noteEarlierReuse(cluster.office().state());
     check();
+  }
+
+  /**
+   * A backup may come from a journal that was given up, and in which a number had other content.
+   * The restore has then assigned no number.
+   */
+  private void noteEarlierReuse(ClusterState restored) {
+    for (Image image : restored.all(Image.class, Image.KIND)) {
+      for (UsedNumber used : numbers) {
+        if (used.version().equals(image.version())
+            && !used.digest().equals(image.digest(restored))) {
+          reused.add(new UsedNumber(used.witness(), used.version(), image.digest(restored)));
+        }
+      }
+    }
   }
 
   private boolean isUnaware(ClusterState state) {
