@@ -1,4 +1,5 @@
 package io.sealift.client.input;
+import io.sealift.client.report.ShellQuoting;
 
 import io.sealift.client.disk.NbdSourceDisk;
 import io.sealift.client.format.BoundedImageReader;
@@ -185,8 +186,10 @@ public record ImportFormatResolver(Optional<ImageFormat> format, boolean allowsT
     if (displayName.equals(StdinDisk.DISPLAY_NAME)) {
       advice = "unpack it in the pipe";
     } else if (kind != FileKind.TAR && Compression.ofFileName(displayName).isPresent()) {
-      advice = "unpack it first";
-    }
+      advice = kind == FileKind.VMA
+? "to get the disks: %s | vma extract - disks".formatted(Compression.ofFileName(displayName).orElseThrow().label() + " -dc " + ShellQuoting.quoted(displayName))
+: "unpack it first";
+}
     return CommandFailure.refused(
         "%s looks like %s, which cannot be imported; %s"
             .formatted(displayName, kind.label(), advice));
