@@ -251,7 +251,7 @@ public final class ImportSourceDisks implements AutoCloseable {
     if (compression.isPresent()) {
       tar = workspace.unpack(List.of(file), name, compression.get());
       workspace.release(file.path());
-      workspace.note(
+      workspace.info(
           "%s is imported as an uncompressed tar archive; hosts get it as a .tar file"
               .formatted(name));
     }

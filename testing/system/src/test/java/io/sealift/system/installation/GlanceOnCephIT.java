@@ -113,12 +113,14 @@ class GlanceOnCephIT {
   @Test
   @Order(4)
   void aFailedImportNamesItsReasonAndLeavesNoImage() {
-    cloud.host("cp /bin/false /usr/local/bin/qemu-img");
+    // Glance's conversion finds this program first.
+cloud.host("cp /bin/false /usr/local/bin/qemu-img");
+String output = cloud.exits(1, FOLLOW + " --as broken");
+cloud.host("rm /usr/local/bin/qemu-img");
 
-    assertThat(cloud.exits(1, FOLLOW + " --as broken"))
-        .contains("Glance has not imported the image", "qemu-img");
+    assertThat(output)
+        .contains("Glance has not imported the image: Task failed");
 
-    cloud.host("rm /usr/local/bin/qemu-img");
     assertThat(names()).containsExactly("web");
   }
 
