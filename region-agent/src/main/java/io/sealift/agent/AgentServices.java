@@ -304,6 +304,10 @@ final class AgentServices implements AutoCloseable {
     return memory.slots();
   }
 
+  int tasksAhead() {
+    return memory.tasksAhead();
+  }
+
   AttemptRunner runner() {
     return runner;
   }

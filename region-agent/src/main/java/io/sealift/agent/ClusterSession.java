@@ -127,6 +127,7 @@ final class ClusterSession {
             services.runner()::run,
             new TaskConsumer.Capacity(
                 services.slots(),
+                services.tasksAhead(),
                 job ->
                     job.equals(SnapshotVerificationRange.SCRUB_JOB_ID)
                         || services.directives().isLimited(job),

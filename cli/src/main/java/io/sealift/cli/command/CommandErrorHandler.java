@@ -2,6 +2,7 @@ package io.sealift.cli.command;
 
 import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.client.RestFailure;
+import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.download.DownloadUrl;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -193,7 +194,8 @@ public final class CommandErrorHandler
       return failure.isNotFound() ? ExitCode.NOT_FOUND : ExitCode.REFUSED;
     }
     if (exception instanceof UntrustedImageException
-        || exception instanceof UntrustedPathException) {
+        || exception instanceof UntrustedPathException
+        || exception instanceof LocalFileException.Damaged) {
       return ExitCode.REFUSED;
     }
     if (exception instanceof NoSuchFileException) {

@@ -8,8 +8,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Writes an exported disk onto a block device, in place. Holds the device exclusively until it is
- * closed, so that nobody can mount it or start a VM on it. Only for 64-bit Linux. Thread-safe.
+ * Writes an exported disk onto a block device or into a file, in place. Holds the device
+ * exclusively until it is closed, so that nobody can mount it or start a VM on it. Only for 64-bit
+ * Linux. Thread-safe.
  */
 public final class BlockDeviceWriter implements AutoCloseable {
   // Linux constants: O_RDWR | O_EXCL (fcntl.h), EBUSY (errno-base.h), FALLOC_FL_* (falloc.h).
@@ -91,14 +92,25 @@ public final class BlockDeviceWriter implements AutoCloseable {
    * @throws LocalFileException if the device can neither punch a hole nor write the zeros
    */
   public void erase(long start, long end) throws LocalFileException {
+    if (!discard(start, end)) {
+      for (long position = start; position < end; position += ZERO_BUFFER_BYTES) {
+        write(zeros.slice(0, (int) Math.min(ZERO_BUFFER_BYTES, end - position)), position);
+      }
+    }
+  }
+
+  /**
+   * Frees the bytes from {@code start} to before {@code end}. Returns false if the device cannot do
+   * that.
+   */
+  public boolean discard(long start, long end) {
     try {
       // Punching a hole is safe: it fails unless the device guarantees that the range reads as
       // zeros.
       Libc.fallocate(descriptor, PUNCH_HOLE_KEEP_SIZE, start, end - start);
+      return true;
     } catch (LastErrorException e) {
-      for (long position = start; position < end; position += ZERO_BUFFER_BYTES) {
-        write(zeros.slice(0, (int) Math.min(ZERO_BUFFER_BYTES, end - position)), position);
-      }
+      return false;
     }
   }
 

@@ -6,7 +6,7 @@ import java.io.IOException;
 
 /** A raw disk that an import reads. It must not change meanwhile. Thread-safe. */
 public sealed interface LocalDisk extends FileDisk.SparseFile, Closeable
-    permits DiskFile, NbdSourceDisk {
+    permits DiskFile, NbdSourceDisk, Qcow2Disk, VerifiedFile {
   String displayName();
 
   /**

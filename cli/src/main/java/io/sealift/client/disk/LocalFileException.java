@@ -38,4 +38,11 @@ public sealed class LocalFileException extends IOException {
       super(message);
     }
   }
+
+  /** A disk image file has data that cannot be decoded. */
+  public static final class Damaged extends LocalFileException {
+    Damaged(String message) {
+      super(message);
+    }
+  }
 }

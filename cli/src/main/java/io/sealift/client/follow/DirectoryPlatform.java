@@ -200,7 +200,7 @@ record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform
     if (rawExtension.isPresent()) {
       disk.writeRaw(file);
     } else {
-      Files.copy(disk.qcow2(), file);
+      disk.writeQcow2(file);
     }
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -283,6 +283,11 @@ record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform
 
   @Override
   public boolean acceptsNonDiskImages() {
+    return true;
+  }
+
+  @Override
+  public boolean readsSparseFiles() {
     return true;
   }
 

@@ -95,6 +95,11 @@ record GlancePlatform(ImageFollowConfig config, HostCommandRunner runner, UserMe
     return templates;
   }
 
+  @Override
+  public boolean readsSparseFiles() {
+    return ReservedSettings.wantsRaw(config);
+  }
+
   /** Counts the raw copy of the disk, which is sparse. */
   @Override
   public long scratchBytes(TemplateSpec template) {

@@ -439,6 +439,11 @@ record ProxmoxPlatform(
   }
 
   @Override
+  public boolean readsSparseFiles() {
+    return true;
+  }
+
+  @Override
   public boolean supportsMultipleDisks() {
     return true;
   }

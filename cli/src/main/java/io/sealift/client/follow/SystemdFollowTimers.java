@@ -31,6 +31,11 @@ public final class SystemdFollowTimers {
   private static final String UNIT_PREFIX = "sealift-follow@";
 
   /**
+   * The instance name of the one service that watches all entries. No entry's id lacks a hyphen.
+   */
+  private static final String WATCHER = "watcher";
+
+  /**
    * The environment variable that marks a run as started by a systemd timer. Only such runs back
    * off after a failure.
    */
@@ -94,6 +99,26 @@ public final class SystemdFollowTimers {
   }
 
   /**
+   * Returns the saved settings of all timers, or none for a user who cannot read them. A timer's
+   * sandbox can read them, although it cannot change any unit.
+   */
+  public static List<Saved> listIfReadable() throws IOException {
+    return Files.isReadable(SETTINGS_DIRECTORY) ? list() : List.of();
+  }
+
+  /**
+   * Returns the name of the saved login that a timer's script passes with {@code --context}, if
+   * any.
+   */
+  public static Optional<String> context(Saved timer) throws IOException {
+    return Pattern.compile("(?m)^exec .* '?--context=([^' \\n]+)'?$")
+        .matcher(Files.readString(SETTINGS_DIRECTORY.resolve(timer.entry().id() + ".sh")))
+        .results()
+        .findFirst()
+        .map(match -> match.group(1));
+  }
+
+  /**
    * Returns the environment variables of a timer's script, including its cluster credentials.
    *
    * @throws IOException if 0.1.0 installed the timer, and its script is unreadable
@@ -129,8 +154,7 @@ public final class SystemdFollowTimers {
    * those of matching patterns, unless an entry for that one image overrides them.
    */
   public static List<ImageFollowConfig> entriesFor(String image) throws IOException {
-    List<ImageFollowConfig> all =
-        isAvailable() ? list().stream().map(Saved::entry).toList() : List.of();
+    List<ImageFollowConfig> all = listIfReadable().stream().map(Saved::entry).toList();
     Stream<ImageFollowConfig> ofPatterns =
         all.stream()
             .filter(
@@ -170,21 +194,22 @@ public final class SystemdFollowTimers {
     variables.keySet().removeIf(name -> !FORWARDED_VARIABLES.matcher(name).matches());
     variables.putAll(clusterVariables);
     variables.putAll(Map.of("PATH", runner.trustedPath(), BY_TIMER, "1"));
-    StringBuilder script = new StringBuilder("# Written by 'sealift image follow'.\n");
-    variables.forEach(
-        (name, value) ->
-            script.append("export %s=%s%n".formatted(name, ShellQuoting.quoted(value))));
-    script.append(
-        command.stream().map(ShellQuoting::quoted).collect(Collectors.joining(" ", "exec ", "\n")));
     Directories.createPrivate(SETTINGS_DIRECTORY);
     StateFile<Saved> settingsFile =
         ClientStateFileCodec.file(SETTINGS_DIRECTORY.resolve(config.id() + ".json"), Saved.class);
     // This read throws if the file needs a newer Sealift release, so such a timer is never
     // overwritten.
     var unused = settingsFile.readUnlessDamaged();
-    AtomicFile.writePrivate(SETTINGS_DIRECTORY.resolve(config.id() + ".sh"), script.toString());
+    AtomicFile.writePrivate(
+        SETTINGS_DIRECTORY.resolve(config.id() + ".sh"), script(variables, command));
     settingsFile.write(new Saved(config, runner.directory().toString(), Optional.of(variables)));
-    for (String suffix : List.of(".service", ".timer")) {
+    Map<String, String> watcherVariables = new TreeMap<>(runner.environment());
+    watcherVariables.keySet().retainAll(List.of("JAVA_HOME", "SEALIFT_TRUSTED_DIRS", "HOME"));
+    watcherVariables.put("PATH", runner.trustedPath());
+    AtomicFile.writePrivate(
+        SETTINGS_DIRECTORY.resolve(WATCHER + ".sh"),
+        script(watcherVariables, List.of(command.get(0), "image", "follow", "--watch")));
+    for (String suffix : List.of(".service", ".timer", WATCHER + ".service")) {
       AtomicFile.writePublic(
           UNIT_DIRECTORY.resolve(UNIT_PREFIX + suffix),
           ClasspathResources.text(SystemdFollowTimers.class, UNIT_PREFIX + suffix));
@@ -193,6 +218,45 @@ public final class SystemdFollowTimers {
     AtomicFile.writePublic(dropInFile(config), dropInText(config, runner));
     runner.run("systemctl", "daemon-reload");
     runner.run("systemctl", "enable", "--now", unitName(config) + ".timer");
+    // A timer of an earlier release is active already, and so has not started the watcher.
+    runner.run("systemctl", "start", UNIT_PREFIX + WATCHER + ".service");
+  }
+
+  private static String script(Map<String, String> variables, List<String> command) {
+    StringBuilder script = new StringBuilder("# Written by 'sealift image follow'.\n");
+    variables.forEach(
+        (name, value) ->
+            script.append("export %s=%s%n".formatted(name, ShellQuoting.quoted(value))));
+    return script
+        + command.stream()
+            .map(ShellQuoting::quoted)
+            .collect(Collectors.joining(" ", "exec ", "\n"));
+  }
+
+  /**
+   * Starts a pass without waiting for it. Returns false if one is running already, or if a user has
+   * stopped the entry's timer.
+   */
+  public static boolean startIfIdle(ImageFollowConfig config, HostCommandRunner runner)
+      throws IOException, InterruptedException {
+    List<String> states =
+        runner
+            .run(
+                "systemctl",
+                "show",
+                "--property=ActiveState",
+                "--value",
+                unitName(config) + ".timer",
+                unitName(config) + ".service")
+            .lines()
+            .filter(line -> !line.isBlank())
+            .toList();
+    boolean isIdle =
+        states.equals(List.of("active", "inactive")) || states.equals(List.of("active", "failed"));
+    if (isIdle) {
+      runner.run("systemctl", "start", "--no-block", unitName(config) + ".service");
+    }
+    return isIdle;
   }
 
   /** Runs a timer's systemd service immediately, to test that it works in systemd's environment. */

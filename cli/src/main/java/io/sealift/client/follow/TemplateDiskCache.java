@@ -1,8 +1,14 @@
 package io.sealift.client.follow;
 
+import io.sealift.blocks.disk.FileDisk;
 import io.sealift.client.ImageNames;
+import io.sealift.client.disk.DiskFile;
+import io.sealift.client.disk.LocalFileException;
+import io.sealift.client.disk.Qcow2ClusterReader;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.UserMessages;
+import io.sealift.model.FailureException;
+import io.sealift.model.SnapshotGeometry;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.FileLocks;
 import io.sealift.runtime.privilege.RootPathChecks;
@@ -14,6 +20,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Manages the cache directory of one {@code image follow} subscription. It keeps the disks of the
@@ -28,6 +35,7 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
   private static final String SCRATCH_DIRECTORY = "scratch";
 
   private static final String QCOW2_SUFFIX = ".qcow2";
+  private static final String SPARSE_SUFFIX = ".sparse" + QCOW2_SUFFIX;
 
   /**
    * Creates the cache directory. When running as root, checks the path's ownership both before and
@@ -64,6 +72,14 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
     return directory.resolve(ImageNames.diskName(config.name(), number) + QCOW2_SUFFIX);
   }
 
+  /**
+   * The file of the same disk for a platform that {@linkplain VmTemplatePlatform#readsSparseFiles
+   * reads sparse files}.
+   */
+  public Path sparseDisk(int number) {
+    return directory.resolve(ImageNames.diskName(config.name(), number) + SPARSE_SUFFIX);
+  }
+
   /** Returns an empty scratch directory, which is deleted once the template is added. */
   static Path createScratchDirectory(Path directory) throws IOException {
     Directories.delete(directory.resolve(SCRATCH_DIRECTORY));
@@ -75,21 +91,47 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
    * frees enough space, even though this forces a full download.
    *
    * @param scratchBytes the size of the temporary files that the platform's import needs
+   * @param isInPlace whether the new version is written over the sparse files of the previous one
    */
-  void ensureSpace(TemplateSpec template, long scratchBytes) throws IOException {
-    long neededBytes = template.fileBytes() + scratchBytes;
+  void ensureSpace(TemplateSpec template, long scratchBytes, boolean isInPlace) throws IOException {
+    long wholeBytes = template.fileBytes() + scratchBytes;
+    long neededBytes = wholeBytes;
+    for (int number = 0; isInPlace && number < template.disks().size(); number++) {
+      neededBytes -=
+          Math.min(template.disks().get(number).fileBytes(), usedBytes(sparseDisk(number)));
+    }
     if (!spaceCheck(neededBytes).isSufficient(config)) {
       deleteUnfinished();
     }
     if (!spaceCheck(neededBytes).isSufficient(config)) {
       List<Path> cachedDisks = files(name -> name.endsWith(QCOW2_SUFFIX));
-      if (spaceCheck(neededBytes)
-          .afterDeleting(cachedDisks.stream().mapToLong(file -> file.toFile().length()).sum())
-          .isSufficient(config)) {
+      long cachedBytes = 0;
+      for (Path file : cachedDisks) {
+        cachedBytes += usedBytes(file);
+      }
+      if (spaceCheck(wholeBytes).afterDeleting(cachedBytes).isSufficient(config)) {
         delete(cachedDisks);
+        neededBytes = wholeBytes;
       }
     }
     spaceCheck(neededBytes).require(config, template.tag());
+  }
+
+  /**
+   * Returns the size of a cached disk without its holes, or 0 if it is missing or has no tables
+   * yet.
+   */
+  private static long usedBytes(Path disk) throws IOException {
+    if (!disk.toString().endsWith(SPARSE_SUFFIX) || Files.notExists(disk)) {
+      return disk.toFile().length();
+    }
+    try (DiskFile file = DiskFile.open(disk, Files.size(disk))) {
+      return Qcow2ClusterReader.of(file) instanceof Qcow2ClusterReader reader
+          ? new FileDisk(reader, SnapshotGeometry.ofSize(reader.sizeBytes())).maxDataBytes()
+          : 0;
+    } catch (FailureException e) {
+      throw LocalFileException.of(e);
+    }
   }
 
   private SpaceCheck spaceCheck(long neededBytes) {
@@ -110,7 +152,11 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
   /** Deletes partial files, and cached disks whose index is {@code diskCount} or higher. */
   public void prune(int diskCount) throws IOException {
     deleteUnfinished();
-    List<Path> neededDisks = IntStream.range(0, diskCount).mapToObj(this::disk).toList();
+    List<Path> neededDisks =
+        IntStream.range(0, diskCount)
+            .boxed()
+            .flatMap(number -> Stream.of(disk(number), sparseDisk(number)))
+            .toList();
     delete(
         files(name -> name.endsWith(QCOW2_SUFFIX)).stream()
             .filter(file -> !neededDisks.contains(file))

@@ -228,7 +228,7 @@ public final class TemplateReconciler {
 
     void requireSpace() throws IOException, InterruptedException, CommandFailure {
       var unused = requireSpaceOnPlatform();
-      cache.ensureSpace(template, platform.scratchBytes(template));
+      cache.ensureSpace(template, platform.scratchBytes(template), platform.readsSparseFiles());
     }
 
     /**
@@ -247,7 +247,7 @@ public final class TemplateReconciler {
     @Override
     public List<Path> write() throws IOException, InterruptedException, CommandFailure {
       writeLock = Optional.of(cache.acquireWriteLock(messages));
-      cache.ensureSpace(template, platform.scratchBytes(template));
+      cache.ensureSpace(template, platform.scratchBytes(template), platform.readsSparseFiles());
       List<Path> disks = export.write();
       if (!platform.acceptsNonDiskImages()) {
         requireHardDisk(disks.get(0));

@@ -107,6 +107,15 @@ public interface VmTemplatePlatform {
     return false;
   }
 
+  /**
+   * Whether the platform copies only the data out of a sparse qcow2 file, and keeps no reference to
+   * it. The cache can then be updated in place. A platform that uploads the file itself would also
+   * send its holes.
+   */
+  default boolean readsSparseFiles() {
+    return false;
+  }
+
   default boolean supportsMultipleDisks() {
     return false;
   }

@@ -18,7 +18,7 @@ public final class InspectedImage {
     return source;
   }
 
-  ImageFormat format() {
+  public ImageFormat format() {
     return format;
   }
 

@@ -5,11 +5,14 @@ import io.sealift.client.disk.DiskFile;
 import io.sealift.client.disk.LocalDisk;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.disk.NbdSourceDisk;
+import io.sealift.client.disk.Qcow2Disk;
 import io.sealift.client.disk.QemuImageLock;
+import io.sealift.client.disk.VerifiedFile;
 import io.sealift.client.download.Checksum;
 import io.sealift.client.download.ExpectedChecksum;
 import io.sealift.client.format.DiskFileRange;
 import io.sealift.client.format.FileKind;
+import io.sealift.client.format.ImageFormat;
 import io.sealift.client.format.ImageInspector;
 import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.format.InspectedImage;
@@ -39,11 +42,16 @@ public final class ImportSourceDisks implements AutoCloseable {
 
   private final ImportFormatResolver formatResolver;
   private final ImportWorkspace workspace;
-  private final List<RawDisk> rawDisks = new ArrayList<>();
+  private final List<RawFile> rawFiles = new ArrayList<>();
   private final List<LocalDisk> disks = new ArrayList<>();
   private final List<SymlinkSafeFile> openFiles = new ArrayList<>();
   private BootFindings declaredFindings = BootFindings.NONE;
   private Optional<ExpectedChecksum> unverifiedChecksum = Optional.empty();
+
+  /** Gives a disk as a raw file, which may need a conversion first. */
+  private interface RawFile {
+    RawDisk get() throws IOException, InterruptedException, ImageRefusedException;
+  }
 
   private ImportSourceDisks(ImportFormatResolver formatResolver, ImportWorkspace workspace) {
     this.formatResolver = formatResolver;
@@ -91,10 +99,20 @@ public final class ImportSourceDisks implements AutoCloseable {
 
   /**
    * Returns the local files that hold the raw disks, valid until this object is closed. Disks read
-   * over NBD are omitted.
+   * over NBD are omitted. Call it only once, because it converts the disks that are read in place.
+   *
+   * @throws CommandFailure if such a disk cannot be converted
    */
-  public List<RawDisk> files() {
-    return List.copyOf(rawDisks);
+  public List<RawDisk> files() throws IOException, InterruptedException, CommandFailure {
+    List<RawDisk> files = new ArrayList<>();
+    try {
+      for (RawFile file : rawFiles) {
+        files.add(file.get());
+      }
+    } catch (ImageRefusedException e) {
+      throw CommandFailure.refused(String.valueOf(e.getMessage()), e);
+    }
+    return files;
   }
 
   /**
@@ -155,12 +173,15 @@ public final class ImportSourceDisks implements AutoCloseable {
                 .formatted(file));
       }
       DiskFileRange whole = DiskFileRange.whole(input.path());
-      add(
-          checksum.isEmpty()
-              ? whole
-              : verify(
-                  whole, new ExpectedChecksum(checksum.get(), displayName), source.isPrivateCopy()),
-          displayName);
+      String name = displayName;
+      Optional<ExpectedChecksum> expected = checksum.map(sum -> new ExpectedChecksum(sum, name));
+      if (expected.isEmpty()) {
+        add(whole, displayName);
+      } else if (!addVerifiedQcow2(whole, expected.get())) {
+        add(
+            verify(whole, new ExpectedChecksum(checksum.get(), name), source.isPrivateCopy()),
+            displayName);
+      }
       if (!DiskFile.Identity.of(file).equals(identity)) {
         throw CommandFailure.refused("%s changed during the import".formatted(file));
       }
@@ -180,8 +201,8 @@ public final class ImportSourceDisks implements AutoCloseable {
 
   /**
    * Makes sure that the checksum covers the very bytes that are imported. A raw disk is verified
-   * while it is hashed. Any other file is copied while it is verified, because a second read could
-   * return other bytes. A download is such a copy already.
+   * while it is hashed. A file that needs another program is copied while it is verified, because a
+   * second read could return other bytes. A download is such a copy already.
    */
   private DiskFileRange verify(DiskFileRange file, ExpectedChecksum checksum, boolean isPrivateCopy)
       throws IOException, ImageRefusedException, CommandFailure {
@@ -199,14 +220,72 @@ public final class ImportSourceDisks implements AutoCloseable {
     }
   }
 
+  /**
+   * Verifies the checksum of a qcow2 file, and adds its disk so that each later read is compared
+   * with the verified bytes. Returns false, and adds nothing, if the file is of another kind or
+   * cannot be read in place.
+   */
+  private boolean addVerifiedQcow2(DiskFileRange file, ExpectedChecksum checksum)
+      throws IOException, ImageRefusedException, CommandFailure {
+    Optional<FileKind> kind = new ImageInspector().detectKind(file);
+    String name = checksum.fileName();
+    if (!kind.equals(Optional.of(FileKind.QCOW2))
+        || file.sizeBytes() > VerifiedFile.MAX_BYTES
+        || Compression.ofFileName(name).isPresent()
+        || formatResolver.isOva(name, kind)) {
+      return false;
+    }
+    DiskFile content = DiskFile.open(file.path(), file.sizeBytes());
+    Optional<LocalDisk> disk = Optional.empty();
+    try (InputStream stream = workspace.read(List.of(file), "checksum", "reading")) {
+      if (formatResolver.formatOf(name, kind) == ImageFormat.QCOW2) {
+        LocalDisk verified = new VerifiedFile(content, stream, checksum::update);
+        checksum.require();
+        var unused = formatResolver.inspect(file, ImageFormat.QCOW2);
+        disk = Qcow2Disk.of(verified);
+        disk.ifPresent(disks::add);
+      }
+      return disk.isPresent();
+    } finally {
+      if (disk.isEmpty()) {
+        content.close();
+      }
+    }
+  }
+
   private void add(DiskFileRange file, String displayName)
       throws IOException, InterruptedException, ImageRefusedException, CommandFailure {
     for (RawDisk disk : disksOf(file, displayName)) {
-      rawDisks.add(disk);
+      rawFiles.add(() -> disk);
       disks.add(DiskFile.open(disk.file(), disk.sizeBytes()));
     }
   }
 
+  /**
+   * Adds the disk of a usual qcow2 file without converting it. Returns false for any other image.
+   */
+  private boolean addInPlace(InspectedImage image, String name) throws IOException {
+    if (image.format() != ImageFormat.QCOW2 || image.source().offset() != 0) {
+      return false;
+    }
+    DiskFile file = DiskFile.open(image.source().path(), image.source().sizeBytes());
+    Optional<LocalDisk> disk = Optional.empty();
+    try {
+      disk = Qcow2Disk.of(file);
+    } finally {
+      if (disk.isEmpty()) {
+        file.close();
+      }
+    }
+    if (disk.isPresent()) {
+      disks.add(disk.get());
+      rawFiles.add(
+          () -> new RawDisk(workspace.toRaw(image, name, image.sizeBytes()), image.sizeBytes()));
+    }
+    return disk.isPresent();
+  }
+
+  /** Returns the raw files of the disks in a file, except for one that it has added in place. */
   private List<RawDisk> disksOf(DiskFileRange file, String displayName)
       throws IOException, InterruptedException, ImageRefusedException, CommandFailure {
     String name = displayName.substring(displayName.lastIndexOf('/') + 1);
@@ -238,7 +317,9 @@ public final class ImportSourceDisks implements AutoCloseable {
       workspace.warn(
           "%s does not end with a whole sector, so it may be cut off or no disk".formatted(name));
     }
-    return List.of(new RawDisk(workspace.toRaw(image, name, image.sizeBytes()), image.sizeBytes()));
+    return addInPlace(image, name)
+        ? List.of()
+        : List.of(new RawDisk(workspace.toRaw(image, name, image.sizeBytes()), image.sizeBytes()));
   }
 
   /**

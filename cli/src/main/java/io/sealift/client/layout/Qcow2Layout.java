@@ -35,7 +35,7 @@ public final class Qcow2Layout implements ExportFileLayout {
    * The qcow2 flag {@code QCOW_OFLAG_COPIED} of an L1 or L2 table entry: the cluster has a refcount
    * of 1, so it can be written in place.
    */
-  private static final long COPIED = 1L << 63;
+  static final long COPIED = 1L << 63;
 
   private final long diskBytes;
 
@@ -170,7 +170,12 @@ public final class Qcow2Layout implements ExportFileLayout {
     Objects.checkIndex(cluster, dataStart);
     ByteBuffer bytes = ByteBuffer.allocate(CLUSTER_BYTES);
     if (cluster < L1_TABLE_START) {
-      putHeader(bytes);
+      putHeader(
+          bytes,
+          diskBytes,
+          position(L1_TABLE_START),
+          position(refcountTableStart),
+          refcountBlocksStart - refcountTableStart);
     } else if (cluster < refcountTableStart) {
       putL1(bytes, cluster - L1_TABLE_START);
     } else if (cluster < refcountBlocksStart) {
@@ -194,13 +199,17 @@ public final class Qcow2Layout implements ExportFileLayout {
     return bytes.clear();
   }
 
-  private void putHeader(ByteBuffer bytes) {
+  /** Writes the header of a file that has its tables at these offsets. */
+  static void putHeader(
+      ByteBuffer bytes,
+      long diskBytes,
+      long l1Offset,
+      long refcountTableOffset,
+      int refcountTableClusters) {
     bytes.putInt(0, MAGIC).putInt(4, VERSION).putInt(20, CLUSTER_BITS);
     bytes.putLong(24, (diskBytes + SECTOR_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES);
-    bytes.putInt(36, l1Entries()).putLong(40, position(L1_TABLE_START));
-    bytes
-        .putLong(48, position(refcountTableStart))
-        .putInt(56, refcountBlocksStart - refcountTableStart);
+    bytes.putInt(36, ceilDiv(diskBytes, ENTRIES_PER_CLUSTER * CLUSTER_BYTES)).putLong(40, l1Offset);
+    bytes.putLong(48, refcountTableOffset).putInt(56, refcountTableClusters);
     bytes.putInt(96, REFCOUNT_ORDER).putInt(100, HEADER_BYTES);
   }
 

@@ -24,6 +24,7 @@ import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.HostApi.ImageSelector;
 import io.sealift.protocol.view.HostApi.OfflineStatus;
 import io.sealift.protocol.view.HostApi.SiteImages;
+import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.IOException;
@@ -46,6 +47,10 @@ public final class SiteClient {
   private final UserMessages messages;
   private final AtomicBoolean isOffline = new AtomicBoolean();
   private volatile Optional<SiteConnection> connection = Optional.empty();
+
+  private volatile Optional<VerifiedAnswer> lastAnswer = Optional.empty();
+
+  private record VerifiedAnswer(List<SignedImage> images, SiteImageCatalog catalog) {}
 
   private record Reply<A>(SiteConnection connection, A response) {}
 
@@ -189,7 +194,16 @@ public final class SiteClient {
   }
 
   private SiteImageCatalog catalog(Reply<SiteImages> reply) throws IOException {
-    return SiteImageCatalog.verify(site, account, reply.response().images());
+    List<SignedImage> images = reply.response().images();
+    // A watcher gets the same answer all day, and checking its signatures would be most of its
+    // work.
+    Optional<VerifiedAnswer> known = lastAnswer.filter(answer -> answer.images().equals(images));
+    VerifiedAnswer answer =
+        known.isPresent()
+            ? known.get()
+            : new VerifiedAnswer(images, SiteImageCatalog.verify(site, account, images));
+    lastAnswer = Optional.of(answer);
+    return answer.catalog();
   }
 
   <Q, A> A call(ApiRoute<Q, A> route, Q request) throws IOException, InterruptedException {

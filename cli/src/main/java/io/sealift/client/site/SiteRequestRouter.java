@@ -256,6 +256,16 @@ public final class SiteRequestRouter {
   }
 
   /**
+   * Sends one request to the site as this host knows it. Unlike {@link #askOnlySite}, it never asks
+   * the head office again.
+   */
+  public <A> A askKnownSite(String region, SiteCall<A> request)
+      throws IOException, InterruptedException {
+    var unused = cachedSites();
+    return request.ask(requireSite(region));
+  }
+
+  /**
    * Calls the head office through a circuit breaker: after a failed attempt, calls fail at once for
    * as long as that attempt took, up to 10 seconds.
    *

@@ -12,18 +12,23 @@ import io.sealift.blocks.transfer.SegmentReceiver;
 import io.sealift.client.disk.BlockDeviceWriter;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.client.disk.LocalFileException;
+import io.sealift.client.disk.Qcow2ClusterReader;
 import io.sealift.client.format.ImageFormat;
 import io.sealift.client.layout.ExportFileLayout;
 import io.sealift.client.layout.Qcow2Layout;
+import io.sealift.client.layout.SparseQcow2Layout;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.message.TransferMode;
+import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Collection;
@@ -196,6 +201,74 @@ public final class DiskDownload {
         progress,
         (agent, offeredDisk, segmentRef) -> eraseGaps(device, segmentRef.segment()));
     device.sync();
+  }
+
+  /**
+   * Brings a file in the {@link SparseQcow2Layout} to this disk, and writes only what differs. Each
+   * block is checked against its hash, also one that the file has already. So the file may have any
+   * content before, and needs no sync.
+   *
+   * @param file is created if it is missing; no other program may use it meanwhile
+   * @param olderFile a qcow2 file of any layout, from which blocks are reused if it exists
+   * @throws LocalFileException if the file cannot be written
+   * @throws CorruptDataException if no reachable copy matches the digest
+   */
+  public void toSparseQcow2(Path file, Path olderFile, TransferProgress progress)
+      throws IOException, InterruptedException {
+    var layout = new SparseQcow2Layout(geometry.sizeBytes(), hashes(progress).dataBlocks());
+    if (Files.notExists(file)) {
+      Files.createFile(file, PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE));
+    }
+    Path basePath = Files.exists(olderFile) ? olderFile : file;
+    try (RandomAccessFile sized = new RandomAccessFile(file.toFile(), "rw")) {
+      sized.setLength(layout.sizeBytes());
+    }
+    try (BlockDeviceWriter writer = BlockDeviceWriter.open(file);
+        DiskFile baseFile = DiskFile.open(basePath, Files.size(basePath))) {
+      // Free the space first. If that is impossible, the old bytes stay, but no table maps them.
+      layout.forEachUnusedRange(
+          (start, end) -> {
+            var unused = writer.discard(start, end);
+          });
+      setBase(
+          basePath.equals(file)
+              ? new ShiftedFile(baseFile, SparseQcow2Layout.DATA_OFFSET, geometry.sizeBytes())
+              : Qcow2ClusterReader.of(baseFile));
+      run(
+          dataSegments(progress),
+          progress,
+          (agent, offeredDisk, segmentRef) ->
+              fetch(
+                  agent,
+                  offeredDisk,
+                  segmentRef.segment(),
+                  (block, position) ->
+                      writer.update(block, SparseQcow2Layout.DATA_OFFSET + position)));
+      layout.writeMetadata(writer::update);
+    } catch (FailureException e) {
+      throw LocalFileException.of(e);
+    } finally {
+      baseSupplier = DeltaBase::none;
+    }
+  }
+
+  /** The part of a file that starts at {@code shift}. */
+  private record ShiftedFile(DiskFile file, long shift, long sizeBytes)
+      implements FileDisk.SparseFile {
+    @Override
+    public void read(long position, byte[] target, int offset, int length) throws FailureException {
+      file.read(shift + position, target, offset, length);
+    }
+
+    @Override
+    public long nextData(long position) {
+      return file.nextData(shift + position) - shift;
+    }
+
+    @Override
+    public long endOfData(long position) {
+      return file.endOfData(shift + position) - shift;
+    }
   }
 
   private void eraseGaps(BlockDeviceWriter device, int segment) throws LocalFileException {

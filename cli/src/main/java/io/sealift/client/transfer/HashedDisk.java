@@ -219,7 +219,8 @@ public final class HashedDisk {
    * blocks or through {@code patchSender}.
    */
   SegmentSender sender(int segment, UploadPatchSender patchSender) throws FailureException {
-    return new SegmentSender(rawDisk(), hashes(segment), Optional.of(patchSender));
+    return new SegmentSender(
+        new CompressingDisk(rawDisk()), hashes(segment), Optional.of(patchSender));
   }
 
   /**

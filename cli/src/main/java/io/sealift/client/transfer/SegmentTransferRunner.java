@@ -30,7 +30,18 @@ import javax.net.ssl.SSLException;
  * The transfer fails if no block arrives within the given timeout. It fails at once if retrying
  * does not help.
  */
-final class SegmentTransferRunner {
+public final class SegmentTransferRunner {
+  /**
+   * The number of connections that lets the runner choose. It uses three, and eight while segments
+   * are so quick that their round trips would take most of the time. Eight slow segments would keep
+   * other users from the agent for long.
+   */
+  public static final int AUTOMATIC_CONNECTIONS = 0;
+
+  private static final int USUAL_CONNECTIONS = 3;
+  private static final int QUICK_CONNECTIONS = 8;
+  private static final Duration QUICK_SEGMENT = Duration.ofSeconds(1);
+
   private static final long PROGRESS_INTERVAL_MILLIS = 200;
   private static final int MAX_ATTEMPTS = 100;
   private static final int MAX_PERSISTENT_FAILURES = 4;
@@ -62,6 +73,7 @@ final class SegmentTransferRunner {
   private final AtomicLong lastProgressNanos = new AtomicLong(System.nanoTime());
   private Session session;
   private volatile boolean failed;
+  private volatile boolean wasQuick;
 
   /** The last problem of a segment that keeps failing, or empty after a success. */
   private volatile String retryReason = "";
@@ -114,16 +126,19 @@ final class SegmentTransferRunner {
       Consumer<String> onRetry)
       throws IOException, InterruptedException {
     lastProgressNanos.set(System.nanoTime());
-    ExecutorService workers = Executors.newFixedThreadPool(connections);
+    ExecutorService workers = Executors.newCachedThreadPool();
     CompletionService<Boolean> completions = new ExecutorCompletionService<>(workers);
     try {
-      for (SegmentRef segmentRef : segments) {
-        completions.submit(() -> transferUnlessFailed(segmentRef, action));
-      }
+      int submitted = 0;
       int remaining = segments.size();
       boolean isReported = false;
       long previousBytes = 0;
       while (remaining > 0) {
+        int finished = segments.size() - remaining;
+        while (submitted < Math.min(segments.size(), finished + connectionLimit())) {
+          SegmentRef segmentRef = segments.get(submitted++);
+          completions.submit(() -> transferUnlessFailed(segmentRef, action));
+        }
         // Results are taken in the order in which they arrive, so the first failure ends the
         // transfer.
         Future<Boolean> completed =
@@ -147,6 +162,13 @@ final class SegmentTransferRunner {
     }
   }
 
+  private int connectionLimit() {
+    if (connections != AUTOMATIC_CONNECTIONS) {
+      return connections;
+    }
+    return wasQuick ? QUICK_CONNECTIONS : USUAL_CONNECTIONS;
+  }
+
   private static boolean result(Future<Boolean> completed)
       throws IOException, InterruptedException {
     try {
@@ -166,8 +188,10 @@ final class SegmentTransferRunner {
   private boolean transferUnlessFailed(SegmentRef segmentRef, TransferAction action)
       throws IOException, InterruptedException {
     boolean succeeded = false;
+    long startNanos = System.nanoTime();
     try {
       succeeded = !failed && transferWithRetries(segmentRef, action);
+      wasQuick = System.nanoTime() - startNanos < QUICK_SEGMENT.toNanos();
       return succeeded;
     } finally {
       if (!succeeded) {
@@ -195,6 +219,7 @@ final class SegmentTransferRunner {
       } catch (LocalFileException | TransferRefusedException e) {
         throw e;
       } catch (AgentBusyException e) {
+        wasQuick = false;
         if (hasStalledFor(BUSY_TIMEOUT)) {
           throw e;
         }

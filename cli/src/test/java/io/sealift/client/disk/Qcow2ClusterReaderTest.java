@@ -1,10 +1,11 @@
 package io.sealift.client.disk;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.FileDisk;
 import io.sealift.client.layout.Qcow2Layout;
+import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -47,9 +48,11 @@ class Qcow2ClusterReaderTest {
       }
       file.limit(random.nextInt(disk.length, file.capacity()));
 
-      assertThatCode(() -> Qcow2ClusterReader.of(new Memory(file)).read(0, disk, 0, disk.length))
-          .as("seed %d", seed)
-          .doesNotThrowAnyException();
+      try {
+        Qcow2ClusterReader.of(new Memory(file)).read(0, disk, 0, disk.length);
+      } catch (FailureException e) {
+        assertThat(e).as("seed %d", seed).hasCauseInstanceOf(LocalFileException.Damaged.class);
+      }
     }
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.sealift.blocks.disk.FileDisk;
 import io.sealift.client.disk.DiskFile;
+import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.disk.Qcow2ClusterReader;
 import io.sealift.client.download.ChecksumList;
 import io.sealift.client.format.BoundedImageReader;
@@ -121,7 +122,9 @@ public enum FuzzedParser {
       FileDisk.SparseFile older = Qcow2ClusterReader.of(file);
       older.read(0, new byte[SECTOR], 0, (int) Math.min(SECTOR, older.sizeBytes()));
     } catch (FailureException e) {
-      throw new AssertionError("a read has left the file", e);
+      if (!(e.getCause() instanceof LocalFileException.Damaged)) {
+        throw new AssertionError("a read has left the file", e);
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package io.sealift.blocks.patch;
 
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
+import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.StopSignal;
@@ -9,8 +10,13 @@ import io.sealift.protocol.message.MessageFormatException;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The receiver's side of a {@link FingerprintExchange}: answers the sender's requests for checksums
@@ -30,10 +36,14 @@ public final class FingerprintResponder {
    */
   private static final int MIN_CHARGED_BYTES = 4096;
 
+  /** Fewer blocks take less time than a helper needs to open the older version. */
+  private static final int MIN_SHARED_BLOCKS = 32;
+
   private final DeltaBase base;
   private final PageHasher hasher;
   private final ReuseGranularity reuse;
   private final StopSignal stop;
+  private Optional<FingerprintHelpers> helpers = Optional.empty();
   private long budgetBytes;
 
   /**
@@ -50,6 +60,12 @@ public final class FingerprintResponder {
     this.stop = stop;
     this.budgetBytes =
         2L * FingerprintExchange.MAX_RESPONSE_BYTES + base.maxDataBytes() / DATA_PER_RESPONSE_BYTE;
+  }
+
+  /** Lets further threads help with large requests, and returns this responder. */
+  public FingerprintResponder withHelpers(FingerprintHelpers threads) {
+    helpers = Optional.of(threads);
+    return this;
   }
 
   /**
@@ -108,25 +124,88 @@ public final class FingerprintResponder {
 
   private byte[] encodeFingerprints(ByteBuffer in) throws FailureException, MessageFormatException {
     SnapshotGeometry geometry = base.geometry();
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    byte[] plain = new byte[geometry.blockSizeBytes()];
-    try {
-      while (in.hasRemaining()) {
-        int segment = in.getInt();
-        require(segment >= 0 && segment < geometry.segmentCount(), "asks for an unknown segment");
-        for (int block : BlockSet.decode(geometry, segment, in).numbers()) {
-          stop.check();
-          out.writeBytes(
-              PageFingerprints.of(
-                  base, geometry.blockOffset(segment, block), plain, hasher, reuse));
-          require(
-              out.size() <= FingerprintExchange.MAX_RESPONSE_BYTES,
-              "asks for too many blocks at once");
-        }
+    List<Long> positions = new ArrayList<>();
+    while (in.hasRemaining()) {
+      int segment = in.getInt();
+      require(segment >= 0 && segment < geometry.segmentCount(), "asks for an unknown segment");
+      for (int block : BlockSet.decode(geometry, segment, in).numbers()) {
+        positions.add(geometry.blockOffset(segment, block));
+        require(
+            (long) positions.size() * PageFingerprints.length(geometry, reuse)
+                <= FingerprintExchange.MAX_RESPONSE_BYTES,
+            "asks for too many blocks at once");
       }
-      return out.toByteArray();
-    } finally {
-      Arrays.fill(plain, (byte) 0);
+    }
+    return new Batch(positions, geometry.blockSizeBytes()).compute();
+  }
+
+  /**
+   * The blocks of one request. The responder's thread computes them from the first one on, and
+   * helpers from the last one backwards. So no thread waits for another, and at most one block is
+   * computed twice by each helper.
+   */
+  private final class Batch implements StopSignal {
+    private final List<Long> positions;
+    private final int blockBytes;
+    private final AtomicReferenceArray<byte @Nullable []> results;
+    private final AtomicInteger lastUntaken;
+    private volatile int ownIndex;
+
+    Batch(List<Long> positions, int blockBytes) {
+      this.positions = positions;
+      this.blockBytes = blockBytes;
+      this.results = new AtomicReferenceArray<>(positions.size());
+      this.lastUntaken = new AtomicInteger(positions.size() - 1);
+    }
+
+    byte[] compute() throws FailureException {
+      helpers
+          .filter(any -> positions.size() >= MIN_SHARED_BLOCKS)
+          .ifPresent(threads -> threads.start(this::help, this));
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      byte[] plain = new byte[blockBytes];
+      try {
+        for (int index = 0; index < positions.size(); index++) {
+          ownIndex = index;
+          stop.check();
+          byte[] ready = results.get(index);
+          out.writeBytes(
+              ready != null
+                  ? ready
+                  : PageFingerprints.of(base, positions.get(index), plain, hasher, reuse));
+        }
+        return out.toByteArray();
+      } finally {
+        ownIndex = positions.size();
+        Arrays.fill(plain, (byte) 0);
+      }
+    }
+
+    private void help(DeltaBase ownBase, StopSignal unused) throws FailureException {
+      byte[] plain = new byte[blockBytes];
+      try {
+        for (int index = lastUntaken.getAndDecrement();
+            index > ownIndex && ownBase.isPresent();
+            index = lastUntaken.getAndDecrement()) {
+          results.set(
+              index, PageFingerprints.of(ownBase, positions.get(index), plain, hasher, reuse));
+        }
+      } finally {
+        Arrays.fill(plain, (byte) 0);
+      }
+    }
+
+    /** Ends the wait of a helper that is no longer needed. */
+    @Override
+    public void check() throws FailureException {
+      if (isAbandoned()) {
+        throw new FailureException(FailureCode.CANCELLED, "the fingerprints are complete");
+      }
+    }
+
+    @Override
+    public boolean isAbandoned() {
+      return ownIndex == positions.size();
     }
   }
 

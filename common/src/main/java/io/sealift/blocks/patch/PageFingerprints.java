@@ -56,7 +56,7 @@ final class PageFingerprints {
     return value;
   }
 
-  private static void put(byte[] fingerprints, int index, long value) {
+  static void put(byte[] fingerprints, int index, long value) {
     for (int i = 0; i < PageHasher.FINGERPRINT_BYTES; i++) {
       fingerprints[(index + 1) * PageHasher.FINGERPRINT_BYTES - 1 - i] =
           (byte) (value >>> (i * Byte.SIZE));

@@ -86,6 +86,26 @@ final class PageMatcher {
     return search.fingerprint(basePage) != PageHasher.NONE;
   }
 
+  /**
+   * Returns the fingerprints and anchors of one new block, as {@link PageFingerprints} encodes
+   * them. A page that equals an old one also has that page's anchor, so nothing is hashed again.
+   */
+  byte[] encodedFingerprints(int firstPage, int pagesPerBlock) throws FailureException {
+    byte[] encoded = new byte[2 * pagesPerBlock * PageHasher.FINGERPRINT_BYTES];
+    for (int page = firstPage;
+        page < Math.min(exactMatches.length, firstPage + pagesPerBlock);
+        page++) {
+      if (fingerprints[page] != PageHasher.NONE) {
+        PageFingerprints.put(encoded, page - firstPage, fingerprints[page]);
+        PageFingerprints.put(
+            encoded,
+            pagesPerBlock + page - firstPage,
+            exactMatches[page] >= 0 ? search.anchor(exactMatches[page]) : anchors[page]);
+      }
+    }
+    return encoded;
+  }
+
   private void findExactMatches(long[] diskPages) throws FailureException {
     for (int page = 0; page < exactMatches.length; page++) {
       // First try the old page that follows the previous match, because contiguous ranges are cheap

@@ -7,9 +7,11 @@ import io.sealift.runtime.schedule.Time;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.function.Consumer;
 
 /**
  * Limits how many patch windows are made or applied at once, because each needs much memory and a
@@ -56,6 +58,45 @@ public final class PatchBufferPool {
         release(buffers);
       }
     };
+  }
+
+  /**
+   * Like {@link #lenderFor(StopSignal)}, but a transfer first passes turnstiles: pools with one
+   * place each, which it holds only until it has its buffers. So a group of transfers has at most
+   * one waiter in this pool's queue, and can still use all buffers that no others want.
+   *
+   * @param onShared gets true when the transfer has passed the turnstiles, and so blocks others,
+   *     and false when it has returned its buffers
+   */
+  public PatchBuffers.Lender lenderFor(
+      StopSignal stop, List<PatchBufferPool> turnstiles, Consumer<Boolean> onShared) {
+    return work -> {
+      try {
+        PatchBuffers buffers = borrowBehind(turnstiles, stop, onShared);
+        try {
+          buffers.lend(work);
+        } finally {
+          release(buffers);
+        }
+      } finally {
+        onShared.accept(false);
+      }
+    };
+  }
+
+  private PatchBuffers borrowBehind(
+      List<PatchBufferPool> turnstiles, StopSignal stop, Consumer<Boolean> onShared)
+      throws FailureException {
+    if (turnstiles.isEmpty()) {
+      onShared.accept(true);
+      return borrow(stop);
+    }
+    PatchBuffers place = turnstiles.get(0).borrow(stop);
+    try {
+      return borrowBehind(turnstiles.subList(1, turnstiles.size()), stop, onShared);
+    } finally {
+      turnstiles.get(0).release(place);
+    }
   }
 
   private PatchBuffers borrow(StopSignal stop) throws FailureException {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,9 +24,21 @@ import java.util.stream.LongStream;
  *     windows are then only compressed
  * @param base the older version's data, if the sender has it. Similar old pages serve as the zstd
  *     dictionary, which keeps the patch small for slightly changed files
+ * @param fingerprints if present, receives the fingerprints and anchors of each encoded block by
+ *     its number, for the next version's patch
  */
 public record PatchEncoder(
-    Disk newDisk, Optional<DeltaBaseIndex> baseIndex, DeltaBase base, StopSignal stop) {
+    Disk newDisk,
+    Optional<DeltaBaseIndex> baseIndex,
+    DeltaBase base,
+    StopSignal stop,
+    Optional<Map<Integer, byte[]>> fingerprints) {
+  /** Creates an encoder that keeps no fingerprints. */
+  public PatchEncoder(
+      Disk newDisk, Optional<DeltaBaseIndex> baseIndex, DeltaBase base, StopSignal stop) {
+    this(newDisk, baseIndex, base, stop, Optional.empty());
+  }
+
   /**
    * When an old page resembles a new one, this many old pages before and after it also go into the
    * zstd dictionary, because edits shift a file's bytes by a few pages.
@@ -117,6 +130,16 @@ public record PatchEncoder(
     List<PatchWindowBuilder.Block> blocks = new ArrayList<>();
     int start = 0;
     for (int number : window.numbers()) {
+      if (fingerprints.isPresent() && baseIndex.filter(DeltaBaseIndex::hasAnchors).isPresent()) {
+        int pagesPerBlock = PageHasher.pageCount(window.geometry().blockSizeBytes());
+        fingerprints
+            .get()
+            .put(
+                number,
+                matcher
+                    .orElseThrow()
+                    .encodedFingerprints(start / PageHasher.PAGE_BYTES, pagesPerBlock));
+      }
       List<PatchInstruction> blockInstructions =
           takeInstructions(instructions, window.length(number));
       PatchInstruction unchanged =

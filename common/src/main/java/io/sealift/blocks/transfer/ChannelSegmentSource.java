@@ -68,10 +68,28 @@ public final class ChannelSegmentSource implements SegmentSource {
       PatchBuffers.Lender lender,
       StopSignal applyStop)
       throws FailureException {
-    BlockSet pendingBlocks = receiver.missing();
-    FingerprintResponder responder =
+    receivePatch(
+        receiver,
+        base,
         new FingerprintResponder(
-            base, pageHasher, ReuseGranularity.ANY_BYTES, channel.keepAliveSignal());
+            base, pageHasher, ReuseGranularity.ANY_BYTES, channel.keepAliveSignal()),
+        lender,
+        applyStop);
+  }
+
+  /**
+   * Like the other method, but with the caller's own responder for the same older version.
+   *
+   * @throws FailureException as the other method does
+   */
+  public void receivePatch(
+      SegmentReceiver receiver,
+      DeltaBase base,
+      FingerprintResponder responder,
+      PatchBuffers.Lender lender,
+      StopSignal applyStop)
+      throws FailureException {
+    BlockSet pendingBlocks = receiver.missing();
     PatchApplier applier = new PatchApplier(base, ReuseGranularity.ANY_BYTES, applyStop);
     channel.send(Kind.WANT_UNITS, pendingBlocks.bitmap().getBytes(StandardCharsets.US_ASCII));
     try {

@@ -394,6 +394,12 @@ public final class KafkaSettings {
   public Map<String, Object> transactionalProducer(String transactionalId) {
     Map<String, Object> properties = producer();
     properties.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId);
+    // Kafka refuses a new transaction until it has finished the previous one, which takes a few
+    // milliseconds. With the default of 100 ms, the engine would sleep that long in most
+    // transactions. In an outage, the backoff still doubles up to a second.
+    properties.put(
+        ProducerConfig.RETRY_BACKOFF_MS_CONFIG,
+        extraProperties.getOrDefault(ProducerConfig.RETRY_BACKOFF_MS_CONFIG, "5"));
     // Linger to fill batches. This adds no latency, because a commit flushes all records.
     properties.put(
         ProducerConfig.LINGER_MS_CONFIG,

@@ -195,6 +195,10 @@ public final class EngineDecider {
       return;
     }
     if (message instanceof ReportMessage.SegmentSealed sealed) {
+      // Only copies report their times. Uploads take no place in the window.
+      if (sealed.times().isPresent()) {
+        regionQueue.window().recordFinished(sealed.head().region(), changes.time());
+      }
       liveness.recordUpload(
           new TargetId(sealed.head().jobId(), sealed.head().region()), changes.time());
     }

@@ -2,7 +2,6 @@ package io.sealift.coordinator.decision;
 
 import io.sealift.coordinator.decision.batch.Decision;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.batch.RegionWorkQueue;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.HubWaitDecider;
@@ -174,10 +173,11 @@ final class TaskDispatcher implements Decider {
     int extraLimitedTasks =
         roster().agents(region, engineTime()) * AgentMessage.EXTRA_RATE_LIMITED_ATTEMPTS;
     RegionRateLimit rateLimit = RegionRateLimit.of(state(), region);
+    int window = queue.window().size(region, slots, engineTime());
     for (;
         remainingTasks > 0
             && state().segmentQueue().hasRoom(rateLimit, slots + extraLimitedTasks)
-            && occupiedSlots(region, extraLimitedTasks) < slots * EnginePolicy.WINDOW_PER_SLOT;
+            && occupiedSlots(region, extraLimitedTasks) < window;
         remainingTasks--) {
       Optional<TargetId> next =
           state().segmentQueue().next(region, Math.max(1, slots / 2), extraLimitedTasks);

@@ -67,12 +67,17 @@ public final class CopySlots {
     return (int) activeJobs().count();
   }
 
-  /** Returns whether a slot is free. If none is, first waits this long for an attempt to end. */
-  public synchronized boolean awaitFree(Duration timeout) throws InterruptedException {
-    if (free() <= 0) {
+  /**
+   * Returns whether a slot is free. If none is, first waits this long for an attempt to end.
+   *
+   * @param borrowedSlots counted in addition to the capacity
+   */
+  public synchronized boolean awaitFree(Duration timeout, int borrowedSlots)
+      throws InterruptedException {
+    if (free() + borrowedSlots <= 0) {
       time.waitOn(this, timeout);
     }
-    return free() > 0;
+    return free() + borrowedSlots > 0;
   }
 
   /**

@@ -38,6 +38,7 @@ public record TransferMemoryBudget(long heapBytes, int configuredSlots) {
    */
   private static final int EXTRA_ATTEMPTS = AgentMessage.EXTRA_RATE_LIMITED_ATTEMPTS + 1;
 
+  private static final int MAX_TASKS_AHEAD = 8;
   private static final int MAX_USER_TRANSFERS = 48;
 
   /** Bytes of heap for copies from other agents. */
@@ -93,9 +94,22 @@ public record TransferMemoryBudget(long heapBytes, int configuredSlots) {
     return (int) Math.max(1, Math.min(configuredSlots, attempts - EXTRA_ATTEMPTS));
   }
 
+  /**
+   * Returns how many tasks an agent may hold beyond its slots, from 1 to {@value #MAX_TASKS_AHEAD}.
+   * More than one needs heap that neither the slots nor the connections of a high-latency link use.
+   */
+  public int tasksAhead() {
+    int attemptBytes = ATTEMPT_BYTES + CONNECTION_BYTES;
+    long spareBytes =
+        copyBytes()
+            - (long) (slots() + EXTRA_ATTEMPTS) * attemptBytes
+            - (long) LinkConnectionScaler.MAX_CONNECTIONS * CONNECTION_BYTES;
+    return (int) Math.min(MAX_TASKS_AHEAD, 1 + Math.max(0, spareBytes) / attemptBytes);
+  }
+
   /** The most attempts that run at once. */
   public int maxAttempts() {
-    return slots() + EXTRA_ATTEMPTS;
+    return slots() + AgentMessage.EXTRA_RATE_LIMITED_ATTEMPTS + tasksAhead();
   }
 
   /** How many connections high-latency links may open in addition to each attempt's first one. */

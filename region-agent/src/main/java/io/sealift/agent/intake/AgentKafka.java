@@ -14,7 +14,7 @@ public interface AgentKafka {
   void awaitAccess(Consumer<String> waitListener) throws InterruptedException;
 
   /** Joins the region's queue of tasks. {@link #awaitAccess} must have returned. */
-  TaskQueue joinQueue();
+  TaskQueue joinQueue(int tasksPerFetch);
 
   /**
    * Starts to report Kafka's state to {@code health}, and returns the action that stops this.

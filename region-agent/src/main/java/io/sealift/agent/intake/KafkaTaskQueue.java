@@ -49,8 +49,8 @@ final class KafkaTaskQueue implements TaskQueue {
   private int pollsWithoutFetch;
   private Optional<String> stallReason = Optional.empty();
 
-  KafkaTaskQueue(KafkaSettings kafka, RegionId region) {
-    this.consumer = new KafkaShareConsumer<>(properties(kafka, region));
+  KafkaTaskQueue(KafkaSettings kafka, RegionId region, int tasksPerFetch) {
+    this.consumer = new KafkaShareConsumer<>(properties(kafka, region, tasksPerFetch));
     this.clockStepGuard = new ConsumerClockStepGuard(consumer::wakeup);
     this.kafka = kafka;
     this.connectionCount = metric("connection-count");
@@ -69,12 +69,13 @@ final class KafkaTaskQueue implements TaskQueue {
   }
 
   /**
-   * Returns the share consumer's settings. It fetches one task at a time, so that it holds no task
-   * that another agent could start sooner.
+   * Returns the share consumer's settings. It acquires exactly the tasks that it returns, so that
+   * it holds none that another agent could start sooner.
    */
-  private static Map<String, Object> properties(KafkaSettings kafka, RegionId region) {
+  private static Map<String, Object> properties(
+      KafkaSettings kafka, RegionId region, int tasksPerFetch) {
     Map<String, Object> properties = kafka.shareConsumer(kafka.topics().agentGroup(region));
-    properties.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 1);
+    properties.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, tasksPerFetch);
     properties.put(ConsumerConfig.SHARE_ACQUIRE_MODE_CONFIG, "record_limit");
     // Keep fetches small, because the broker scans this many bytes of waiting tasks for each fetch.
     // It always sends the first batch, even a larger one.

@@ -66,8 +66,8 @@ public record ShareGroup(KafkaSettings kafka, RegionId region) implements AgentK
   }
 
   @Override
-  public TaskQueue joinQueue() {
-    return new KafkaTaskQueue(kafka, region);
+  public TaskQueue joinQueue(int tasksPerFetch) {
+    return new KafkaTaskQueue(kafka, region, tasksPerFetch);
   }
 
   @Override

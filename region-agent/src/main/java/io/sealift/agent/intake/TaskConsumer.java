@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -31,13 +32,18 @@ import org.slf4j.LoggerFactory;
  * Consumes and runs the tasks of the region's Kafka share group until stopped. Each slot runs one
  * task at a time.
  *
- * <p>Prefetches one extra task, which starts as soon as a slot is free. Prefetching more would
- * withhold tasks from other agents.
+ * <p>Fetches up to four tasks with one request, as soon as at most its slots are taken. While tasks
+ * end quickly, it fetches earlier, so that they do not each wait for a round trip to Kafka. Holding
+ * more slow tasks would withhold them from other agents.
  */
 public final class TaskConsumer implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskConsumer.class);
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
   private static final int PREFETCH_COUNT = 1;
+  private static final int MAX_TASKS_PER_FETCH = 4;
+
+  /** A task counts as quick if it ends within this time, and only for as long afterwards. */
+  private static final long QUICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * The maximum number of hung attempts that have their slots freed for new tasks. There is a limit
@@ -54,6 +60,8 @@ public final class TaskConsumer implements AutoCloseable {
 
   private final TaskRunner runner;
   private final int slots;
+  private final int tasksAhead;
+  private volatile long quickUntilNanos;
   private final TaskRecordDecoder decoder;
   private final TraceParentFactory traces = new TraceParentFactory();
   private final CountDownLatch stopped = new CountDownLatch(1);
@@ -81,6 +89,7 @@ public final class TaskConsumer implements AutoCloseable {
   /**
    * How many tasks may run at once.
    *
+   * @param tasksAhead how many tasks the memory allows beyond {@code slots}; at least 1
    * @param isLimited whether a job has a rate limit now. A fixed number of tasks of such jobs can
    *     run in addition to {@code slots}
    * @param hasHungAttempt whether an earlier attempt at a task hangs in this agent
@@ -88,6 +97,7 @@ public final class TaskConsumer implements AutoCloseable {
    */
   public record Capacity(
       int slots,
+      int tasksAhead,
       Predicate<CopyJobId> isLimited,
       Predicate<TaskId> hasHungAttempt,
       IdleState idleState) {}
@@ -105,6 +115,8 @@ public final class TaskConsumer implements AutoCloseable {
       TaskRecordDecoder decoder) {
     this.runner = runner;
     this.slots = capacity.slots();
+    this.tasksAhead = capacity.tasksAhead();
+    this.quickUntilNanos = runtime.nanoTime();
     this.hasHungAttempt = capacity.hasHungAttempt();
     this.decoder = decoder;
     this.runtime = runtime;
@@ -194,8 +206,14 @@ public final class TaskConsumer implements AutoCloseable {
    */
   private final class SlotWorkers implements TaskFetcher.Workers {
     @Override
+    public int tasksPerFetch() {
+      return Math.min(MAX_TASKS_PER_FETCH, tasksAhead);
+    }
+
+    @Override
     public boolean awaitSlot(Duration timeout) throws InterruptedException {
-      return copySlots.awaitFree(timeout);
+      boolean isQuick = quickUntilNanos - runtime.nanoTime() > 0;
+      return copySlots.awaitFree(timeout, isQuick ? tasksAhead - tasksPerFetch() : 0);
     }
 
     @Override
@@ -243,6 +261,7 @@ public final class TaskConsumer implements AutoCloseable {
   }
 
   private void run(TaskMessage task, TraceParent trace, TaskSlot slot) {
+    long startNanos = runtime.nanoTime();
     try {
       runner.run(task, trace, slot::free);
     } catch (ReportFailedException e) {
@@ -252,6 +271,8 @@ public final class TaskConsumer implements AutoCloseable {
           .setCause(e)
           .log("result not reported; the engine publishes the task again");
     } finally {
+      long now = runtime.nanoTime();
+      quickUntilNanos = now - startNanos < QUICK_NANOS ? now + QUICK_NANOS : now;
       copySlots.release(task.head().jobId(), slot);
       slot.end();
     }

@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches tasks one at a time from the region's Kafka share group, whenever the agent has capacity.
- * A task is acknowledged as soon as its attempt starts, because a share consumer with an
- * unacknowledged record receives no more records (seen in Kafka 4.4.0). The engine then monitors
- * the attempt. Confined to one thread.
+ * Fetches tasks from the region's Kafka share group, whenever the agent has capacity. A task is
+ * acknowledged as soon as its attempt starts, because a share consumer with an unacknowledged
+ * record receives no more records (seen in Kafka 4.4.0). The engine then monitors the attempt.
+ * Confined to one thread.
  */
 public final class TaskFetcher implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskFetcher.class);
@@ -42,6 +42,9 @@ public final class TaskFetcher implements Runnable {
 
   /** The worker pool that runs the fetched tasks. */
   public interface Workers {
+    /** Returns how many tasks the agent can start after {@link #awaitSlot}. It never changes. */
+    int tasksPerFetch();
+
     /** Waits until the agent has capacity to start another task. Returns false on timeout. */
     boolean awaitSlot(Duration timeout) throws InterruptedException;
 
@@ -105,7 +108,7 @@ public final class TaskFetcher implements Runnable {
       return;
     }
     isTopicRecreated = false;
-    try (TaskQueue queue = kafka.joinQueue()) {
+    try (TaskQueue queue = kafka.joinQueue(workers.tasksPerFetch())) {
       boolean mustCommit = false;
       while (stopped.getCount() > 0
           && !queue.isLost()

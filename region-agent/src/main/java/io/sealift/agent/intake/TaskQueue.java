@@ -6,7 +6,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** An agent's membership in its region's queue of tasks. Confined to one thread. */
 public interface TaskQueue extends AutoCloseable {
-  /** Commits the acknowledgements, and waits a short time for at most one task. */
+  /** Commits the acknowledgements, and waits a short time for the next few tasks. */
   Iterable<ConsumerRecord<String, byte[]>> poll() throws InterruptedException;
 
   void acknowledge(ConsumerRecord<String, byte[]> record, AcknowledgeType outcome);

@@ -76,6 +76,26 @@ final class FingerprintCache implements AutoCloseable {
     file.get().write(position(sharedBlocks.segment()), record);
   }
 
+  /**
+   * Adds the fingerprints that a patch has computed for a segment, by the numbers of their blocks.
+   */
+  void add(int segment, Map<Integer, byte[]> fingerprints) {
+    if (file.isEmpty() || fingerprints.isEmpty()) {
+      return;
+    }
+    int[] numbers = diskHashes.dataBlocks(segment).numbers();
+    byte[] record = read(segment);
+    fingerprints.forEach(
+        (block, encoded) ->
+            System.arraycopy(
+                encoded,
+                0,
+                record,
+                Arrays.binarySearch(numbers, block) * bytesPerBlock,
+                bytesPerBlock));
+    file.get().write(position(segment), record);
+  }
+
   private long position(int segment) {
     return Objects.requireNonNull(positions.get(segment));
   }

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
@@ -66,6 +67,7 @@ final class PatchComputation {
   private final PatchQueue queue = new PatchQueue();
   private final Set<WorkerStopSignal> workers = ConcurrentHashMap.newKeySet();
   private volatile Runnable releaseMemory = () -> {};
+  private volatile Optional<FingerprintCache> fingerprintsForNextVersion = Optional.empty();
   private volatile boolean isGivenUp;
 
   /**
@@ -162,16 +164,16 @@ final class PatchComputation {
     DiskHashes baseHashes = inputs.snapshots().hashes(inputs.localBase().orElseThrow());
     releaseMemory = dependencies.memory().reserve(baseHashes.dataBytes(), stop);
     Optional<CacheKey> key = dependencies.caches().key().get();
-    try (FingerprintTable table = newTable(baseHashes, key)) {
+    try (FingerprintTable table = newTable(baseHashes, key);
+        FingerprintCache newFingerprints = openFingerprintCache(inputs.snapshotId(), key, table)) {
       try (FingerprintCache baseFingerprints =
-              openFingerprintCache(inputs.localBase().orElseThrow(), key, table);
-          FingerprintCache newFingerprints =
-              openFingerprintCache(inputs.snapshotId(), key, table)) {
+          openFingerprintCache(inputs.localBase().orElseThrow(), key, table)) {
         Queue<BlockSet> unread = new ConcurrentLinkedQueue<>(baseHashes.dataBlocks());
         onAllProcessors(
             workerStop -> fillTable(unread, table, baseFingerprints, newFingerprints, workerStop),
             stop);
       }
+      fingerprintsForNextVersion = Optional.of(newFingerprints);
       computeAll(newHashes.changedSince(baseHashes), table, stop);
     }
   }
@@ -277,7 +279,10 @@ final class PatchComputation {
     try {
       if (!Files.exists(
           dependencies.cache().patchPath(inputs.snapshotId(), segment, inputs.baseName()))) {
-        inputs.computeSegment(segment, baseIndex, dependencies.cache(), dependencies.pool(), stop);
+        Map<Integer, byte[]> fingerprints =
+            inputs.computeSegment(
+                segment, baseIndex, dependencies.cache(), dependencies.pool(), stop);
+        fingerprintsForNextVersion.ifPresent(cache -> cache.add(segment, fingerprints));
         dependencies.segmentCounter().increment();
       }
       return Optional.empty();

@@ -24,7 +24,9 @@ import io.sealift.model.StopSignal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -52,14 +54,18 @@ record PatchInputs(
     return new DeltaBaseProvider(snapshots).open(localBase, geometry);
   }
 
-  /** Computes and stores the patch file for one segment that holds data. */
-  void computeSegment(
+  /**
+   * Computes and stores the patch file for one segment that holds data. Returns the fingerprints of
+   * its changed blocks by their numbers, or none if this region lacks the older version.
+   */
+  Map<Integer, byte[]> computeSegment(
       int segment,
       DeltaBaseIndex baseIndex,
       TransferCache cache,
       PatchBufferPool pool,
       StopSignal stop)
       throws FailureException {
+    Map<Integer, byte[]> fingerprints = new HashMap<>();
     UnlockedSnapshot snapshot = snapshots.openCached(snapshotId);
     try (StoredDisk disk = snapshots.disk(snapshot);
         DeltaBase base = openBase(disk.geometry())) {
@@ -80,7 +86,8 @@ record PatchInputs(
               keys,
               segment,
               headLength + changed.bytes())) {
-        new PatchEncoder(disk, Optional.of(baseIndex), base, stop)
+        new PatchEncoder(
+                disk, Optional.of(baseIndex), base, stop, localBase.map(any -> fingerprints))
             .encode(
                 changed,
                 pool.lenderFor(stop),
@@ -93,6 +100,7 @@ record PatchInputs(
               FailureCode.UNSUPPORTED, "the older version can no longer be read");
         }
         writer.complete(new PatchTable(hashes, windows));
+        return fingerprints;
       } catch (IOException e) {
         throw storageFailure(e);
       }

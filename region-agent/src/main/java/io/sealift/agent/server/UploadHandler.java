@@ -24,8 +24,11 @@ import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.blocks.patch.DeltaBase;
+import io.sealift.blocks.patch.FingerprintHelpers;
+import io.sealift.blocks.patch.FingerprintResponder;
 import io.sealift.blocks.patch.PageHasher;
 import io.sealift.blocks.patch.PatchBufferPool;
+import io.sealift.blocks.patch.ReuseGranularity;
 import io.sealift.blocks.transfer.ChannelSegmentSource;
 import io.sealift.blocks.transfer.LinkSpeedEstimator;
 import io.sealift.blocks.transfer.SealedChannel;
@@ -60,13 +63,16 @@ public final class UploadHandler {
   private static final int MAX_LINKS = 1024;
   private static final int TASK_ID_DIGITS = 24;
 
+  /** For fewer changed blocks in a segment, the further round trip of a patch does not pay. */
+  private static final int MIN_REBUILT_BLOCKS = 4;
+
   private final UnfinishedSnapshots unfinishedSnapshots;
   private final DeltaBaseProvider bases;
   private final PatchBufferPool pool;
 
   /**
-   * An empty pool that serves only as a mutex, so that one upload at a time uses the shared buffer
-   * pool.
+   * An empty pool that serves only as a mutex, so that one upload at a time queues for the shared
+   * buffer pool.
    */
   private final PatchBufferPool uploadMutex;
 
@@ -281,16 +287,37 @@ public final class UploadHandler {
           receiver.reuseLocalBlocks(deltaBase, checks);
         }
       }
+      // In a rebuilt disk, most blocks differ although the site has almost all of their data. A
+      // patch is then far smaller than the blocks, however fast the link is.
+      boolean looksRebuilt =
+          mode == TransferMode.AUTO
+              && receiver.missing().count() > source.hashes().blocks().count() / 2
+              && receiver.missing().count() >= MIN_REBUILT_BLOCKS
+              && deltaBase
+                  .hashes(source.hashes().blocks().segment())
+                  .filter(older -> !older.blocks().isEmpty())
+                  .isPresent();
       if (receiver.wantsPatch(
           source,
           speedEstimator,
-          speedEstimator.sendMode(mode, upload.context().rateLimiter().bytesPerSecond()))) {
+          looksRebuilt
+              ? LinkSpeedEstimator.SendMode.PATCH
+              : speedEstimator.sendMode(mode, upload.context().rateLimiter().bytesPerSecond()))) {
         // Patching leaks nothing to the uploader, because a ticket names only an older version that
         // the uploader may read anyway.
         source.receivePatch(
             receiver,
             deltaBase,
-            PageHasher.of(ticket.snapshotId()),
+            new FingerprintResponder(
+                    deltaBase,
+                    PageHasher.of(ticket.snapshotId()),
+                    ReuseGranularity.ANY_BYTES,
+                    upload.channel().keepAliveSignal())
+                .withHelpers(
+                    new FingerprintHelpers(
+                        dependencies.runtime(),
+                        pool,
+                        () -> bases.on(auditContext).open(base, ticket.geometry()))),
             progress.lender(accountMutexes.get(ticket.account()), uploadMutex, pool),
             progress);
       }

@@ -7,6 +7,8 @@ import io.sealift.blocks.patch.PatchBuffers;
 import io.sealift.blocks.transfer.SealedChannel;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
+import java.time.Duration;
+import java.util.List;
 
 /**
  * Reports a segment upload's progress to the client and the coordinator, and sends the client
@@ -17,15 +19,20 @@ final class UploadProgressReporter implements StopSignal {
   /** Progress is sent to the user after this many bytes, which is one block of the usual size. */
   private static final int REPORT_INTERVAL_BYTES = 512 << 10;
 
+  /** Reused blocks are written so fast that a message for each would cost more than the block. */
+  private static final Duration MIN_REPORT_INTERVAL = Duration.ofMillis(100);
+
   private final AttemptContext context;
   private final SealedChannel channel;
   private long writtenBytes;
   private long reportedBytes;
+  private long nextReportNanos;
   private boolean holdsBuffers;
 
   UploadProgressReporter(AttemptContext context, SealedChannel channel) {
     this.context = context;
     this.channel = channel;
+    this.nextReportNanos = context.runtime().nanoTime();
   }
 
   @Override
@@ -49,31 +56,27 @@ final class UploadProgressReporter implements StopSignal {
   }
 
   /**
-   * Returns a lender of patch buffers that shares {@code pool} fairly. Before an upload may borrow,
-   * it must acquire its account's mutex ({@code accountMutex}), and then the mutex of all uploads
-   * ({@code uploadMutex}).
+   * Returns a lender of patch buffers that shares {@code pool} fairly. An upload queues for the
+   * pool only while it holds its account's mutex and the mutex of all uploads. So accounts take
+   * turns, and a copy waits behind at most one upload.
    */
   PatchBuffers.Lender lender(
       PatchBufferPool accountMutex, PatchBufferPool uploadMutex, PatchBufferPool pool) {
+    PatchBuffers.Lender lender =
+        pool.lenderFor(
+            this, List.of(accountMutex, uploadMutex), isQueued -> holdsBuffers = isQueued);
     return work -> {
-      accountMutex
-          .lenderFor(this)
-          .lend(accountLock -> uploadMutex.lenderFor(this).lend(uploadLock -> borrow(pool, work)));
+      lender.lend(work);
       reportIfDue();
     };
   }
 
-  private void borrow(PatchBufferPool pool, PatchBuffers.Work work) throws FailureException {
-    holdsBuffers = true;
-    try {
-      pool.lenderFor(this).lend(work);
-    } finally {
-      holdsBuffers = false;
-    }
-  }
-
   private void reportIfDue() throws FailureException {
-    if (!holdsBuffers && writtenBytes - reportedBytes >= REPORT_INTERVAL_BYTES) {
+    long now = context.runtime().nanoTime();
+    if (!holdsBuffers
+        && writtenBytes - reportedBytes >= REPORT_INTERVAL_BYTES
+        && now - nextReportNanos >= 0) {
+      nextReportNanos = now + MIN_REPORT_INTERVAL.toNanos();
       reportedBytes = writtenBytes;
       channel.sendStoredBytes(writtenBytes);
     }

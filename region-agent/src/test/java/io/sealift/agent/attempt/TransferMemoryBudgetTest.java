@@ -28,9 +28,10 @@ class TransferMemoryBudgetTest {
     assertThat(memory.maxExtraConnections()).isEqualTo(further);
 
     assertThat(memory.maxUserTransfers()).isEqualTo(users);
+    assertThat(memory.maxAttempts()).isEqualTo(slots + 3 + memory.tasksAhead());
     long attempt = TransferMemoryBudget.ATTEMPT_BYTES + TransferMemoryBudget.CONNECTION_BYTES;
     long connection = TransferMemoryBudget.CONNECTION_BYTES;
-    assertThat((slots + 4) * attempt + further * connection)
+    assertThat(memory.maxAttempts() * attempt + further * connection)
         .isLessThanOrEqualTo(memory.copyBytes());
     assertThat((long) users * TransferMemoryBudget.USER_TRANSFER_BYTES)
         .isLessThanOrEqualTo(memory.userTransferBytes());

@@ -1,20 +1,21 @@
 package io.sealift.cli.command.image;
 
+import io.sealift.client.transfer.SegmentTransferRunner;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** The option {@code --connections} of transfers. */
 final class ConnectionsOption implements ITypeConverter<Integer> {
-  static final int DEFAULT_COUNT = 3;
 
   @Option(
       names = "--connections",
-      defaultValue = "" + DEFAULT_COUNT,
       paramLabel = "N",
       converter = ConnectionsOption.class,
-      description = "Number of parallel connections, 1 to 16; 3 by default.")
-  int count;
+      description =
+          "Number of parallel connections, 1 to 16; by default 3, and 8 while segments take less"
+              + " than a second.")
+  int count = SegmentTransferRunner.AUTOMATIC_CONNECTIONS;
 
   @Override
   public Integer convert(String text) {

@@ -81,11 +81,13 @@ final class FollowSession implements PatternPass.Effects {
   HostReport update(ImageFollowConfig entry, boolean acceptsOlder)
       throws IOException, InterruptedException, CommandFailure {
     TemplateDiskCache cache = TemplateDiskCache.create(paths.workDirectory(entry), entry);
-    var downloader = new FollowedImageDownloader(cache, catalog, displayFactory, messages);
+    VmTemplatePlatform platform = platform(entry);
+    var downloader =
+        new FollowedImageDownloader(
+            cache, catalog, platform.readsSparseFiles(), displayFactory, messages);
     try (FileChannel unusedLock = cache.lock()) {
       var guard = new RollbackGuard(paths.rollbackStateFile(entry), entry, acceptsOlder, messages);
-      return new ImageFollowUpdater(cache, platform(entry), downloader, guard, host, messages)
-          .run();
+      return new ImageFollowUpdater(cache, platform, downloader, guard, host, messages).run();
     } finally {
       receivedBytes += downloader.receivedBytes();
     }
@@ -102,6 +104,8 @@ final class FollowSession implements PatternPass.Effects {
       throws IOException, InterruptedException, CommandFailure {
     TemplateDiskCache cache = TemplateDiskCache.create(runner.directory(), pattern);
     try (FileChannel unusedLock = cache.lock()) {
+      // Taken before the pass, so that the watcher notices a release during it.
+      Optional<String> token = changeToken(pattern);
       try {
         if (host.mustCheckPlatform(LastFollowResult.read(cache.directory()))) {
           // Also without a match, so that a wrong login shows now, and not with the first name.
@@ -112,24 +116,34 @@ final class FollowSession implements PatternPass.Effects {
         }
         PatternPass.Result result =
             new PatternPass(pattern, otherEntries, paths, host, this, messages).run();
-        saveResult(pattern, result.failure(), host.byTimer());
+        saveResult(pattern, token, result.failure(), host.byTimer());
         return result;
       } catch (IOException | CommandFailure e) {
-        saveResult(pattern, Optional.of(e), false);
+        saveResult(pattern, Optional.empty(), Optional.of(e), false);
         throw e;
       }
     }
   }
 
+  private Optional<String> changeToken(ImageFollowConfig pattern) throws InterruptedException {
+    try {
+      return ImageFollowUpdater.changeToken(catalog.get(), pattern.image());
+    } catch (IOException e) {
+      return Optional.empty(); // The pass gets the same failure, and reports it.
+    }
+  }
+
   private void saveResult(
-      ImageFollowConfig pattern, Optional<? extends Exception> failure, boolean byTimer) {
+      ImageFollowConfig pattern,
+      Optional<String> token,
+      Optional<? extends Exception> failure,
+      boolean byTimer) {
     HostReport report =
         host.report(
             pattern,
             Optional.empty(),
             failure.map(CommandErrorHandler::message).map(TextSanitizer::of));
-    LastFollowResult.after(
-            Optional.empty(), report, host.clock().instant(), Optional.empty(), false, byTimer)
+    LastFollowResult.after(Optional.empty(), report, host.clock().instant(), token, false, byTimer)
         .save(runner.directory(), messages);
   }
 

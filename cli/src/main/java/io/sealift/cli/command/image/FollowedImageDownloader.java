@@ -15,12 +15,15 @@ import io.sealift.client.site.SiteImageCatalog;
 import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.PartialExportFile;
+import io.sealift.client.transfer.SegmentTransferRunner;
+import io.sealift.client.transfer.TransferProgress;
 import io.sealift.protocol.api.Empty;
 import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.runtime.file.SidecarPath;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,20 +44,24 @@ final class FollowedImageDownloader implements ImageFollowUpdater.Cluster {
   private final Supplier<ProgressDisplay> displayFactory;
   private final UserMessages messages;
   private final CachedSiteCatalog catalog;
+  private final boolean isInPlace;
   private long receivedBytes;
 
   /**
    * Creates the source for one run of {@code image follow}.
    *
+   * @param isInPlace whether to update sparse files in place, instead of writing new ones
    * @param displayFactory creates a progress display for each disk
    */
   FollowedImageDownloader(
       TemplateDiskCache cache,
       CachedSiteCatalog catalog,
+      boolean isInPlace,
       Supplier<ProgressDisplay> displayFactory,
       UserMessages messages) {
     this.cache = cache;
     this.catalog = catalog;
+    this.isInPlace = isInPlace;
     this.sites = catalog.sites();
     this.displayFactory = displayFactory;
     this.messages = messages;
@@ -97,7 +104,11 @@ final class FollowedImageDownloader implements ImageFollowUpdater.Cluster {
       throws IOException, InterruptedException, CommandFailure {
     DiskDownload.DownloadSettings settings =
         ImageExportCommand.downloadSettings(
-            sites, image, ConnectionsOption.DEFAULT_COUNT, new TransferModeOption(), messages);
+            sites,
+            image,
+            SegmentTransferRunner.AUTOMATIC_CONNECTIONS,
+            new TransferModeOption(),
+            messages);
     return IntStream.range(0, image.disks().size())
         .mapToObj(number -> new DiskDownload(settings, number))
         .toList();
@@ -109,24 +120,37 @@ final class FollowedImageDownloader implements ImageFollowUpdater.Cluster {
     List<Path> files = new ArrayList<>();
     for (DiskDownload download : downloads(image)) {
       Path file = cache.disk(download.diskIndex());
+      Path sparseFile = cache.sparseDisk(download.diskIndex());
       try (ProgressDisplay display = displayFactory.get()) {
         var progress =
             new TransferProgressPrinter(
                 display, ImageNames.version(image), download::state, messages);
-        ExportFileLayout layout = download.layout(ImageFormat.QCOW2, progress);
-        try (PartialExportFile partialFile =
-            PartialExportFile.open(
-                SidecarPath.of(file, TemplateDiskCache.PART_SUFFIX),
-                download.hashes(progress),
-                layout)) {
-          download.toFile(partialFile, partialFile.cloneFrom(file), progress);
-          partialFile.publish(file, true);
+        if (isInPlace) {
+          download.toSparseQcow2(sparseFile, file, progress);
+        } else {
+          replace(file, download, progress);
         }
       }
+      // The file of the other kind is left from other settings, or from release 0.2.0.
+      Files.deleteIfExists(isInPlace ? file : sparseFile);
       receivedBytes += download.receivedBytes();
-      files.add(file);
+      files.add(isInPlace ? sparseFile : file);
     }
     messages.accept("received " + QuantityFormat.bytes(receivedBytes));
     return files;
+  }
+
+  /** Writes a new file, so that a program that still reads the old one gets a whole version. */
+  private static void replace(Path file, DiskDownload download, TransferProgress progress)
+      throws IOException, InterruptedException, CommandFailure {
+    ExportFileLayout layout = download.layout(ImageFormat.QCOW2, progress);
+    try (PartialExportFile partialFile =
+        PartialExportFile.open(
+            SidecarPath.of(file, TemplateDiskCache.PART_SUFFIX),
+            download.hashes(progress),
+            layout)) {
+      download.toFile(partialFile, partialFile.cloneFrom(file), progress);
+      partialFile.publish(file, true);
+    }
   }
 }

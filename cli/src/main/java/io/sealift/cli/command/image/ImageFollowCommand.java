@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
     name = "follow",
     description = {
       "Keep a template on this host equal to the region's latest version.",
-      "It makes one pass now, and installs a timer that repeats it every five minutes.",
+      "It makes one pass now, and installs a timer that repeats it within a minute of each change.",
       "Sealift does not encrypt the templates, or its own copy of the last version.",
       "Without arguments, it lists the entries of this host."
     })
@@ -92,6 +92,12 @@ public final class ImageFollowCommand extends ClientCommand {
       description = "With --stop: only forget the reports of this host.")
   private @Nullable String host;
 
+  @Option(
+      names = "--watch",
+      hidden = true,
+      description = "Run as the service that starts the passes of all timers.")
+  private boolean watches;
+
   private boolean hasPassBegun;
 
   @Override
@@ -115,7 +121,10 @@ public final class ImageFollowCommand extends ClientCommand {
     if (host == null) {
       RootPathChecks.requireHomes(environment());
     }
-    if (!image.isEmpty()) {
+    if (watches) {
+      new FollowWatcher(new HostCommandRunner(Path.of("/"), environment()), paths(), messages())
+          .run();
+    } else if (!image.isEmpty()) {
       super.run();
     } else if (options.isEmpty() && !once && !stop) {
       commandOutput.result(Map.of("entries", FollowTimerTable.print(commandOutput, paths())));
@@ -226,7 +235,7 @@ public final class ImageFollowCommand extends ClientCommand {
   }
 
   private static Stream<Saved> timers() throws IOException {
-    return SystemdFollowTimers.isAvailable() ? SystemdFollowTimers.list().stream() : Stream.empty();
+    return SystemdFollowTimers.listIfReadable().stream();
   }
 
   private void follow(ApiClient client, ImageFollowConfig config)
@@ -241,6 +250,7 @@ public final class ImageFollowCommand extends ClientCommand {
       SystemdFollowTimers.requireTrusted(environment());
       var unused = runner.findProgram(hints().programName());
     }
+    requireNoOverlap(config);
     if (SystemdFollowTimers.isInstalled(config)) {
       requireFreeId(config);
     } else if (!once) {
@@ -281,6 +291,26 @@ public final class ImageFollowCommand extends ClientCommand {
     printState(config, report);
   }
 
+  private static List<ImageFollowConfig> otherEntries(ImageFollowConfig config) throws IOException {
+    return timers()
+        .map(Saved::entry)
+        .filter(entry -> !entry.image().equals(config.image()))
+        .toList();
+  }
+
+  private static void requireNoOverlap(ImageFollowConfig config)
+      throws IOException, CommandFailure {
+    for (ImageFollowConfig other : otherEntries(config)) {
+      if (other.kind().equals(config.kind())
+          && config.pattern().flatMap(own -> other.pattern().filter(own::overlaps)).isPresent()) {
+        throw CommandFailure.usage(
+                "NAME: %s overlaps %s, which this host follows into %s"
+                    .formatted(config.image(), other.image(), other.destination()))
+            .with(stopRemedy("first end that", other));
+      }
+    }
+  }
+
   private void printState(ImageFollowConfig config, HostReport report) {
     commandOutput.line(
         "%s in %s is %s:%d"
@@ -297,19 +327,8 @@ public final class ImageFollowCommand extends ClientCommand {
   private void followPattern(
       ApiClient client, ImageFollowConfig config, HostCommandRunner runner, FollowSession session)
       throws IOException, InterruptedException, CommandFailure {
-    List<ImageFollowConfig> otherEntries =
-        timers().map(Saved::entry).filter(entry -> !entry.image().equals(config.image())).toList();
-    for (ImageFollowConfig other : otherEntries) {
-      if (other.kind().equals(config.kind())
-          && other.pattern().filter(config.pattern().orElseThrow()::overlaps).isPresent()) {
-        throw CommandFailure.usage(
-                "NAME: %s overlaps %s, which this host follows into %s"
-                    .formatted(config.image(), other.image(), other.destination()))
-            .with(stopRemedy("first end that", other));
-      }
-    }
     hasPassBegun = true;
-    PatternPass.Result result = session.updateAll(config, otherEntries);
+    PatternPass.Result result = session.updateAll(config, otherEntries(config));
     if (!once) {
       installTimer(client, config, runner);
       if (result.failure().isEmpty()) {
@@ -358,7 +377,7 @@ public final class ImageFollowCommand extends ClientCommand {
 
   private void printTimerNote(ImageFollowConfig config) {
     printNote(
-        "a timer repeats this every five minutes; its log: journalctl -u "
+        "a timer repeats this after each release; its log: journalctl -u "
             + SystemdFollowTimers.unitName(config));
   }
 

@@ -6,6 +6,7 @@ import io.sealift.client.ApiJson;
 import io.sealift.client.HostName;
 import io.sealift.client.RestFailure;
 import io.sealift.client.follow.ImageFollowConfig;
+import io.sealift.client.follow.ImagePattern;
 import io.sealift.client.follow.InsufficientSpaceException;
 import io.sealift.client.follow.LastFollowResult;
 import io.sealift.client.follow.OutdatedVersionException;
@@ -20,6 +21,7 @@ import io.sealift.client.report.QuantityFormat;
 import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.SiteImageCatalog;
 import io.sealift.client.trust.UntrustedImageException;
+import io.sealift.model.digest.Hashes;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.Remedy;
@@ -27,6 +29,7 @@ import io.sealift.protocol.api.SignatureJson;
 import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.protocol.view.SiteImage;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -263,8 +266,20 @@ public record ImageFollowUpdater(
     }
   }
 
-  /** Returns the token of {@link #latestChangeToken} for an image in a catalogue. */
+  /**
+   * Returns the token of {@link #latestChangeToken} for an image in a catalogue. That of a pattern
+   * covers all of its names.
+   */
   static Optional<String> changeToken(SiteImageCatalog catalog, String image) {
+    Optional<ImagePattern> pattern = ImagePattern.parse(image);
+    if (pattern.isPresent()) {
+      List<String> tokens =
+          pattern.get().namesIn(catalog).stream()
+              .sorted()
+              .map(name -> name + changeToken(catalog, name).orElse(""))
+              .toList();
+      return Optional.of(Hashes.sha256Hex(ApiJson.line(tokens).getBytes(StandardCharsets.UTF_8)));
+    }
     try {
       SiteImage latest = catalog.find(image);
       return latest

@@ -33,8 +33,14 @@ public record EnginePolicy(
   /** After this many failed attempts at a task, its target fails. */
   public static final int ATTEMPTS_PER_TASK = 5;
 
-  /** The maximum number of segment tasks in flight for each slot of a region's agents. */
+  /**
+   * The usual number of segment tasks in flight for each slot of a region's agents. It is small,
+   * because a new job waits behind these tasks.
+   */
   public static final int WINDOW_PER_SLOT = 2;
+
+  /** The largest such number, for a region that finishes as many tasks within a second. */
+  public static final int MAX_WINDOW_PER_SLOT = 8;
 
   /**
    * A task that no agent started is published again after this time, if slots are free or agents

@@ -20,6 +20,12 @@ public final class RegionWorkQueue {
   public static final int BATCH_SIZE = 100;
 
   private final Set<RegionId> due = new LinkedHashSet<>();
+  private final SegmentWindow window = new SegmentWindow();
+
+  /** Returns the windows that limit how much work each region gets. */
+  public SegmentWindow window() {
+    return window;
+  }
 
   public void add(RegionId region) {
     due.add(region);

@@ -98,11 +98,18 @@ class FollowPatternIT {
   @Test
   @Order(2)
   void aNewNameArrivesByTheTimersAlone() {
+    // Only the watcher can start a pass from now on, because the timers' first pass is over.
+    Machine.await()
+        .untilAsserted(
+            () ->
+                office(
+                    "test $(systemctl show -P LastTriggerUSecMonotonic 'sealift-follow@*.timer' |"
+                        + " grep -c '[1-9]') = 4"));
     release("till-2027", 1);
     release("other", 1);
 
     Machine.await()
-        .atMost(Duration.ofMinutes(8))
+        .atMost(Duration.ofMinutes(4))
         .untilAsserted(
             () ->
                 assertThat(office("sealift image list"))
@@ -198,7 +205,7 @@ class FollowPatternIT {
         .isEqualTo(43);
     assertThat(shop.host("sealift image follow"))
         .containsPattern("till-rescue +incus .* is an ISO image");
-    assertThat(office("sealift image list")).contains("till-rescue:1 is on 1 of 1 hosts");
+    assertThat(office("sealift image list")).contains("till-rescue:1 is on 1 of 1 host\n");
   }
 
   @Test
@@ -209,7 +216,7 @@ class FollowPatternIT {
             + " --wait");
     release("till-good", 1);
 
-    office("! systemctl start " + service("dir"));
+    shop.machine().fail("systemctl start " + service("dir"));
 
     assertThat(shop.host("ls -A /srv/images /srv/images/.sealift .cache/sealift/follow"))
         .contains("till-good.qcow2")
@@ -223,6 +230,20 @@ class FollowPatternIT {
                     + " image follow other --into dir:/srv/small --once"))
         .contains("in /srv/small, and");
     assertThat(shop.host("find /srv/small -type f")).isBlank();
+  }
+
+  @Test
+  @Order(6)
+  void anEntryForOneNameWinsAlsoInThePatternsSandbox() {
+    shop.host(
+        "sealift image follow till-2027 --into dir:/srv/images --set disk_format=raw",
+        STOP_TIMERS,
+        "systemctl start %s || true".formatted(service("dir")));
+
+    assertThat(office("ls /srv/images"))
+        .contains("till-2027.raw")
+        .doesNotContain("till-2027.qcow2");
+    assertThat(shop.host("cat /etc/sealift-follow/till-2027-dir.sh")).contains("--trust");
   }
 
   @Test

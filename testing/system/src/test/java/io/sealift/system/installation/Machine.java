@@ -25,6 +25,8 @@ record Machine(Lab lab, String name) {
   /** No timer may fire between two steps of a test, but the doctor would report a stopped one. */
   static final String POSTPONE_TIMERS =
       """
+      mkdir /etc/systemd/system/sealift-follow@watcher.service.d
+      printf '%s\\n' '[Unit]' ConditionPathExists=/never >/etc/systemd/system/sealift-follow@watcher.service.d/off.conf
       mkdir /etc/systemd/system/sealift-.timer.d
       printf '%s\\n' '[Timer]' OnCalendar= OnActiveSec=1d >/etc/systemd/system/sealift-.timer.d/late.conf
       systemctl daemon-reload

@@ -104,7 +104,7 @@ class TutorialIT {
     machines.values().forEach(machine -> machine.run(Machine.POSTPONE_TIMERS));
   }
 
-  /** Runs the timer's service, so that the test need not wait five minutes. */
+  /** Runs the timer's service, so that the test need not wait for it. */
   private void awaitTheTemplate() {
     Machine.await()
         .untilAsserted(

@@ -111,7 +111,10 @@ public final class SimulatedHost {
     return failure.filter(e -> e.getCause() instanceof OutdatedVersionException).isPresent();
   }
 
-  /** Starts the timer, unless it runs. It uses the schedule of {@code sealift-follow@.timer}. */
+  /**
+   * Starts the timer, unless it runs. It makes a pass every five minutes, as a host of release
+   * 0.2.0 does.
+   */
   public void start() {
     if (timer.filter(SimulatedProcess::isAlive).isEmpty()) {
       timer = Optional.of(newProcess());

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -34,6 +35,7 @@ public final class Operator {
 
   final RecoveryKeySafe safe;
   private final SimulatedCluster cluster;
+  private Consumer<String> unpinListener = version -> {};
   private final AdministratorCalls office;
   private final JoinedMachines machines;
   private final HeadOfficeDisk disk;
@@ -238,10 +240,12 @@ public final class Operator {
                 office.call(VersionApi.LOOK_UP_IMAGE, lookup).image().imageId()),
             new ImageApi.ImageRepair(Optional.empty()));
       }
-      case "image unpin" ->
-          office.call(
-              VersionApi.UNPIN_VERSION,
-              new VersionApi.VersionChange(remedy.arguments().get(0), Optional.empty()));
+      case "image unpin" -> {
+        unpinListener.accept(remedy.arguments().get(0));
+        office.call(
+            VersionApi.UNPIN_VERSION,
+            new VersionApi.VersionChange(remedy.arguments().get(0), Optional.empty()));
+      }
       case "image delete" -> delete(remedy.arguments().get(0));
       default -> {
         return;
@@ -250,6 +254,11 @@ public final class Operator {
     cluster
         .simulation()
         .note("the operator answered %s with %s".formatted(problem.code(), remedy.command()));
+  }
+
+  /** Tells the listener each version that the operator is about to unpin, on a problem's advice. */
+  public void beforeUnpin(Consumer<String> listener) {
+    unpinListener = listener;
   }
 
   private void delete(String versionOrId) throws IOException, InterruptedException {

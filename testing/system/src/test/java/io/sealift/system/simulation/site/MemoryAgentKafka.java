@@ -42,7 +42,7 @@ record MemoryAgentKafka(
   }
 
   @Override
-  public TaskQueue joinQueue() {
+  public TaskQueue joinQueue(int tasksPerFetch) {
     return tasks.join(process);
   }
 

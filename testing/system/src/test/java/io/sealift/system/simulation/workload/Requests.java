@@ -30,6 +30,10 @@ final class Requests implements Feature {
 
   Requests(World world) {
     this.world = world;
+    world
+        .operator()
+        .beforeUnpin(
+            version -> accepted.remove("pin of " + version.substring(version.indexOf('/') + 1)));
   }
 
   /** Sends a request whose effect need not last. */

@@ -9,6 +9,7 @@ import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.model.RegionId;
+import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.system.simulation.runtime.Simulation;
 import io.sealift.system.simulation.workload.VersionList.Row;
@@ -51,6 +52,10 @@ final class VersionInvariants implements Feature {
   private final Map<Integer, Instant> readySince = new HashMap<>();
   private final Map<Integer, Instant> supersededSince = new HashMap<>();
   private final Set<Integer> withdrawn = new HashSet<>();
+
+  /** A withdrawal belongs to the content, which a restore may bring back under another number. */
+  private final Set<ImageDigest> withdrawnContent = new HashSet<>();
+
   private VersionList before = VersionList.EMPTY;
   private VersionList after = VersionList.EMPTY;
   private List<Image> imagesBefore = List.of();
@@ -146,9 +151,22 @@ final class VersionInvariants implements Feature {
         // An image that returns after its number was used again gets a new number, and is
         // withdrawn.
         boolean isRenumbered = wasRestored && before.row(row.number()).isEmpty();
-        require(isRenumbered || isAskedToWithdraw(row.number()), "only a user withdraws a version");
+        boolean wasWithdrawnBefore =
+            wasRestored && contentOf(row).anyMatch(withdrawnContent::contains);
+        require(
+            isRenumbered || wasWithdrawnBefore || isAskedToWithdraw(row.number()),
+            "only a user withdraws a version");
+      }
+      if (row.status() == Status.WITHDRAWN) {
+        contentOf(row).forEach(withdrawnContent::add);
       }
     }
+  }
+
+  private Stream<ImageDigest> contentOf(Row row) {
+    return world.state().all(Image.class, Image.KIND).stream()
+        .filter(image -> image.version().number() == row.number())
+        .flatMap(image -> image.digest(world.state()).stream());
   }
 
   private boolean isAskedToWithdraw(int number) {

@@ -1,0 +1,41 @@
+package io.sealift.coordinator.decision.batch;
+
+import io.sealift.model.RegionId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Sizes each region's window of segment tasks in flight. The window holds as many tasks as the
+ * region has finished in the last second, so that quick tasks do not each wait for a round trip,
+ * while slow ones do not queue up in front of other jobs. It is kept only in memory. Confined to
+ * the engine's thread.
+ */
+public final class SegmentWindow {
+  private static final Duration PERIOD = Duration.ofSeconds(1);
+
+  private final Map<RegionId, Deque<Instant>> finishedAt = new HashMap<>();
+
+  /** Counts a finished segment task, at a time of {@code EngineClock}. */
+  public void recordFinished(RegionId region, Instant time) {
+    recent(region, time).add(time);
+  }
+
+  /** Returns how many segment tasks may be in flight in a region with this many slots. */
+  public int size(RegionId region, int slots, Instant time) {
+    return Math.max(
+        slots * EnginePolicy.WINDOW_PER_SLOT,
+        Math.min(slots * EnginePolicy.MAX_WINDOW_PER_SLOT, recent(region, time).size()));
+  }
+
+  private Deque<Instant> recent(RegionId region, Instant time) {
+    Deque<Instant> times = finishedAt.computeIfAbsent(region, unused -> new ArrayDeque<>());
+    while (!times.isEmpty() && times.getFirst().plus(PERIOD).isBefore(time)) {
+      times.removeFirst();
+    }
+    return times;
+  }
+}
