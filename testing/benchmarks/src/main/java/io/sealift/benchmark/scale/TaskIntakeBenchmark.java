@@ -1,5 +1,7 @@
 package io.sealift.benchmark.scale;
 
+import static java.util.stream.Collectors.joining;
+
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.intake.IdleState;
 import io.sealift.agent.intake.ShareGroup;
@@ -115,6 +117,11 @@ final class TaskIntakeBenchmark {
    * use most of the processor time. Confined to the fetcher's thread.
    */
   private static final class FakeWorkers implements TaskFetcher.Workers {
+    @Override
+    public int tasksPerFetch() {
+      return 1;
+    }
+
     private final Runnable firstTask;
     private final Runnable lastTask;
     private int taken;
