@@ -22,6 +22,7 @@ final class BenchOptions {
   private static final String SCALE = "scale";
   private static final String FLEET = "fleet";
   private static final String LARGE_VERSION = "large-version";
+  private static final String SEGMENTS = "segments";
 
   private static final long MIB = 1L << 20;
   private static final long GIB = 1L << 30;
@@ -106,10 +107,11 @@ final class BenchOptions {
               + " these parts: scrub (a copy beside a scrub), debian (imports and exports of a"
               + " Debian disk), versions (its new versions: bytes, slow links, six sites, outages,"
               + " and AES-GCM without AVX), large-version (weekly updates of 4 GiB of real files,"
-              + " as root, in --dir; --size 4,16 adds a larger disk),"
-              + " nbd (reads from image serve), boot (a boot beside a running"
-              + " copy), scale (a large cluster), fleet (30 sites behind NAT, as root, and a"
-              + " simulated year). Default: all but large-version, scale and fleet.")
+              + " as root, in --dir; --size 4,16 adds a larger disk), segments (many almost empty"
+              + " segments, with and without delay, as root), nbd (reads from image serve), boot (a"
+              + " boot beside a running copy), scale (a large cluster), fleet (30 sites behind NAT,"
+              + " as root, and a simulated year). Default: all but large-version, segments, scale"
+              + " and fleet.")
   List<String> only = List.of();
 
   /** Whether to measure a part that a quick run does only on request. */
@@ -132,10 +134,16 @@ final class BenchOptions {
     return only.contains(LARGE_VERSION);
   }
 
+  /** The segments need root and two more sites, so they are measured only on request. */
+  boolean wantsSegments() {
+    return only.contains(SEGMENTS);
+  }
+
   /** Whether to measure copies or commands with random images. */
   boolean wantsImages() {
     return only.isEmpty()
-        || !List.of(DEBIAN, VERSIONS, NBD, BOOT, SCALE, FLEET, LARGE_VERSION).containsAll(only);
+        || !List.of(DEBIAN, VERSIONS, NBD, BOOT, SCALE, FLEET, LARGE_VERSION, SEGMENTS)
+            .containsAll(only);
   }
 
   /** Whether to measure commands. They are compared with each other, so all of them run. */

@@ -74,6 +74,9 @@ final class BenchRun {
     if (options.wants(BenchOptions.BOOT)) {
       serve.boot();
     }
+    if (options.wantsSegments()) {
+      new SparseSegmentsBenchmark(disk, progress, this::add).measure();
+    }
     if (options.wantsScale()) {
       new ScaleBenchmark(options.clusterSize(), progress).measure(disk, this::add);
     }

@@ -2,7 +2,9 @@ package io.sealift.benchmark;
 
 import io.sealift.benchmark.large.DiskBlocks;
 import io.sealift.benchmark.large.LargeDisk;
+import io.sealift.benchmark.large.ResticOverLink;
 import io.sealift.benchmark.large.StepCost;
+import io.sealift.benchmark.large.Timeline;
 import io.sealift.benchmark.large.TwoSites;
 import io.sealift.benchmark.large.WeeklyPeer;
 import io.sealift.benchmark.measure.Outcome;
@@ -32,11 +34,11 @@ record LargeVersionBenchmark(
   /** The default size, and the least one for which the goals hold. */
   private static final long DATA_BYTES = 4L << 30;
 
-  /** Space for the file, and for two compressed versions in two stores. */
-  private static final double SPACE_FACTOR = 2.7;
+  /** Space for the raw and the qcow2 file, and for two compressed versions in two stores. */
+  private static final double SPACE_FACTOR = 3.7;
 
   /** The same with the copies of the host, restic and rsync. */
-  private static final double SPACE_FACTOR_WITH_PEERS = 9;
+  private static final double SPACE_FACTOR_WITH_PEERS = 12;
 
   private static final double MIB = 1 << 20;
   private static final String TITLE = "a large disk";
@@ -45,6 +47,10 @@ record LargeVersionBenchmark(
   private static final String SECOND = "second version";
   private static final String WEEK = "third version";
   private static final String REBUILT = "rebuilt";
+  private static final String OVER_LINK = ", at 100 Mbit/s and 50 ms";
+
+  /** An import of the newest version ends where that of a new one would start its job. */
+  private static final String UNCHANGED_IMPORT = "image import --name web --region north";
 
   private record Version(String title, long dataBytes, StepCost cost) {
     double sentShare() {
@@ -111,25 +117,82 @@ record LargeVersionBenchmark(
     for (WeeklyPeer peer : peers()) {
       if (peer.missing().isEmpty()) {
         progress.accept("preparing " + peer.label());
-        peer.prepare(disk.file());
+        peer.prepare(disk.qcow2());
       }
     }
 
+    Optional<ResticOverLink> restic =
+        options.quick || ResticOverLink.missing().isPresent()
+            ? Optional.empty()
+            : Optional.of(ResticOverLink.prepare(sites, disk.qcow2()));
+
     disk.update(3);
     Version week = release(sites, disk, WEEK);
-    reportWeek(disk, first, week);
-    follow(sites, week);
-    sites.verifyHost(disk.file());
-    if (!options.quick) {
-      rebuiltDisk(sites, disk);
+    reportWeek(sites, disk, first, week);
+    if (options.quick) {
+      follow(sites, week);
+      sites.verifyHost(disk.file());
+      return week;
     }
+
+    // The same week again, over the limited link. The sites forget it, because they keep one
+    // version.
+    disk.update(2);
+    release(sites, disk, SECOND + " again");
+    sites.limitLink();
+    disk.update(3);
+    weekOverLink(sites, disk, restic);
+    rebuiltDisk(sites, disk, restic);
     return week;
   }
 
-  private void reportWeek(LargeDisk disk, Version first, Version week)
+  private void weekOverLink(TwoSites sites, LargeDisk disk, Optional<ResticOverLink> restic)
+      throws IOException, InterruptedException {
+    Version week = release(sites, disk, WEEK + OVER_LINK);
+    ResultGroupBuilder table = table(week, List.of());
+    List<Timeline.Phase> way = wholeWay(sites, disk, week, table);
+    table.add(
+        "writes to the host's cache / changed bytes",
+        (double) way.get(way.size() - 1).writtenBytes() / disk.changedBytes(),
+        "x",
+        Requirements.CACHE_WRITES_TO_CHANGE);
+    if (restic.isPresent()) {
+      List<Timeline.Phase> theirs = restic.get().send(disk.qcow2());
+      Timeline.addTo(table, "restic", theirs);
+      table.add(
+          "up to the host's disk / restic",
+          Timeline.seconds(way) / Timeline.seconds(theirs),
+          "x the time",
+          Requirements.WEEK_AT_HOST_TO_RESTIC);
+    }
+    report(week, table);
+  }
+
+  /**
+   * Runs the host's pass, and adds the timeline to the table. Returns the phases up to the host's
+   * cache, which corresponds to the file that restic restores.
+   */
+  private List<Timeline.Phase> wholeWay(
+      TwoSites sites, LargeDisk disk, Version version, ResultGroupBuilder table)
+      throws IOException, InterruptedException {
+    List<Timeline.Phase> phases = new ArrayList<>(version.cost().phases());
+    phases.addAll(follow(sites, version).phases());
+    sites.verifyHost(disk.file());
+    Timeline.addTo(table, "Sealift", phases);
+    return phases.subList(0, phases.size() - 1);
+  }
+
+  private void reportWeek(TwoSites sites, LargeDisk disk, Version first, Version week)
       throws IOException, InterruptedException {
     double floor = DiskBlocks.readAndHashSeconds(disk.file());
     ResultGroupBuilder table = table(week, sendWithPeers(disk));
+    Timeline.addTo(table, "Sealift", week.cost().phases());
+    table.add(
+        "a qcow2 file / a raw one, until the job starts",
+        sites.time(true, UNCHANGED_IMPORT, disk.qcow2())
+            / sites.time(true, UNCHANGED_IMPORT, disk.file()),
+        "x the time",
+        Requirements.QCOW2_IMPORT_TO_RAW);
     table.add("updated packages", disk.updatedPackages(), "packages");
     table.add("changed blocks", 100.0 * disk.changedBytes() / week.dataBytes(), "%");
     table.add("floor: CPU time to read and hash the data once", floor, "s");
@@ -148,12 +211,23 @@ record LargeVersionBenchmark(
     report(week, table);
   }
 
-  private void rebuiltDisk(TwoSites sites, LargeDisk disk)
+  private void rebuiltDisk(TwoSites sites, LargeDisk disk, Optional<ResticOverLink> restic)
       throws IOException, InterruptedException {
     disk.rebuild();
-    Version rebuilt = release(sites, disk, REBUILT);
-    ResultGroupBuilder table = table(rebuilt, sendWithPeers(disk));
-    peers().forEach(peer -> table.toTime(RELEASE, peer.label(), Optional.empty()));
+    Version rebuilt = release(sites, disk, REBUILT + OVER_LINK);
+    ResultGroupBuilder table = table(rebuilt, List.of());
+    var unused = wholeWay(sites, disk, rebuilt, table);
+    if (restic.isPresent()) {
+      List<Timeline.Phase> theirs = restic.get().send(disk.qcow2());
+      Timeline.addTo(table, "restic", theirs);
+      table.add(
+          "up to the site / restic",
+          rebuilt.cost().seconds() / Timeline.seconds(theirs.subList(0, theirs.size() - 1)),
+          "x the time",
+          Requirements.REBUILT_TO_RESTIC);
+    }
+    // Without a limit on their link, for their bytes.
+    var unusedPeers = sendWithPeers(disk);
     Version small = inNewCluster(0, 1, this::rebuiltDebian);
     table.add(
         "this disk / Debian alone",
@@ -161,8 +235,6 @@ record LargeVersionBenchmark(
         "x the traffic for each byte",
         Requirements.MAX_TRAFFIC);
     report(rebuilt, table);
-    follow(sites, rebuilt);
-    sites.verifyHost(disk.file());
   }
 
   private Version rebuiltDebian(TwoSites sites, LargeDisk disk)
@@ -198,12 +270,13 @@ record LargeVersionBenchmark(
     String content = disk.copies() == 1 ? "real files" : "real files and scrambled copies of them";
     String title = "%s of %s, %s".formatted(QuantityFormat.bytes(dataBytes), content, name);
     progress.accept(title + ": importing");
-    StepCost cost = sites.release(disk.file());
+    StepCost cost = sites.release(disk.toQcow2());
     progress.accept(title + ": " + cost.line());
     return new Version(title, dataBytes, cost);
   }
 
-  private void follow(TwoSites sites, Version version) throws IOException, InterruptedException {
+  private StepCost follow(TwoSites sites, Version version)
+      throws IOException, InterruptedException {
     String title = version.title() + ", image follow";
     StepCost cost = sites.follow();
     progress.accept(title + ": " + cost.line());
@@ -211,6 +284,7 @@ record LargeVersionBenchmark(
     table.add("time", cost.seconds(), "s");
     cost.addRoles(table, version.dataBytes());
     table.report(title, done);
+    return cost;
   }
 
   private List<WeeklyPeer> peers() {
@@ -226,7 +300,7 @@ record LargeVersionBenchmark(
         continue;
       }
       long dataBytes = disk.dataBytes();
-      Sample sample = peer.send(disk.file());
+      Sample sample = peer.send(disk.qcow2());
       progress.accept(
           String.format(
               Locale.ROOT,

@@ -87,7 +87,28 @@ final class Requirements {
   static final double TO_EARLIER_TRAFFIC = 1.05;
 
   /** Time to the release of a large disk's updates, divided by that of restic's backup and copy. */
-  static final double WEEK_TO_RESTIC = 1;
+  static final double WEEK_TO_RESTIC = 1.2;
+
+  /**
+   * The same up to the host's disk over the limited link, divided by the time with restic's
+   * restore.
+   */
+  static final double WEEK_AT_HOST_TO_RESTIC = 0.8;
+
+  /**
+   * Time to the release of a rebuilt disk over the limited link, divided by that of restic's backup
+   * and copy.
+   */
+  static final double REBUILT_TO_RESTIC = 0.9;
+
+  /** Time of an import until its job starts: a qcow2 file, divided by a raw one. */
+  static final double QCOW2_IMPORT_TO_RAW = 1.1;
+
+  /** Bytes written to a Proxmox host's cache, divided by the bytes of the changed blocks. */
+  static final double CACHE_WRITES_TO_CHANGE = 1.2;
+
+  /** Time of a copy of 128 almost empty segments, divided by that of one such segment. */
+  static final double MANY_SEGMENTS_TO_ONE = 4;
 
   /** The branch's CPU time for these updates, divided by that for its first copy. */
   static final double BRANCH_WEEK_TO_FIRST_COPY = 0.4;

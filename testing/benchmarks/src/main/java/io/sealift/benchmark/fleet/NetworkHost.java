@@ -56,7 +56,8 @@ public final class NetworkHost implements AutoCloseable {
     return task;
   }
 
-  <T> T call(Callable<T> work) throws IOException, InterruptedException {
+  /** Runs the work on a new thread of this machine, and waits for its result. */
+  public <T> T call(Callable<T> work) throws IOException, InterruptedException {
     return await(start(work));
   }
 

@@ -83,4 +83,24 @@ public record LargeDisk(Path parts, Path file, long realBytes, int copies) {
         List.of(step, String.valueOf(number), file.toString()),
         TIMEOUT);
   }
+
+  /**
+   * Converts the current version to a qcow2 file, as a builder would deliver it, and returns that
+   * file.
+   */
+  public Path toQcow2() throws IOException, InterruptedException {
+    Path qcow2 = qcow2();
+    Programs.run(
+        file.resolveSibling(""),
+        List.of(
+            "qemu-img", "convert", "-f", "raw", "-O", "qcow2", file.toString(), qcow2.toString()),
+        TIMEOUT);
+    Directories.syncAll(qcow2);
+    return qcow2;
+  }
+
+  /** Returns the file of the last {@link #toQcow2}. */
+  public Path qcow2() {
+    return file.resolveSibling("disk.qcow2");
+  }
 }

@@ -2,6 +2,7 @@ package io.sealift.benchmark.large;
 
 import io.sealift.benchmark.measure.ResultGroupBuilder;
 import io.sealift.benchmark.measure.Sample;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -11,8 +12,10 @@ import java.util.Objects;
  *
  * @param linkBytes between the head office and the branch, in both directions
  * @param roles in the order in which they are shown
+ * @param phases the step's timeline
  */
-public record StepCost(double seconds, long linkBytes, Map<String, Usage> roles) {
+public record StepCost(
+    double seconds, long linkBytes, Map<String, Usage> roles, List<Timeline.Phase> phases) {
   private static final double MIB = 1 << 20;
   private static final double GIB = 1 << 30;
 

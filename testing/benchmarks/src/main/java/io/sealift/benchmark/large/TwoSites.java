@@ -9,7 +9,6 @@ import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,9 +22,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A head office and a branch with a replication rule, on a link without a limit. Each role and each
- * command is a process of {@code ./sealift} that inherits this process's environment. Needs root.
- * Confined to one thread.
+ * A head office and a branch with a replication rule, and a host with the imitation of Proxmox at
+ * the branch. Their link has no limit until {@link #limitLink}. Each role and each command is a
+ * process of {@code ./sealift} that inherits this process's environment. Needs root. Confined to
+ * one thread.
  */
 public final class TwoSites implements AutoCloseable {
   public static final String CLIENT = "client";
@@ -35,7 +35,9 @@ public final class TwoSites implements AutoCloseable {
 
   private static final String IMPORT = "image import --name web --region north --wait --timeout 1h";
   private static final String FOLLOW =
-      "image follow web --region shop --once --disk-reserve 1GiB --run";
+      "image follow web --region shop --once --disk-reserve 1GiB --keep 1 --into proxmox:local-lvm";
+  static final String BRANCH_ADDRESS = "10.216.2.2";
+  private static final long POLL_MILLIS = 20;
 
   private static final String OFFICE_ADDRESS = "10.216.2.1";
   private static final Duration TIMEOUT = Duration.ofHours(1);
@@ -48,6 +50,11 @@ public final class TwoSites implements AutoCloseable {
   private static final String WITH_BOOT_ID =
       "mount --bind \"$0\" /proc/sys/kernel/random/boot_id && exec \"$@\"";
 
+  /** Shows the host's command the imitation's /etc/pve. */
+  private static final String WITH_PROXMOX =
+      "mount -t overlay pve -o lowerdir=pve/etc:/etc /etc && mount --bind pve/etc/pve /etc/pve &&"
+          + " IMITATED_ROOT=$PWD/pve PATH=$PWD/pve:$PATH exec \"$@\"";
+
   private final Path directory;
   private final Site office = new Site("north", new NetworkHost());
   private final Site branch = new Site("shop", new NetworkHost());
@@ -55,8 +62,11 @@ public final class TwoSites implements AutoCloseable {
 
   private boolean hasRule;
 
+  /** The end of a phase that something outside the command shows. */
+  private record Milestone(String phase, Condition isReached) {}
+
   private interface Step {
-    Usage run() throws IOException, InterruptedException;
+    Usage run(Timeline timeline) throws IOException, InterruptedException;
   }
 
   private record Site(String region, NetworkHost host) {}
@@ -65,7 +75,10 @@ public final class TwoSites implements AutoCloseable {
     boolean holds() throws IOException, InterruptedException;
   }
 
-  /** Takes an empty directory. Only root may own it and its parents, because it gets a hook. */
+  /**
+   * Takes an empty directory. Only root may own it and its parents, because it gets programs that
+   * root runs.
+   */
   public TwoSites(Path directory) throws IOException, InterruptedException {
     this.directory = directory;
   }
@@ -84,7 +97,8 @@ public final class TwoSites implements AutoCloseable {
   public void open() throws IOException, InterruptedException {
     office.host().shell("ip link add wan type veth peer wan netns " + branch.host().id());
     configure(office, OFFICE_ADDRESS);
-    configure(branch, "10.216.2.2");
+    configure(branch, BRANCH_ADDRESS);
+    DelayedLink.connect(office.host(), branch.host());
     run(office, "server init --json --region north --dir north --host " + OFFICE_ADDRESS);
     startServer(OFFICE, office, "region-agent");
     startServer(CONTROL, office, "kafka");
@@ -96,10 +110,41 @@ public final class TwoSites implements AutoCloseable {
     startServer(BRANCH, branch, "region-agent");
     await("the branch's agent", () -> onlineRegions() == 2);
 
-    Path hook =
-        Files.writeString(
-            directory.resolve("hook"), "#!/bin/sh\nln -sf \"$SEALIFT_DISK\" \"$0.qcow2\"\n");
-    Files.setPosixFilePermissions(hook, PosixFilePermissions.fromString("rwx------"));
+    branch
+        .host()
+        .shell(
+            "cd '%s'; mkdir -p pve/etc; install '%s' pve; ln -s qm pve/pvesh; IMITATED_ROOT=$PWD/pve pve/qm imitate cluster"
+                .formatted(directory, UserCommands.testScript("platforms/qm")));
+  }
+
+  NetworkHost officeHost() {
+    return office.host();
+  }
+
+  NetworkHost branchHost() {
+    return branch.host();
+  }
+
+  /** Sends all further packets, also those of open connections, over a {@link DelayedLink}. */
+  public void limitLink() throws IOException, InterruptedException {
+    office
+        .host()
+        .shell(
+            "ip route add %s/32 dev %s src %s"
+                .formatted(BRANCH_ADDRESS, DelayedLink.DEVICE, OFFICE_ADDRESS));
+    branch
+        .host()
+        .shell(
+            "ip route add %s/32 dev %s src %s"
+                .formatted(OFFICE_ADDRESS, DelayedLink.DEVICE, BRANCH_ADDRESS));
+  }
+
+  /** Runs a command at the head office, or else at the branch, and returns its seconds. */
+  public double time(boolean isAtOffice, String line, Path... files)
+      throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    run(isAtOffice ? office : branch, line, files);
+    return (System.nanoTime() - start) / 1e9;
   }
 
   private void configure(Site site, String address) throws IOException, InterruptedException {
@@ -119,13 +164,29 @@ public final class TwoSites implements AutoCloseable {
   /** Imports the next version at the head office, and waits until the branch has it too. */
   public StepCost release(Path disk) throws IOException, InterruptedException {
     if (hasRule) {
-      return measure(CLIENT, () -> run(office, IMPORT, disk));
+      return measure(
+          CLIENT,
+          timeline -> {
+            Usage client =
+                run(
+                    office,
+                    List.of(),
+                    IMPORT,
+                    timeline,
+                    List.of(
+                        new Milestone("the client hashes", () -> versionsAt(office) > 1),
+                        new Milestone(
+                            "the head office stores the version", () -> versionsAt(branch) > 1)),
+                    disk);
+            timeline.lap("the branch stores the version");
+            return client;
+          });
     }
     // A rule needs an image, so the first copy is started by hand.
     StepCost first =
         measure(
             CLIENT,
-            () -> {
+            timeline -> {
               Usage client = run(office, IMPORT, disk);
               run(office, "image copy web --to shop --wait");
               return client;
@@ -138,17 +199,35 @@ public final class TwoSites implements AutoCloseable {
 
   /** Fetches the latest version to a host at the branch. */
   public StepCost follow() throws IOException, InterruptedException {
-    StepCost all = measure("host", () -> run(branch, FOLLOW, directory.resolve("hook")));
+    Condition isCached = () -> Files.readString(directory.resolve("errors")).contains("giving web");
+    StepCost all =
+        measure(
+            "host",
+            timeline -> {
+              Usage host =
+                  run(
+                      branch,
+                      List.of("sh", "-c", WITH_PROXMOX, "sh"),
+                      FOLLOW,
+                      timeline,
+                      List.of(new Milestone("the host updates its cache", isCached)));
+              timeline.lap("the imitation of Proxmox copies the disk");
+              return host;
+            });
     Map<String, Usage> roles = new LinkedHashMap<>(all.roles());
     roles.keySet().removeAll(List.of(OFFICE, CONTROL));
-    return new StepCost(all.seconds(), all.linkBytes(), roles);
+    return new StepCost(all.seconds(), all.linkBytes(), roles, all.phases());
   }
 
   /** Fails unless the host's disk has the same content as this raw file. */
   public void verifyHost(Path disk) throws IOException, InterruptedException {
     Programs.run(
         directory,
-        List.of("qemu-img", "compare", "-f", "qcow2", "-F", "raw", "hook.qcow2", disk.toString()),
+        List.of(
+            "sh",
+            "-c",
+            "qemu-img compare -f qcow2 -F raw pve/var/lib/imitated-pve/*/base-*-disk-0 \"$0\"",
+            disk.toString()),
         TIMEOUT);
   }
 
@@ -157,7 +236,8 @@ public final class TwoSites implements AutoCloseable {
     Map<String, Usage> before = serverUsage();
     long linkBefore = linkBytes();
     long start = System.nanoTime();
-    Usage command = step.run();
+    Timeline timeline = new Timeline();
+    Usage command = step.run(timeline);
     double seconds = (System.nanoTime() - start) / 1e9;
     long link = linkBytes() - linkBefore;
     await(
@@ -169,7 +249,7 @@ public final class TwoSites implements AutoCloseable {
     roles.put(role, command);
     roles.putAll(serverUsage());
     before.forEach((server, earlier) -> roles.merge(server, earlier, Usage::since));
-    return new StepCost(seconds, link, roles);
+    return new StepCost(seconds, link, roles, timeline.phases());
   }
 
   private Map<String, Usage> serverUsage() throws IOException {
@@ -181,10 +261,16 @@ public final class TwoSites implements AutoCloseable {
   }
 
   private long linkBytes() throws IOException, InterruptedException {
-    JsonNode link =
-        StrictJson.mapper().readTree(branch.host().shell("ip -json -stats link show wan"));
-    return link.requiredAt("/0/stats64/rx/bytes").asLong()
-        + link.requiredAt("/0/stats64/tx/bytes").asLong();
+    long bytes = 0;
+    for (JsonNode link :
+        StrictJson.mapper().readTree(branch.host().shell("ip -json -stats link show"))) {
+      if (!link.required("ifname").asText().equals("lo")) {
+        bytes +=
+            link.requiredAt("/stats64/rx/bytes").asLong()
+                + link.requiredAt("/stats64/tx/bytes").asLong();
+      }
+    }
+    return bytes;
   }
 
   private int versionsAt(Site site) throws IOException {
@@ -239,7 +325,24 @@ public final class TwoSites implements AutoCloseable {
   /** Runs a command, which must succeed. The files are its last arguments. */
   private Usage run(Site site, String line, Path... files)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("time", "-o", "usage", "-f", Usage.TIME_FORMAT));
+    return run(site, List.of(), line, new Timeline(), List.of(), files);
+  }
+
+  /**
+   * Runs a command, and ends a phase of the timeline at each milestone.
+   *
+   * @param wrapper a program that gets the command as its arguments; may be empty
+   */
+  private Usage run(
+      Site site,
+      List<String> wrapper,
+      String line,
+      Timeline timeline,
+      List<Milestone> milestones,
+      Path... files)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(wrapper);
+    command.addAll(List.of("time", "-o", "usage", "-f", Usage.TIME_FORMAT));
     command.addAll(List.of("setpriv", "--pdeathsig", "KILL", UserCommands.launcher()));
     command.addAll(List.of(line.split(" ", -1)));
     Stream.of(files).map(Path::toString).forEach(command::add);
@@ -251,6 +354,12 @@ public final class TwoSites implements AutoCloseable {
                 processAt(site, command)
                     .redirectOutput(output.toFile())
                     .redirectError(errors.toFile()));
+    for (Milestone milestone : milestones) {
+      while (process.isAlive() && !milestone.isReached().holds()) {
+        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      }
+      timeline.lap(milestone.phase());
+    }
     if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS) || process.exitValue() != 0) {
       process.destroyForcibly();
       throw new IOException(
@@ -282,6 +391,14 @@ public final class TwoSites implements AutoCloseable {
         process.onExit().completeOnTimeout(process, 10, TimeUnit.SECONDS).join();
         process.destroyForcibly().onExit().join();
       }
+    }
+    try {
+      office.host().shell("ip link delete " + DelayedLink.DEVICE);
+      branch.host().shell("ip link delete " + DelayedLink.DEVICE);
+    } catch (IOException e) {
+      // The sites were never opened, so they have no link.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
     office.host().close();
     branch.host().close();

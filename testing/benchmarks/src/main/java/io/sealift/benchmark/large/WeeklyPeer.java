@@ -59,7 +59,7 @@ public enum WeeklyPeer {
     return new Sample(time.seconds(), time.cpuSeconds(), sent);
   }
 
-  private Path directory(Path disk) {
+  Path directory(Path disk) {
     return disk.resolveSibling(nameInScript);
   }
 

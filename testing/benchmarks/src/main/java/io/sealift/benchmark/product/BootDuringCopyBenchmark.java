@@ -70,7 +70,7 @@ public record BootDuringCopyBenchmark(BenchCluster cluster, Path work) {
         "create-guest.sh",
         work,
         List.of(
-            testScript("guest/build-guest"),
+            UserCommands.testScript("guest/build-guest"),
             guest.toString(),
             disk.toString(),
             Long.toString(dataBytes)),
@@ -170,15 +170,6 @@ public record BootDuringCopyBenchmark(BenchCluster cluster, Path work) {
             "bash",
             "-c",
             "exec \"$0\" %d %s".formatted(OWN, arguments),
-            testScript("network/long-link")));
-  }
-
-  /** The benchmarks always run in a checkout, so they can use the scripts of its tests. */
-  private static String testScript(String name) {
-    return Path.of(UserCommands.launcher())
-        .resolveSibling("testing/system/src/test/resources")
-        .resolve(name)
-        .toAbsolutePath()
-        .toString();
+            UserCommands.testScript("network/long-link")));
   }
 }

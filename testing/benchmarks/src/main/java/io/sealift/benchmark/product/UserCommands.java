@@ -150,4 +150,13 @@ public record UserCommands(BenchCluster cluster, Path directory) {
     Sample time = watch.stop();
     return new TimedOutput(time, StrictJson.mapper().readTree(result.toFile()));
   }
+
+  /** Returns the absolute path of a script among the resources of the system tests. */
+  public static String testScript(String name) {
+    return Path.of(launcher())
+        .resolveSibling("testing/system/src/test/resources")
+        .resolve(name)
+        .toAbsolutePath()
+        .toString();
+  }
 }

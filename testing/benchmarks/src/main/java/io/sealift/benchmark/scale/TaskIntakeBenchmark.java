@@ -117,11 +117,6 @@ final class TaskIntakeBenchmark {
    * use most of the processor time. Confined to the fetcher's thread.
    */
   private static final class FakeWorkers implements TaskFetcher.Workers {
-    @Override
-    public int tasksPerFetch() {
-      return 1;
-    }
-
     private final Runnable firstTask;
     private final Runnable lastTask;
     private int taken;
@@ -129,6 +124,11 @@ final class TaskIntakeBenchmark {
     FakeWorkers(Runnable firstTask, Runnable lastTask) {
       this.firstTask = firstTask;
       this.lastTask = lastTask;
+    }
+
+    @Override
+    public int tasksPerFetch() {
+      return 1;
     }
 
     @Override
