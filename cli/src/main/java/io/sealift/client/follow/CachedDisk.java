@@ -63,7 +63,7 @@ record CachedDisk(Path qcow2, long sizeBytes) {
       layout.writeMetadata(
           (bytes, position) -> {
             output.seek(position);
-            output.write(bytes.array());
+            output.write(bytes.array(), bytes.arrayOffset(), bytes.limit());
           });
       byte[] bytes = new byte[disk.geometry().blockSizeBytes()];
       for (BlockSet blocks : dataBlocks) {

@@ -245,16 +245,16 @@ final class PatternPass {
       throws IOException, InterruptedException, CommandFailure {
     Optional<String> token = ImageFollowUpdater.changeToken(effects.catalog(), image);
     if (!takenNames.contains(image)) {
-      boolean isKnownAsUnfit =
+      Optional<String> knownUnfitReason =
           Optional.ofNullable(skipped.get(image))
               .filter(entry -> entry.isUnfit() && entry.result().wanted().equals(token))
-              .isPresent();
+              .map(entry -> entry.result().report().error().orElse(image));
       // A name without a token has no released version yet.
-      if (token.isEmpty() || (isKnownAsUnfit && host.byTimer())) {
+      if (token.isEmpty() || (knownUnfitReason.isPresent() && host.byTimer())) {
         return;
       }
-      if (isKnownAsUnfit) {
-        messages.accept("skipped: " + skipped.get(image).result().report().error().orElse(image));
+      if (knownUnfitReason.isPresent()) {
+        messages.accept("skipped: " + knownUnfitReason.get());
         return;
       }
       if (pattern.forImage(image).isEmpty()) {
