@@ -179,7 +179,7 @@ final class RoleChecks {
                 CheckResult.notChecked(
                     "name",
                     text
-                        + "does not work from here (%s); run the doctor at a branch"
+                        + "does not work from here (%s); run the doctor at a remote site"
                             .formatted(fault.finding())))
         .orElseGet(() -> CheckResult.ok("name", text + "answers"));
   }

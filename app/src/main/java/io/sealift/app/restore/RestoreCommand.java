@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
     name = "restore",
     description = {
       "Bring the head office back from a backup.",
-      "For a branch, use 'region add'.",
+      "For a remote site, use 'region add'.",
       "It keeps an intact journal and every key of a newer key ring. It can be repeated."
     })
 public final class RestoreCommand extends Subcommand {
@@ -54,8 +54,8 @@ public final class RestoreCommand extends Subcommand {
   @Parameters(
       paramLabel = "FILE",
       description =
-          "A backup of the head office; for a directory, its newest one. Each branch has them in"
-              + " /var/lib/sealift/keys/backups.",
+          "A backup of the head office; for a directory, its newest one. Each remote site has them"
+              + " in /var/lib/sealift/keys/backups.",
       converter = PathConverter.Unrestricted.class)
   private Path source = Path.of("");
 

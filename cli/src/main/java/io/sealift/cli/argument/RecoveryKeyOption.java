@@ -21,7 +21,8 @@ public final class RecoveryKeyOption {
   @Option(
       names = "--recovery-key",
       paramLabel = "KEYFILE",
-      description = "File with the recovery key; - for standard input. Never use it at a branch.",
+      description =
+          "File with the recovery key; - for standard input. Never use it at a remote site.",
       converter = PathConverter.Unrestricted.class)
   private @Nullable Path file;
 

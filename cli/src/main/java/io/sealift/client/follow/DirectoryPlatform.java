@@ -13,7 +13,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -31,13 +34,14 @@ import java.util.regex.Pattern;
  *
  * <p>Each version is first written into its own folder below {@code .sealift}, beside its ownership
  * tag. The visible names are hard links to those files. So a name belongs to Sealift exactly if it
- * is such a link, and a reader never sees a file that changes.
+ * is such a link, and a reader never sees a file that changes. A file that another program has
+ * overwritten in place is no longer Sealift's: it keeps its visible names, and its version is lost.
  */
 record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform {
   private static final String HIDDEN_DIRECTORY = ".sealift";
   private static final String TAG_FILE = ".tag";
 
-  /** Exists once all files of a version are durable. */
+  /** Exists once all files of a version are durable. It lists their {@link #stamp}s. */
   private static final String COMPLETE_FILE = ".complete";
 
   private static final String CHECKSUM_SUFFIX = ".sha256";
@@ -51,6 +55,61 @@ record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform
     String id() {
       return String.valueOf(folder.getFileName());
     }
+
+    /** Returns the recorded stamps, or none if the version is unfinished. */
+    List<String> stamps() throws IOException {
+      Path file = folder.resolve(COMPLETE_FILE);
+      return Files.exists(file) ? Files.readAllLines(file) : List.of();
+    }
+
+    /** Returns the recorded files that another program has changed or deleted. */
+    Set<Path> changedFiles() throws IOException {
+      List<String> stamps = stamps();
+      Set<Path> changed = new TreeSet<>();
+      for (String recorded : stamps) {
+        Path file = folder.resolve(recorded.substring(0, recorded.indexOf(' ')));
+        if (Files.notExists(file)
+            || !stamps.contains(stamp(file, Files.getLastModifiedTime(file)))) {
+          changed.add(file);
+        }
+      }
+      return changed;
+    }
+
+    /** Marks the version as complete, and sets the modification time of its files. */
+    void setTime(FileTime time) throws IOException {
+      List<String> stamps = new ArrayList<>();
+      for (Path file : files) {
+        // The present stamp stays valid, in case the pass is killed before it sets the time.
+        stamps.add(stamp(file, Files.getLastModifiedTime(file)));
+        stamps.add(stamp(file, time));
+      }
+      AtomicFile.writePrivate(folder.resolve(COMPLETE_FILE), String.join("\n", stamps));
+      for (Path file : files) {
+        Files.setLastModifiedTime(file, time);
+      }
+    }
+  }
+
+  /** Describes a file by its name, size and modification time, which any write changes. */
+  private static String stamp(Path file, FileTime time) throws IOException {
+    return "%s %d %s".formatted(file.getFileName(), Files.size(file), time);
+  }
+
+  /**
+   * Returns a whole second that is later than all files of this name. Web clients that ask by date
+   * then also notice a rollback.
+   */
+  private FileTime nextTime() throws IOException {
+    long seconds = Instant.now().getEpochSecond();
+    for (StoredVersion version : versions()) {
+      for (Path file : version.files()) {
+        if (isLinked(directory().resolve(file.getFileName()), file)) {
+          seconds = Math.max(seconds, Files.getLastModifiedTime(file).to(TimeUnit.SECONDS) + 1);
+        }
+      }
+    }
+    return FileTime.from(seconds, TimeUnit.SECONDS);
   }
 
   private Path directory() {
@@ -153,7 +212,8 @@ record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform
       }
       // A version whose names were all deleted only takes space. One that lacks some gets them back
       // when it is made current.
-      boolean isComplete = Files.exists(version.folder().resolve(COMPLETE_FILE)) && linkCount > 0;
+      boolean isComplete =
+          !version.stamps().isEmpty() && version.changedFiles().isEmpty() && linkCount > 0;
       templates.add(
           new Template(
               version.id(), version.tag(), isComplete, isComplete && linkCount == links.size()));
@@ -186,7 +246,7 @@ record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform
     }
     var version = new StoredVersion(folder, tag, files);
     requireNoForeignFile(links(version, true).keySet());
-    AtomicFile.writePrivate(folder.resolve(COMPLETE_FILE), "");
+    version.setTime(nextTime());
     publish(version, false);
   }
 
@@ -249,7 +309,11 @@ record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform
   @Override
   public void makeCurrent(Template target, List<Template> others)
       throws IOException, CommandFailure {
-    publish(find(target), true);
+    StoredVersion current = find(target);
+    if (!target.isCurrent()) {
+      current.setTime(nextTime());
+    }
+    publish(current, true);
     // The current name of another version is left only if it has another extension.
     for (StoredVersion version : versions()) {
       if (!version.id().equals(target.id())) {
@@ -271,6 +335,10 @@ record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform
   /** Deletes the ownership tag last, so that the next pass finishes after a kill. */
   @Override
   public void remove(Template template) throws IOException {
+    // Without its hidden link, a changed file is foreign, so its visible names stay.
+    for (Path file : find(template).changedFiles()) {
+      Files.deleteIfExists(file);
+    }
     StoredVersion version = find(template);
     Files.deleteIfExists(version.folder().resolve(COMPLETE_FILE));
     unlink(links(version, true));

@@ -17,7 +17,11 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -34,6 +38,7 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
   /** The directory for the files that a platform needs only while it adds a template. */
   private static final String SCRATCH_DIRECTORY = "scratch";
 
+  private static final String LOCK_FILE = "lock";
   private static final String QCOW2_SUFFIX = ".qcow2";
   private static final String SPARSE_SUFFIX = ".sparse" + QCOW2_SUFFIX;
 
@@ -57,14 +62,22 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
    * @throws CommandFailure with {@code REFUSED} if another run holds the lock
    */
   public FileChannel lock() throws IOException, CommandFailure {
+    return tryLock()
+        .orElseThrow(
+            () ->
+                CommandFailure.refused(
+                    "another pass for %s runs; wait for it".formatted(config.id())));
+  }
+
+  private Optional<FileChannel> tryLock() throws IOException {
     FileChannel lock =
         FileChannel.open(
-            directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            directory.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     if (FileLocks.acquire(directory, lock::tryLock) == null) {
       lock.close();
-      throw CommandFailure.refused("another pass for %s runs; wait for it".formatted(config.id()));
+      return Optional.empty();
     }
-    return lock;
+    return Optional.of(lock);
   }
 
   /** The file of the disk with this number, from 0. */
@@ -87,8 +100,8 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
   }
 
   /**
-   * Ensures that the cache has space for a new version. Evicts the previous version's disks if that
-   * frees enough space, even though this forces a full download.
+   * Ensures that the cache has space for a new version. Evicts cached disks if that frees enough
+   * space, even though this forces a full download.
    *
    * @param scratchBytes the size of the temporary files that the platform's import needs
    * @param isInPlace whether the new version is written over the sparse files of the previous one
@@ -103,18 +116,46 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
     if (!spaceCheck(neededBytes).isSufficient(config)) {
       deleteUnfinished();
     }
-    if (!spaceCheck(neededBytes).isSufficient(config)) {
-      List<Path> cachedDisks = files(name -> name.endsWith(QCOW2_SUFFIX));
-      long cachedBytes = 0;
-      for (Path file : cachedDisks) {
-        cachedBytes += usedBytes(file);
-      }
-      if (spaceCheck(wholeBytes).afterDeleting(cachedBytes).isSufficient(config)) {
-        delete(cachedDisks);
-        neededBytes = wholeBytes;
-      }
+    if (!spaceCheck(neededBytes).isSufficient(config) && evictFor(wholeBytes)) {
+      neededBytes = wholeBytes;
     }
     spaceCheck(neededBytes).require(config, template.tag());
+  }
+
+  /**
+   * Deletes this entry's cached disks, and as many of other entries as are needed, the oldest
+   * first. Returns false, and deletes nothing, if all of them would not free enough space.
+   */
+  private boolean evictFor(long neededBytes) throws IOException {
+    List<TemplateDiskCache> caches = new ArrayList<>(List.of(this));
+    Directories.list(Objects.requireNonNull(directory.getParent())).stream()
+        .filter(other -> !other.equals(directory) && Files.exists(other.resolve(LOCK_FILE)))
+        .sorted(Comparator.comparing(other -> other.toFile().lastModified()))
+        .forEach(other -> caches.add(new TemplateDiskCache(other, config)));
+    List<FileChannel> locks = new ArrayList<>();
+    try {
+      List<Path> evicted = new ArrayList<>();
+      long freedBytes = 0;
+      for (TemplateDiskCache cache : caches) {
+        List<Path> disks = cache.files(name -> name.endsWith(QCOW2_SUFFIX));
+        if (!disks.isEmpty()
+            && (cache.equals(this) || cache.tryLock().map(locks::add).isPresent())) {
+          for (Path disk : disks) {
+            freedBytes += usedBytes(disk);
+          }
+          evicted.addAll(disks);
+        }
+        if (spaceCheck(neededBytes).afterDeleting(freedBytes).isSufficient(config)) {
+          delete(evicted);
+          return true;
+        }
+      }
+      return false;
+    } finally {
+      for (FileChannel lock : locks) {
+        lock.close();
+      }
+    }
   }
 
   /**

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -156,6 +157,30 @@ final class DirectoryPlatformTest {
 
     assertThat(images.resolve("web.v1.qcow2")).hasContent("mine");
     assertThat(images.resolve("web.v1.qcow2.sha256")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"echo mine >web.qcow2", "printf mine | dd of=web.qcow2 conv=notrunc"})
+  void aFileThatWasOverwrittenInPlaceIsNeitherOfferedNorDeleted(String command) throws Exception {
+    release(1);
+    shell("cd images; " + command + "; cp web.qcow2 ../mine");
+
+    assertThatThrownBy(() -> release(1))
+        .hasMessageContaining("exists, and Sealift has not created it");
+    shell("cd images; cmp web.qcow2 ../mine; rm web.qcow2 web.v1.qcow2");
+    release(1);
+    shell("qemu-img compare images/web.qcow2 1.raw");
+  }
+
+  @Test
+  void afterARollbackTheCurrentFileIsNewerThanTheWithdrawnOne() throws Exception {
+    release(1);
+    release(2);
+    FileTime withdrawn = Files.getLastModifiedTime(images.resolve("web.qcow2"));
+    release(1);
+
+    assertThat(Files.getLastModifiedTime(images.resolve("web.qcow2"))).isGreaterThan(withdrawn);
+    assertThat(site.exports).isEqualTo(2);
   }
 
   /** Each script undoes the last steps of adding version 2, as a kill leaves them. */

@@ -315,6 +315,21 @@ final class TemplateReconcilerTest {
   }
 
   @Test
+  void theCopyOfAnotherEntryGoesIfThatMakesRoom() throws Exception {
+    Path other = Files.createDirectory(cache.resolveSibling("db-incus"));
+    Files.createFile(other.resolve("lock"));
+    TestSite.withLength(other.resolve("db.qcow2"), 200 * GIB);
+    leaveInCache(-300);
+    assertThatThrownBy(() -> release(1)).isInstanceOf(InsufficientSpaceException.class);
+    assertThat(other.resolve("db.qcow2")).exists();
+
+    leaveInCache(-100);
+    // The file is sparse, so deleting it frees nothing.
+    assertThatThrownBy(() -> release(1)).isInstanceOf(InsufficientSpaceException.class);
+    assertThat(other.resolve("db.qcow2")).doesNotExist();
+  }
+
+  @Test
   void theOlderCopyGoesIfThatMakesRoom() throws Exception {
     release(1);
     TestSite.withLength(cache.resolve("web.qcow2"), 200 * GIB);

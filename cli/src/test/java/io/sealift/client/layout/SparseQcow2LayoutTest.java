@@ -47,7 +47,7 @@ class SparseQcow2LayoutTest {
       layout.writeMetadata(
           (bytes, position) -> {
             image.seek(position);
-            image.write(bytes.array());
+            image.write(bytes.array(), bytes.arrayOffset(), bytes.limit());
           });
     }
     Process qemu =

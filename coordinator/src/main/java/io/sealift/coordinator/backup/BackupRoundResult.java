@@ -161,7 +161,7 @@ record BackupRoundResult(
     if (excess.isPresent() && remoteSites().findAny().isPresent()) {
       return status.toJson(
           BackupState.UNSENT,
-          "it is too large for the branches, so set coordinator.backup-directory, or reduce its"
+          "it is too large for the remote sites, so set coordinator.backup-directory, or reduce its"
               + " largest part: "
               + excess.get());
     }
@@ -171,7 +171,7 @@ record BackupRoundResult(
     if (isSingleMachine()) {
       return status.toJson(BackupState.LOCAL, "the cluster has only one machine");
     }
-    return status.toJson(BackupState.UNSENT, "no branch has received it yet");
+    return status.toJson(BackupState.UNSENT, "no remote site has received it yet");
   }
 
   /**

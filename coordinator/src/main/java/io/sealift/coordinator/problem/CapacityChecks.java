@@ -84,7 +84,7 @@ final class CapacityChecks {
     long limit = ViewMessage.BackupPiece.MAX_BACKUP_BYTES;
     if (backupBytes > limit / 2) {
       String detail =
-          "It has %s, and branches take at most %s. Keep fewer images, or set coordinator.backup-directory to another drive."
+          "It has %s, and remote sites take at most %s. Keep fewer images, or set coordinator.backup-directory to another drive."
               .formatted(ByteSize.formatRounded(backupBytes), ByteSize.formatRounded(limit));
       findings.add(
           warning(ProblemCode.BACKUP_LARGE, "The head office's backup is large", detail, largest)

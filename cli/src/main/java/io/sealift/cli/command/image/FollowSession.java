@@ -7,6 +7,7 @@ import io.sealift.client.follow.ImageFollowConfig;
 import io.sealift.client.follow.LastFollowResult;
 import io.sealift.client.follow.RollbackGuard;
 import io.sealift.client.follow.TemplateDiskCache;
+import io.sealift.client.follow.TemplateReconciler;
 import io.sealift.client.follow.VmTemplatePlatform;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
@@ -156,6 +157,18 @@ final class FollowSession implements PatternPass.Effects {
       throws IOException, InterruptedException, CommandFailure {
     var unused = TemplateDiskCache.create(paths.workDirectory(entry), entry);
     return !platform(entry).list().isEmpty();
+  }
+
+  @Override
+  @SuppressWarnings("try") // The lock only has to be held.
+  public void removeIncompleteTemplates(ImageFollowConfig entry)
+      throws IOException, InterruptedException, CommandFailure {
+    TemplateDiskCache cache = TemplateDiskCache.create(paths.workDirectory(entry), entry);
+    try (FileChannel unusedLock = cache.lock()) {
+      var unused =
+          new TemplateReconciler(cache, platform(entry), Optional.empty(), messages)
+              .completeTemplates();
+    }
   }
 
   @Override

@@ -54,6 +54,10 @@ final class PatternPass {
     boolean hasTemplates(ImageFollowConfig entry)
         throws IOException, InterruptedException, CommandFailure;
 
+    /** Removes a name's incomplete templates, such as versions with deleted files. */
+    void removeIncompleteTemplates(ImageFollowConfig entry)
+        throws IOException, InterruptedException, CommandFailure;
+
     /** Makes the head office forget this host's report about a name, if it has one. */
     void removeReport(HostReport report) throws IOException, InterruptedException;
   }
@@ -122,6 +126,7 @@ final class PatternPass {
     }
     names.removeIf(this::isOverridden);
     releaseNamesOutside(names);
+    cleanUpNamesOutside(names);
 
     Path runningFile = paths.workDirectory(pattern).resolve(RUNNING_FILE);
     for (String image :
@@ -162,8 +167,8 @@ final class PatternPass {
   private boolean isOverridden(String image) {
     return pattern
         .forImage(image)
-        .filter(entry -> otherEntries.stream().anyMatch(other -> other.overrides(entry)))
-        .isPresent();
+        .map(entry -> otherEntries.stream().anyMatch(other -> other.overrides(entry)))
+        .orElseGet(() -> otherEntries.stream().anyMatch(other -> other.image().equals(image)));
   }
 
   /** Puts names whose last pass has failed behind the others, and the one of a killed pass last. */
@@ -241,6 +246,19 @@ final class PatternPass {
     }
   }
 
+  /** No pass runs for a name that has left the site, so nothing else would free this space. */
+  private void cleanUpNamesOutside(List<String> names) throws InterruptedException {
+    for (String image : takenNames) {
+      try {
+        if (!names.contains(image) && !isOverridden(image)) {
+          effects.removeIncompleteTemplates(pattern.forImage(image).orElseThrow());
+        }
+      } catch (IOException | CommandFailure e) {
+        messages.warn(image + ": " + CommandErrorHandler.message(e));
+      }
+    }
+  }
+
   private void follow(String image, List<String> names)
       throws IOException, InterruptedException, CommandFailure {
     Optional<String> token = ImageFollowUpdater.changeToken(effects.catalog(), image);
@@ -258,11 +276,11 @@ final class PatternPass {
         return;
       }
       if (pattern.forImage(image).isEmpty()) {
-        skip(
-            image,
-            token,
-            "%s cannot name a template; follow it on its own, with --as".formatted(image));
-        return;
+        CommandFailure failure =
+            CommandFailure.refused(
+                "%s cannot name a template; follow it on its own, with --as".formatted(image));
+        reportRefusal(pattern, image, token, failure);
+        throw failure;
       }
       take(pattern.forImage(image).orElseThrow(), token, names);
     }
@@ -298,18 +316,24 @@ final class PatternPass {
       }
       requireFreePlace(names);
     } catch (IOException | CommandFailure e) {
-      LastFollowResult result =
-          skippedResult(entry, entry.image(), token, CommandErrorHandler.message(e));
-      // The head office chooses the names, so it must not get a report for each of thousands.
-      if (++refusalCount <= MAX_NAMES && (host.matchesTimer() || !host.hasTimer())) {
-        result = result.reportIfDue(effects, result.at(), messages);
-      }
-      skipped.put(entry.image(), new PatternState.Skipped(result, false));
+      reportRefusal(entry, entry.image(), token, e);
       throw e;
     }
     takenNames.add(entry.image());
     skipped.remove(entry.image());
     saveState();
+  }
+
+  private void reportRefusal(
+      ImageFollowConfig entry, String image, Optional<String> token, Exception failure)
+      throws InterruptedException {
+    LastFollowResult result =
+        skippedResult(entry, image, token, CommandErrorHandler.message(failure));
+    // The head office chooses the names, so it must not get a report for each of thousands.
+    if (++refusalCount <= MAX_NAMES && (host.matchesTimer() || !host.hasTimer())) {
+      result = result.reportIfDue(effects, result.at(), messages);
+    }
+    skipped.put(image, new PatternState.Skipped(result, false));
   }
 
   /** A name that has left the site gives up its place only when its templates are deleted. */

@@ -36,7 +36,7 @@ public final class AcceptStoreCommand extends ClientCommand {
             + " versions back. For other images: "
             + hints().command("image repair", "NAME", "--region", region));
     commandOutput.line(
-        "A branch behind NAT sends them through the head office's port. If it has joined with"
+        "A site behind NAT sends them through the head office's port. If it has joined with"
             + " 0.1.0, upgrade it and repeat its join first.");
   }
 

@@ -51,6 +51,7 @@ final class PatternPassTest {
   private final class FakeEffects implements PatternPass.Effects {
     final Set<String> templates = new TreeSet<>();
     final Map<String, HostReport> reports = new TreeMap<>();
+    final Set<String> cleanedNames = new TreeSet<>();
     final List<String> updates = new ArrayList<>();
     Optional<SiteImageCatalog> catalog = Optional.empty();
 
@@ -87,6 +88,11 @@ final class PatternPassTest {
     @Override
     public boolean hasTemplates(ImageFollowConfig entry) {
       return templates.contains(entry.image());
+    }
+
+    @Override
+    public void removeIncompleteTemplates(ImageFollowConfig entry) {
+      cleanedNames.add(entry.image());
     }
 
     @Override
@@ -187,20 +193,35 @@ final class PatternPassTest {
     assertThat(effects.reports).containsOnlyKeys("till-2");
     assertThat(cacheOf("till-1")).isEmptyDirectory();
     assertThat(guard).exists();
+    assertThat(effects.cleanedNames).containsExactly("till-1");
   }
 
   @Test
   void anUnfitImageIsSkippedWithOneLineUntilItsNextVersion() throws Exception {
-    assertThat(pass("till-iso", "till_1").failure()).isEmpty();
-    pass("till-iso", "till_1");
+    assertThat(pass("till-iso").failure()).isEmpty();
+    pass("till-iso");
 
     assertThat(effects.updates).isEmpty();
-    assertThat(notes).hasSize(2).allMatch(line -> line.startsWith("skipped: "));
+    assertThat(notes).hasSize(1).allMatch(line -> line.startsWith("skipped: "));
     assertThat(effects.reports).isEmpty();
     assertThat(cacheOf("till-iso")).doesNotExist();
     version = 2;
     pass("till-iso");
     assertThat(effects.updates).containsExactly("till-iso");
+  }
+
+  @Test
+  void aNameThatThePlatformDoesNotAllowIsReportedUntilItHasItsOwnEntry() throws Exception {
+    assertThat(pass("till_1").failure()).isPresent();
+    assertThat(effects.reports.get("till_1"))
+        .extracting(HostReport::error)
+        .asString()
+        .contains("--as");
+
+    otherEntries = List.of(entry("till_1", "till-1"));
+
+    assertThat(pass("till_1").failure()).isEmpty();
+    assertThat(effects.reports).isEmpty();
   }
 
   @Test

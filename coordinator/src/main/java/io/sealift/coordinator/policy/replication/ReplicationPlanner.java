@@ -406,6 +406,6 @@ public record ReplicationPlanner(
     String source =
         selector(version, region).awaitedRegion().map(RegionId::value).orElse("an open region");
     return new Blocked(
-        "waits for %s, to spare the uplinks of the branches that have it".formatted(source), false);
+        "waits for %s, to spare the uplinks of the sites that have it".formatted(source), false);
   }
 }

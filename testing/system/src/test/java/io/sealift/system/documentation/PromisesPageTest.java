@@ -44,8 +44,9 @@ class PromisesPageTest {
   }
 
   @Test
-  void eachQuotationIsInTheReadme() throws IOException {
-    assertThat(find(QUOTATION, read(PAGE))).allMatch(withoutMarkup(read("README.md"))::contains);
+  void eachQuotationIsInTheReadmeOrTheIndex() throws IOException {
+    assertThat(find(QUOTATION, read(PAGE)))
+        .allMatch(withoutMarkup(read("README.md") + read("docs/README.md"))::contains);
   }
 
   @Test
@@ -54,7 +55,7 @@ class PromisesPageTest {
 
     assertThat(find("(?m)^- (.*(?:\n  .*)*)", section("README.md", "Sealift")))
         .allMatch(point -> quotations.stream().anyMatch(withoutMarkup(point)::contains));
-    assertThat(find("(?m)^\\| (.*?) \\| `", section("README.md", "Everyday tasks")))
+    assertThat(find("(?m)^\\| (.*?) \\| `", section("docs/README.md", "Everyday tasks")))
         .map(PromisesPageTest::withoutMarkup)
         .isSubsetOf(quotations);
   }
@@ -62,7 +63,8 @@ class PromisesPageTest {
   @Test
   void eachInvariantHasAnEntry() throws IOException {
     assertThat(find("(?m)^- (\\d+): ", read(PAGE)))
-        .isEqualTo(find("(?m)^(\\d+)\\. ", section("ARCHITECTURE.md", "Invariants")));
+        .containsExactlyInAnyOrderElementsOf(
+            find("(?m)^- [*]{2}(\\d+)\\. ", section("ARCHITECTURE.md", "Invariants")));
   }
 
   @Test

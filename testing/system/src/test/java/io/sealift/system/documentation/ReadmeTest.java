@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The README repeats parts of other pages, which are measured or run. */
+/** The README and the index quote figures from the page of measurements. */
 class ReadmeTest {
   private static String page(String name) throws IOException {
     return Files.readString(Path.of("../..", name));
@@ -17,25 +17,18 @@ class ReadmeTest {
 
   private static List<String> inReadme(String pattern) throws IOException {
     return Pattern.compile(pattern)
-        .matcher(page("README.md"))
+        .matcher(page("README.md") + page("docs/README.md"))
         .results()
-        .map(found -> found.group(1).replace("./sealift", "sealift"))
+        .map(found -> found.group(1))
         .toList();
   }
 
   @Test
-  void itsThreeNumbersAreMeasured() throws IOException {
+  void theQuotedFiguresAreMeasured() throws IOException {
     String results = page("docs/performance.md");
     assertThat(inReadme("[*]{2}([0-9][^*]*)[*]{2}"))
         .hasSize(3)
         .allMatch(number -> results.contains("| " + number + " |"));
-  }
-
-  @Test
-  void itStartsTheVmWithTheTestedRecipe() throws IOException {
-    assertThat(inReadme("(qemu-system[^`]+)"))
-        .hasSize(1)
-        .allMatch(page("docs/guides/start-a-vm.md")::contains);
   }
 
   @Test

@@ -7,24 +7,25 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/guides/install.md on a system without Java. */
+/** Runs the commands of docs/guides/install.md and uninstall.md on a system without Java. */
 class InstallIT {
   private static final Path PAGE = Path.of("../../docs/guides/install.md");
+  private static final Path UNINSTALL_PAGE = PAGE.resolveSibling("uninstall.md");
   private static final String PACKAGE = "sealift_*.deb";
 
   @TempDir private Path directory;
 
   @Test
   void aNewUserCopiesAnImageWithTheArchive() throws IOException {
-    copyAnImage("Archive", "sealift-*.tar.gz");
+    copyAnImage("Archive", "sealift-*.tar.gz", "Remove the archive");
   }
 
   @Test
   void aNewUserCopiesAnImageWithThePackage() throws IOException {
-    copyAnImage("Debian package", PACKAGE);
+    copyAnImage("Debian package", PACKAGE, "Remove the package", "Erase the data");
   }
 
-  private void copyAnImage(String section, String archive) throws IOException {
+  private void copyAnImage(String section, String archive, String... removals) throws IOException {
     List<String> commands = new ArrayList<>();
     commands.add("cp /mnt/%s .".formatted(archive));
     commands.add("if command -v java; then exit 1; fi");
@@ -38,6 +39,15 @@ class InstallIT {
         "test ! -e \"$(dirname \"$(readlink -f \"$(command -v"
             + " sealift)\")\")/../runtime/lib/security/cacerts\"");
     commands.add("if grep -i exception up.log; then exit 1; fi");
+    commands.add("kill $!; wait $! || true");
+    for (String removal : removals) {
+      commands.addAll(PageCommands.of(UNINSTALL_PAGE, removal));
+    }
+    commands.add(
+        "if find /etc /usr /var/lib ~/sealift ~/.config ~/.cache -iname '*sealift*' 2>/dev/null |"
+            + " grep -v /var/lib/systemd/; then exit 1; fi");
+    commands.add("if getent passwd sealift; then exit 1; fi");
+
     try (Lab lab = new Lab(directory)) {
       lab.boot("new", Debian.minimal()).run(commands);
     }

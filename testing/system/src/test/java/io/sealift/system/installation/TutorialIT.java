@@ -246,7 +246,7 @@ class TutorialIT {
     machine("north.example").run("sealift image verify web --region shop");
     shop.replace();
     awaitAtTheOffice("sealift status | grep -E '^shop +0 '");
-    follow("Restore a branch");
+    follow("Restore a remote site");
 
     logInAtTheShop();
     Machine.await().untilAsserted(() -> shop.run("sealift disk key /mnt/survivor.qcow2 >secret"));

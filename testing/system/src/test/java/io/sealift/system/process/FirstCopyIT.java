@@ -26,7 +26,7 @@ class FirstCopyIT {
     Shell.run("qemu-img", "convert", "-O", "qcow2", disk.toString(), image.toString());
     SealiftProcess.install(directory);
     List<String> commands = commandsOfReadme();
-    assertThat(commands).hasSize(5).first().asString().startsWith("./sealift up ");
+    assertThat(commands).hasSize(4).first().asString().startsWith("./sealift up ");
 
     try (SealiftProcess cluster = run(commands.get(0))) {
       cluster.awaitLine("  ./sealift image copy web --to south,west --wait");

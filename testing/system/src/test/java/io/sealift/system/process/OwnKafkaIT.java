@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Sealift as a tenant of an unchanged Apache Kafka, as in the guide "Use your own Kafka". */
+/** Sealift as a tenant of an unchanged Apache Kafka, as in the guide "Using your own Kafka". */
 class OwnKafkaIT {
   /**
    * The oldest supported release. It lacks the optional setting {@code

@@ -77,7 +77,8 @@ class BadRoutersIT {
   void theDoctorFindsAHeadOfficeWithoutHairpinHealthy() {
     assertThat(routers.office("doctor --dir site --json")).contains("9092");
     assertThat(routers.office("doctor --dir site"))
-        .containsPattern("not checked +name .*north.example:8080.* run the doctor at a branch");
+        .containsPattern(
+            "not checked +name .*north.example:8080.* run the doctor at a remote site");
   }
 
   @Test

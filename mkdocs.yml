@@ -1,0 +1,107 @@
+# The documentation site. Build it with build/site, which first copies the pages to docs_dir.
+site_name: Sealift
+site_description: Distributes VM images to all your sites, encrypted with each site's own key
+docs_dir: target/site-pages
+site_dir: target/site
+# The site then also works from a directory.
+use_directory_urls: false
+theme:
+  name: material
+  # Load no fonts from other hosts.
+  font: false
+  palette: { primary: blue grey, accent: blue }
+  features: [navigation.top, search.highlight]
+markdown_extensions:
+  - toc: { permalink: true }
+  - pymdownx.highlight
+  - pymdownx.superfences
+nav:
+  - Overview: README.md
+  - All pages: docs/README.md
+  - Getting started:
+      - docs/guides/requirements.md
+      - docs/guides/install.md
+      - docs/explanations/what-runs-where.md
+      - docs/guides/tutorial.md
+  - Publishing images:
+      - docs/guides/files.md
+      - docs/guides/versions.md
+      - docs/explanations/life-of-a-version.md
+      - docs/guides/from-ci.md
+      - docs/guides/templates.md
+      - docs/guides/start-a-vm.md
+  - Sites and networks:
+      - docs/guides/sites.md
+      - docs/explanations/only-changes-travel.md
+      - docs/guides/networks.md
+      - docs/explanations/head-office-down.md
+      - docs/guides/s3.md
+  - Security:
+      - docs/explanations/keys-and-trust.md
+      - docs/guides/access.md
+      - docs/guides/signing.md
+      - docs/guides/keys.md
+      - docs/guides/vault.md
+      - SECURITY.md
+  - Operations:
+      - docs/guides/console.md
+      - docs/guides/notifications.md
+      - docs/guides/monitoring.md
+      - docs/guides/backup.md
+      - docs/guides/high-availability.md
+      - docs/guides/troubleshooting.md
+      - docs/guides/recover.md
+      - docs/guides/upgrade.md
+      - docs/guides/uninstall.md
+  - Integrations:
+      - docs/guides/containers.md
+      - docs/guides/own-kafka.md
+      - docs/guides/producers.md
+      - docs/guides/clients.md
+  - Performance: docs/performance.md
+  - Reference:
+      - docs/reference/agent-http.md
+      - docs/reference/alerts.md
+      - docs/reference/ecs-api.md
+      - docs/reference/api-compatibility.md
+      - docs/reference/audit-and-traces.md
+      - docs/reference/restore.md
+      - docs/reference/code-map.md
+      - docs/reference/command-line.md
+      - docs/reference/compatibility.md
+      - docs/reference/containers.md
+      - docs/reference/configuration.md
+      - docs/reference/services.md
+      - docs/reference/diagnosis.md
+      - docs/reference/glossary.md
+      - docs/reference/files.md
+      - docs/reference/kafka.md
+      - docs/reference/metrics.md
+      - docs/reference/mixed-releases.md
+      - docs/reference/notifications.md
+      - docs/reference/operations.md
+      - docs/reference/problems.md
+      - docs/reference/promises.md
+      - docs/reference/rest-api.md
+      - docs/reference/access.md
+      - docs/reference/s3.md
+      - docs/reference/scrub.md
+      - docs/reference/sites.md
+      - docs/reference/deployment.md
+      - docs/reference/formats.md
+      - docs/reference/templates.md
+      - docs/reference/container-images.md
+      - docs/reference/threat-model.md
+      - docs/reference/transfer.md
+      - docs/reference/vault.md
+      - docs/reference/versions.md
+      - docs/reference/image-server.md
+  - Development:
+      - CONTRIBUTING.md
+      - ARCHITECTURE.md
+      - docs/contributing/testing.md
+      - docs/contributing/formats-and-libraries.md
+      - docs/contributing/documentation.md
+      - docs/contributing/releasing.md
+      - docs/decisions/README.md
+  - CHANGELOG.md
