@@ -64,7 +64,9 @@ record TaskHandlerFactory(
         .with(
             TaskMessage.CommitTarget.class,
             auditContext -> new CommitTargetHandler(unfinished.on(auditContext)))
-        .with(TaskMessage.DeleteSnapshots.class, auditContext -> new DeleteSnapshotsHandler(store))
+        .with(
+            TaskMessage.DeleteSnapshots.class,
+            auditContext -> new DeleteSnapshotsHandler(store, committed))
         .with(
             TaskMessage.VerifySnapshots.class,
             auditContext ->

@@ -211,6 +211,12 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
                 name.endsWith(PART_SUFFIX)
                     || name.endsWith(PART_SUFFIX + ".state")
                     || name.equals(SCRATCH_DIRECTORY)));
+    for (Path disk : files(name -> name.endsWith(SPARSE_SUFFIX))) {
+      // An interrupted update leaves data, but no tables that say how much.
+      if (usedBytes(disk) == 0) {
+        Files.delete(disk);
+      }
+    }
   }
 
   private List<Path> files(Predicate<String> nameFilter) throws IOException {

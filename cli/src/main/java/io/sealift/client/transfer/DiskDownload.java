@@ -220,10 +220,7 @@ public final class DiskDownload {
       Files.createFile(file, PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE));
     }
     Path basePath = Files.exists(olderFile) ? olderFile : file;
-    try (RandomAccessFile sized = new RandomAccessFile(file.toFile(), "rw")) {
-      sized.setLength(layout.sizeBytes());
-    }
-    try (BlockDeviceWriter writer = BlockDeviceWriter.open(file);
+    try (BlockDeviceWriter writer = openSparse(file, layout);
         DiskFile baseFile = DiskFile.open(basePath, Files.size(basePath))) {
       // Free the space first. If that is impossible, the old bytes stay, but no table maps them.
       layout.forEachUnusedRange(
@@ -249,6 +246,23 @@ public final class DiskDownload {
       throw LocalFileException.of(e);
     } finally {
       baseSupplier = DeltaBase::none;
+    }
+  }
+
+  /**
+   * Locks the file, and gives it the layout's length. Erases its header, so that it counts as
+   * unfinished until its new tables are written.
+   */
+  private static BlockDeviceWriter openSparse(Path file, SparseQcow2Layout layout)
+      throws IOException {
+    BlockDeviceWriter writer = BlockDeviceWriter.open(file);
+    try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "rw")) {
+      content.writeInt(0);
+      content.setLength(layout.sizeBytes());
+      return writer;
+    } catch (IOException e) {
+      writer.close();
+      throw e;
     }
   }
 

@@ -315,6 +315,15 @@ final class TemplateReconcilerTest {
   }
 
   @Test
+  void theRestOfAKilledUpdateInPlaceGoesIfSpaceIsShort() throws Exception {
+    Path unfinished = Files.write(cache.resolve("web.sparse.qcow2"), new byte[4096]);
+    leaveInCache(-100);
+
+    assertThatThrownBy(() -> release(1)).isInstanceOf(InsufficientSpaceException.class);
+    assertThat(unfinished).doesNotExist();
+  }
+
+  @Test
   void theCopyOfAnotherEntryGoesIfThatMakesRoom() throws Exception {
     Path other = Files.createDirectory(cache.resolveSibling("db-incus"));
     Files.createFile(other.resolve("lock"));

@@ -5,6 +5,7 @@ import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.HighestUsedVersion;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.PreexistingSnapshotsMarker;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
@@ -71,8 +72,7 @@ public final class VersionNumbering {
    * that was never restored knows all numbers anyway.
    */
   private static boolean hasUnreadAfterRestore(ClusterState state) {
-    return state.find(FinishedRestore.KEY).isPresent()
-        && !state.byPrefix(UnreadableSnapshotsMarker.KIND).isEmpty();
+    return state.find(FinishedRestore.KEY).isPresent() && hasUnreadSnapshots(state);
   }
 
   /**
@@ -86,7 +86,20 @@ public final class VersionNumbering {
         && state.all(RegionStore.class, RegionStore.KIND).stream()
             .map(RegionStore::region)
             .allMatch(restore.compared()::contains)
-        && state.byPrefix(UnreadableSnapshotsMarker.KIND).isEmpty();
+        && !hasUnreadSnapshots(state);
+  }
+
+  /**
+   * Whether snapshots were skipped for their key. The automatic rebuild that reads them removes
+   * their marker when it starts, but knows all their numbers only when it ends.
+   */
+  private static boolean hasUnreadSnapshots(ClusterState state) {
+    return !state.byPrefix(UnreadableSnapshotsMarker.KIND).isEmpty()
+        || state.all(RegionStore.class, RegionStore.KIND).stream()
+            .flatMap(store -> state.openWork().rebuild(store.region()).stream())
+            .anyMatch(
+                running ->
+                    running.kind() instanceof Operation.Rebuild rebuild && rebuild.automatic());
   }
 
   /**

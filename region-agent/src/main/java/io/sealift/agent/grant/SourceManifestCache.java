@@ -30,7 +30,8 @@ public final class SourceManifestCache {
   private final SourceControlPortClient client;
 
   // Holds futures, so that an attempt waiting for another thread's fetch can still be stopped.
-  private final AsyncCache<SnapshotId, VerifiedManifest> cache;
+  // The key is the hash of the manifest's file, because a restore can reuse a snapshot's id.
+  private final AsyncCache<String, VerifiedManifest> cache;
 
   /** A source snapshot's verified manifest, and its decrypted segment hashes. */
   public record VerifiedManifest(Manifest manifest, DiskHashes hashes) {}
@@ -61,7 +62,7 @@ public final class SourceManifestCache {
     SourceSnapshot source = task.snapshot().source().orElseThrow();
     CompletableFuture<VerifiedManifest> future = new CompletableFuture<>();
     @Nullable CompletableFuture<VerifiedManifest> existingFuture =
-        cache.asMap().putIfAbsent(source.snapshotId(), future);
+        cache.asMap().putIfAbsent(task.sourceDigest(), future);
     @Nullable VerifiedManifest verified =
         existingFuture == null ? null : await(existingFuture, stop);
     try {

@@ -145,6 +145,8 @@ public final class CommittedSnapshots implements ReferencedFiles {
           "segment %d of snapshot %s has %d bytes and should have %d"
               .formatted(receipt.segment(), snapshot, file.lengthBytes(), receipt.storedBytes()));
     } catch (StoreException e) {
+      // Another agent may have deleted the snapshot, and even have created it again.
+      forget(snapshot);
       // A cached manifest can outlive its snapshot, so check for deletion before blaming damage.
       if (e.code() == FailureCode.SOURCE_CORRUPT && store.manifest(snapshot).isEmpty()) {
         throw goneException(snapshot);
@@ -253,6 +255,11 @@ public final class CommittedSnapshots implements ReferencedFiles {
         disk.check(segment, block, buffer);
       }
     }
+  }
+
+  /** Removes a snapshot's manifest from the cache. */
+  public void forget(SnapshotId snapshot) {
+    manifests.remove(snapshot);
   }
 
   /** Whether the snapshot is committed. Asks the store, not the manifest cache. */

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The manifests that were used last. Manifests never change and snapshot ids are never reused. So a
- * cached manifest is correct, unless its snapshot was deleted. Safe for use by many threads.
+ * The manifests that were used last. A manifest never changes, so a cached one is correct unless
+ * its snapshot was deleted. After a restore, the old journal's copy can create a deleted snapshot
+ * again, with another manifest. Safe for use by many threads.
  */
 public final class ManifestCache {
   /**
@@ -29,15 +30,14 @@ public final class ManifestCache {
 
   public ManifestCache(Time time) {
     this.time = time;
-    this.entries = boundedBuilder(time, Entry::manifest).build();
+    this.entries = ManifestCache.<SnapshotId, Entry>boundedBuilder(time, Entry::manifest).build();
   }
 
   /**
    * Returns a cache builder for values that each hold a manifest. It limits the total number of
    * segments, and expires unused entries after a minute.
    */
-  public static <V> Caffeine<SnapshotId, V> boundedBuilder(
-      Time time, Function<V, Manifest> manifestOf) {
+  public static <K, V> Caffeine<K, V> boundedBuilder(Time time, Function<V, Manifest> manifestOf) {
     return Caffeine.newBuilder()
         .ticker(time::nanoTime)
         .executor(Runnable::run)
@@ -45,7 +45,7 @@ public final class ManifestCache {
         // copy's manifest instead of a new one.
         .expireAfterAccess(Duration.ofMinutes(1))
         .maximumWeight(MAX_SEGMENTS)
-        .weigher((snapshot, value) -> 1 + manifestOf.apply(value).segments().size());
+        .weigher((key, value) -> 1 + manifestOf.apply(value).segments().size());
   }
 
   /** Returns the snapshot's cached manifest, which has not necessarily been authenticated. */
@@ -57,6 +57,10 @@ public final class ManifestCache {
   Optional<Entry> getVerified(SnapshotId snapshot) {
     return Optional.ofNullable(entries.getIfPresent(snapshot))
         .filter(entry -> entry.hashes().isPresent());
+  }
+
+  void remove(SnapshotId snapshot) {
+    entries.invalidate(snapshot);
   }
 
   void putUnverified(Manifest manifest) {

@@ -1,6 +1,7 @@
 package io.sealift.agent.task;
 
 import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
@@ -10,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Deletes snapshots from the store. */
-public record DeleteSnapshotsHandler(SegmentStore store)
+public record DeleteSnapshotsHandler(SegmentStore store, CommittedSnapshots snapshots)
     implements TaskHandler<TaskMessage.DeleteSnapshots> {
   private static final Logger LOGGER = LoggerFactory.getLogger(DeleteSnapshotsHandler.class);
 
@@ -27,6 +28,7 @@ public record DeleteSnapshotsHandler(SegmentStore store)
                 "finished snapshot kept: the journal is older than the store, run sealift rebuild");
       } else {
         store.delete(snapshot, context::markAlive);
+        snapshots.forget(snapshot);
       }
     }
     return new SnapshotsDeleted(

@@ -17,6 +17,7 @@ import io.sealift.coordinator.decision.FakeRegions;
 import io.sealift.coordinator.decision.TestAccounts;
 import io.sealift.coordinator.decision.TestStores;
 import io.sealift.coordinator.decision.batch.BatchChanges;
+import io.sealift.coordinator.policy.VersionNumbering;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
@@ -371,6 +372,10 @@ class RestoreTest {
     stores.problems.clear();
     cluster.done(
         ACME, new Command.ChangeKey(key.value(), TaskMessage.KeyAction.ENABLE, Optional.empty()));
+    stores.perform(cluster.take(TaskMessage.ChangeKey.class));
+    assertThat(VersionNumbering.next(cluster.state, finished.version().nameId()).number())
+        .as("numbers are skipped until the snapshots under the key have been read")
+        .isGreaterThan(1_000);
     stores.work();
 
     assertThat(cluster.image(target)).isEqualTo(finished);

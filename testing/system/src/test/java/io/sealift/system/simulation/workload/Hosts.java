@@ -3,8 +3,10 @@ package io.sealift.system.simulation.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.client.follow.VmTemplatePlatform;
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.model.RegionId;
+import io.sealift.model.digest.ImageDigest;
 import io.sealift.system.simulation.host.MemoryPlatform;
 import io.sealift.system.simulation.host.SimulatedHost;
 import java.util.HashSet;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Hosts follow the image while their hypervisors fail. They use only offered versions, and go back
@@ -30,6 +33,7 @@ final class Hosts implements Feature {
     final Set<Integer> takenBack = new HashSet<>();
     List<Integer> lastOffer = List.of();
     int current;
+    Optional<ImageDigest> currentDigest = Optional.empty();
   }
 
   Hosts(World world, Builds builds) {
@@ -109,8 +113,23 @@ final class Hosts implements Feature {
             // Retention may delete a version after a restore has forgotten its release.
             history.takenBack.add(history.current);
           }
+          if (wasRestored
+              && versions
+                  .newestFirst()
+                  .filter(row -> row.status() == Status.WITHDRAWN)
+                  .flatMap(row -> digestsOf(row.number()))
+                  .anyMatch(digest -> history.currentDigest.equals(Optional.of(digest)))) {
+            // If an import has taken its number, a version comes back withdrawn under a new one.
+            history.takenBack.add(history.current);
+          }
           history.lastOffer = offer;
         });
+  }
+
+  private Stream<ImageDigest> digestsOf(int version) {
+    return world.state().all(Image.class, Image.KIND).stream()
+        .filter(image -> image.version().number() == version)
+        .flatMap(image -> image.digest(world.state()).stream());
   }
 
   private void checkTemplate(SimulatedHost host, History history, int version, byte[] disk) {
@@ -138,6 +157,7 @@ final class Hosts implements Feature {
       world.happened("a host recovers from an interrupted pass");
     }
     history.current = version;
+    history.currentDigest = digestsOf(version).findFirst();
   }
 
   @Override
