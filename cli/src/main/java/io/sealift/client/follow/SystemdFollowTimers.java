@@ -90,12 +90,22 @@ public final class SystemdFollowTimers {
    */
   public static List<Saved> list() throws IOException {
     List<Saved> timers = new ArrayList<>();
-    for (Path file : Directories.list(SETTINGS_DIRECTORY)) {
-      if (file.toString().endsWith(".json")) {
-        ClientStateFileCodec.file(file, Saved.class).read().ifPresent(timers::add);
-      }
+    for (Path file : settingsFiles()) {
+      read(file).ifPresent(timers::add);
     }
     return timers;
+  }
+
+  /** Returns the settings file of each timer, for a caller that must survive a damaged one. */
+  public static List<Path> settingsFiles() throws IOException {
+    return Directories.list(SETTINGS_DIRECTORY).stream()
+        .filter(file -> file.toString().endsWith(".json"))
+        .toList();
+  }
+
+  /** Reads one of the {@link #settingsFiles}. Returns empty if it was deleted meanwhile. */
+  public static Optional<Saved> read(Path settingsFile) throws IOException {
+    return ClientStateFileCodec.file(settingsFile, Saved.class).read();
   }
 
   /**

@@ -21,11 +21,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Watches the sites of all timers on this host, and starts an entry's pass when it has work. A pass
@@ -54,6 +56,7 @@ final class FollowWatcher {
   private final FollowPaths paths;
   private final UserMessages messages;
   private final Map<Login, SiteRequestRouter> routers = new HashMap<>();
+  private final Set<Path> damagedFiles = new HashSet<>();
   private final Map<ImageFollowConfig, PassTrigger> triggers = new HashMap<>();
 
   FollowWatcher(HostCommandRunner runner, FollowPaths paths, UserMessages messages) {
@@ -65,20 +68,11 @@ final class FollowWatcher {
   /**
    * Watches for an hour.
    *
-   * @throws IOException if the timers' settings cannot be read
+   * @throws IOException if the directory of the timers' settings cannot be read
    */
   void run() throws IOException, InterruptedException {
     for (long round = 0; round < LIFETIME.dividedBy(POLL_INTERVAL); round++) {
-      Map<Login, List<Saved>> timersByLogin = new LinkedHashMap<>();
-      for (Saved timer : SystemdFollowTimers.list()) {
-        Login login =
-            new Login(
-                SystemdFollowTimers.variables(timer),
-                SystemdFollowTimers.context(timer),
-                timer.entry().region());
-        timersByLogin.computeIfAbsent(login, unused -> new ArrayList<>()).add(timer);
-      }
-      for (Map.Entry<Login, List<Saved>> group : timersByLogin.entrySet()) {
+      for (Map.Entry<Login, List<Saved>> group : timersByLogin().entrySet()) {
         Optional<SiteImageCatalog> catalog = ask(group.getKey(), group.getValue());
         for (Saved timer : group.getValue()) {
           startIfDue(timer, catalog);
@@ -86,6 +80,28 @@ final class FollowWatcher {
       }
       Thread.sleep(POLL_INTERVAL.toMillis());
     }
+  }
+
+  /** Skips an entry with a damaged file, so that the others are still watched. */
+  private Map<Login, List<Saved>> timersByLogin() throws IOException {
+    Map<Login, List<Saved>> timers = new LinkedHashMap<>();
+    for (Path file : SystemdFollowTimers.settingsFiles()) {
+      try {
+        for (Saved timer : SystemdFollowTimers.read(file).stream().toList()) {
+          Login login =
+              new Login(
+                  SystemdFollowTimers.variables(timer),
+                  SystemdFollowTimers.context(timer),
+                  timer.entry().region());
+          timers.computeIfAbsent(login, unused -> new ArrayList<>()).add(timer);
+        }
+      } catch (IOException e) {
+        if (damagedFiles.add(file)) {
+          messages.warn("cannot watch the entry of %s: %s".formatted(file, e.getMessage()));
+        }
+      }
+    }
+    return timers;
   }
 
   /**
