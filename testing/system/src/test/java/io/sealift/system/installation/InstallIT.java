@@ -46,7 +46,7 @@ class InstallIT {
     commands.add(
         "if find /etc /usr /var/lib ~/sealift ~/.config ~/.cache -iname '*sealift*' 2>/dev/null |"
             + " grep -v /var/lib/systemd/; then exit 1; fi");
-    commands.add("if getent passwd sealift; then exit 1; fi");
+    commands.add("if grep sealift /etc/passwd; then exit 1; fi");
 
     try (Lab lab = new Lab(directory)) {
       lab.boot("new", Debian.minimal()).run(commands);
