@@ -99,7 +99,10 @@ class InterruptedUploadTest {
     assertThat(
             messages(last, UserCalls.STORED)
                 .map(stored -> ByteBuffer.wrap(stored.bytes()).getLong() / BYTES))
-        .containsExactly(1L, 2L, 3L, 4L);
+        .as("progress begins with the kept blocks, and is reported at most every 100 ms")
+        .startsWith(1L)
+        .isSorted()
+        .isSubsetOf(1L, 2L, 3L, 4L);
     assertThat(commit()).isEqualTo(bytes.length);
   }
 

@@ -31,7 +31,9 @@ public record DiskFileRange(Path path, long offset, long sizeBytes) {
     }
     // Opening a pipe or a terminal would block.
     if (!Files.isRegularFile(path) && !isBlockDevice(path)) {
-      throw new ImageRefusedException("it is neither a regular file nor a block device");
+      throw new ImageRefusedException(
+          "it is neither a regular file nor a block device; for a pipe, name - and use standard"
+              + " input");
     }
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       return new DiskFileRange(path, 0, channel.size());

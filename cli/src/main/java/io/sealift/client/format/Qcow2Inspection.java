@@ -38,6 +38,9 @@ final class Qcow2Inspection {
   private static final int EXTENSION_END = 0;
   private static final int EXTENSION_BACKING_FORMAT = 0xe2792aca;
   private static final int EXTENSION_ENCRYPTION = 0x0537be77;
+  private static final String EXTERNAL_DATA_REFUSAL =
+      "it has an external data file; if you trust it, merge them with qemu-img convert -f qcow2 -O"
+          + " qcow2 FILE WHOLE";
   private static final int EXTENSION_EXTERNAL_DATA = 0x44415441;
   private static final long OFFSET_MASK = 0x00ff_ffff_ffff_fe00L;
   private static final long COMPRESSED = 1L << 62;
@@ -110,7 +113,7 @@ final class Qcow2Inspection {
 
   private void checkVersion3(ByteBuffer header, long features, int headerBytes)
       throws ImageRefusedException {
-    refuseIf((features & EXTERNAL_DATA) != 0, "it has an external data file");
+    refuseIf((features & EXTERNAL_DATA) != 0, EXTERNAL_DATA_REFUSAL);
     refuseIf(
         (features & (DIRTY | CORRUPT)) != 0,
         "it is marked dirty or corrupt; repair it with qemu-img check -r all");
@@ -144,7 +147,7 @@ final class Qcow2Inspection {
       }
       refuseIf(type == EXTENSION_BACKING_FORMAT, "it has a backing file's format");
       refuseIf(type == EXTENSION_ENCRYPTION, "it is encrypted");
-      refuseIf(type == EXTENSION_EXTERNAL_DATA, "it has an external data file");
+      refuseIf(type == EXTENSION_EXTERNAL_DATA, EXTERNAL_DATA_REFUSAL);
       position += 8 + (length + 7) / 8 * 8;
       refuseIf(position > clusterBytes(), "a header extension is larger than the header's cluster");
     }
