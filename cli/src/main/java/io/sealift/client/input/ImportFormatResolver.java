@@ -1,5 +1,4 @@
 package io.sealift.client.input;
-import io.sealift.client.report.ShellQuoting;
 
 import io.sealift.client.disk.NbdSourceDisk;
 import io.sealift.client.format.BoundedImageReader;
@@ -10,6 +9,7 @@ import io.sealift.client.format.ImageInspector;
 import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.format.InspectedImage;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ShellQuoting;
 import io.sealift.client.volume.DiskInspection;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -186,10 +186,15 @@ public record ImportFormatResolver(Optional<ImageFormat> format, boolean allowsT
     if (displayName.equals(StdinDisk.DISPLAY_NAME)) {
       advice = "unpack it in the pipe";
     } else if (kind != FileKind.TAR && Compression.ofFileName(displayName).isPresent()) {
-      advice = kind == FileKind.VMA
-? "to get the disks: %s | vma extract - disks".formatted(Compression.ofFileName(displayName).orElseThrow().label() + " -dc " + ShellQuoting.quoted(displayName))
-: "unpack it first";
-}
+      advice =
+          kind == FileKind.VMA
+              ? "to get the disks: %s | vma extract - disks"
+                  .formatted(
+                      Compression.ofFileName(displayName).orElseThrow().label()
+                          + " -dc "
+                          + ShellQuoting.quoted(displayName))
+              : "unpack it first";
+    }
     return CommandFailure.refused(
         "%s looks like %s, which cannot be imported; %s"
             .formatted(displayName, kind.label(), advice));

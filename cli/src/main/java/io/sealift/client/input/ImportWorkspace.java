@@ -74,7 +74,6 @@ public final class ImportWorkspace implements AutoCloseable {
     display.printAbove(() -> messages.accept(TextSanitizer.of(line)));
   }
 
-
   void warn(String text) {
     display.printAbove(() -> messages.warn(TextSanitizer.of(text)));
   }

@@ -10,20 +10,16 @@ import io.sealift.client.follow.HostCommandRunner;
 import io.sealift.client.follow.ImageFollowConfig;
 import io.sealift.client.follow.ImagePattern;
 import io.sealift.client.follow.LastFollowResult;
-import io.sealift.client.follow.PatternState;
 import io.sealift.client.follow.SystemdFollowTimers;
 import io.sealift.client.follow.SystemdFollowTimers.Saved;
 import io.sealift.client.follow.TemplateDiskCache;
-import io.sealift.client.follow.TemplateReconciler;
 import io.sealift.client.follow.VmTemplatePlatform;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.Remedy;
-import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -482,60 +478,18 @@ public final class ImageFollowCommand extends ClientCommand {
   private void stop(ApiClient client, Saved saved)
       throws IOException, InterruptedException, CommandFailure {
     ImageFollowConfig config = saved.entry();
-    HostCommandRunner runner = new HostCommandRunner(Path.of(saved.directory()), environment());
-    TemplateDiskCache cache = TemplateDiskCache.create(runner.directory(), config);
-    FollowPaths paths = paths().of(saved);
-    if (SystemdFollowTimers.isInstalled(config)) {
-      SystemdFollowTimers.remove(config, runner);
-    }
-    List<ImageFollowConfig> reported = new ArrayList<>();
-    for (FollowedName name : FollowedName.of(saved, paths)) {
-      deleteFiles(name, paths);
-      reported.add(name.entry());
-    }
-    if (config.pattern().isPresent()) {
-      PatternState.read(paths.rollbackStateFile(config)).skipped().stream()
-          .filter(skipped -> !skipped.isUnfit())
-          .forEach(skipped -> config.forImage(skipped.image()).ifPresent(reported::add));
-      try (FileChannel unusedLock = cache.lock()) {
-        Files.deleteIfExists(paths.rollbackStateFile(config));
-        Directories.delete(runner.directory());
-      }
-    }
+    List<HostReportApi.HostRemoval> removals =
+        new FollowEntryRemover(environment(), paths().of(saved), messages()).remove(saved);
     commandOutput.result(config);
     commandOutput.line(
         "stopped %s in %s; its templates stay".formatted(config.name(), config.destination()));
-    for (ImageFollowConfig entry : reported) {
-      removeReport(client, entry);
+    for (HostReportApi.HostRemoval removal : removals) {
+      removeReport(client, removal);
     }
   }
 
-  private void deleteFiles(FollowedName name, FollowPaths paths)
-      throws IOException, InterruptedException, CommandFailure {
-    ImageFollowConfig config = name.entry();
-    TemplateDiskCache cache = TemplateDiskCache.create(name.directory(), config);
-    try (FileChannel unusedLock = cache.lock()) {
-      // Stopping the timer may have interrupted a template's creation, so clean up after it now.
-      try {
-        VmTemplatePlatform platform =
-            config.platform(new HostCommandRunner(name.directory(), environment()), messages());
-        new TemplateReconciler(cache, platform, Optional.empty(), messages()).completeTemplates();
-      } catch (IOException | CommandFailure e) {
-        warn("cannot look for an unfinished template: " + e.getMessage());
-      }
-      Directories.delete(name.directory());
-      Files.deleteIfExists(paths.rollbackStateFile(config));
-    }
-  }
-
-  private void removeReport(ApiClient client, ImageFollowConfig config)
+  private void removeReport(ApiClient client, HostReportApi.HostRemoval removal)
       throws IOException, InterruptedException {
-    var removal =
-        new HostReportApi.HostRemoval(
-            config.image(),
-            config.region(),
-            ImageFollowUpdater.thisHost(),
-            Optional.of(config.id()));
     try {
       client.call(HostReportApi.REMOVE_HOST, removal);
     } catch (IOException e) {

@@ -72,7 +72,8 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
       paramLabel = "FILE",
       description = {
         "A URL, a file, a block device, or - for standard input. The formats are raw, qcow2, vmdk,"
-            + " vhd, vhdx, vdi and OVA, also compressed as gz, xz, zst or bz2. An ISO image or a tar archive of files is imported as it is.",
+            + " vhd, vhdx, vdi and OVA, also compressed as gz, xz, zst or bz2. An ISO image or a"
+            + " tar archive of files is imported as it is.",
         "nbd+unix:///EXPORT?socket=PATH reads a snapshot of a running VM.",
         "It is the system disk. An OVA gives all its disks."
       })

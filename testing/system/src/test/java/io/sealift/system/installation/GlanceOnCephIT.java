@@ -114,12 +114,11 @@ class GlanceOnCephIT {
   @Order(4)
   void aFailedImportNamesItsReasonAndLeavesNoImage() {
     // Glance's conversion finds this program first.
-cloud.host("cp /bin/false /usr/local/bin/qemu-img");
-String output = cloud.exits(1, FOLLOW + " --as broken");
-cloud.host("rm /usr/local/bin/qemu-img");
+    cloud.host("cp /bin/false /usr/local/bin/qemu-img");
+    String output = cloud.exits(1, FOLLOW + " --as broken");
+    cloud.host("rm /usr/local/bin/qemu-img");
 
-    assertThat(output)
-        .contains("Glance has not imported the image: Task failed");
+    assertThat(output).contains("Glance has not imported the image: Task failed");
 
     assertThat(names()).containsExactly("web");
   }
