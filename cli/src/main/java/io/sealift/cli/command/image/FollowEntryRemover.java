@@ -27,6 +27,7 @@ import java.util.Optional;
  *
  * @param paths the directories of the user who created the entry
  */
+@SuppressWarnings("try") // The locks only have to be held.
 record FollowEntryRemover(
     Map<String, String> environment, FollowPaths paths, UserMessages messages) {
 
@@ -44,10 +45,11 @@ record FollowEntryRemover(
       removals.add(removal(name.entry().image(), name.entry()));
     }
     if (config.pattern().isPresent()) {
-      PatternState.read(paths.rollbackStateFile(config)).skipped().stream()
-          .filter(skipped -> !skipped.isUnfit())
-          .map(PatternState.Skipped::image)
-          .forEach(image -> removals.add(removal(image, config.forImage(image).orElse(config))));
+      for (var skipped : PatternState.read(paths.rollbackStateFile(config)).skipped()) {
+        if (!skipped.isUnfit()) {
+          removals.add(removal(skipped.image(), config.forImage(skipped.image()).orElse(config)));
+        }
+      }
       try (FileChannel unusedLock = cache.lock()) {
         Files.deleteIfExists(paths.rollbackStateFile(config));
         Directories.delete(runner.directory());
@@ -56,7 +58,7 @@ record FollowEntryRemover(
     return removals;
   }
 
-  private static HostRemoval removal(String image, ImageFollowConfig entry) {
+  private static HostRemoval removal(String image, ImageFollowConfig entry) throws IOException {
     return new HostRemoval(
         image, entry.region(), ImageFollowUpdater.thisHost(), Optional.of(entry.id()));
   }

@@ -45,7 +45,6 @@ import picocli.CommandLine.Parameters;
       "Sealift does not encrypt the templates, or its own copy of the last version.",
       "Without arguments, it lists the entries of this host."
     })
-@SuppressWarnings("try") // The locks only have to be held.
 public final class ImageFollowCommand extends ClientCommand {
   private static final String QUOTING_ADVICE =
       "quote the pattern, as in 'till-*', so that the shell does not expand it";
