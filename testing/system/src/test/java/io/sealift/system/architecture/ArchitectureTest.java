@@ -125,6 +125,7 @@ class ArchitectureTest {
             "JournalLossDetector.suspend", // Everything, once for each loss.
             "LostRevocationRestorer.disable", // Accounts, for a key that a restore has lost.
             "VersionNumbering.hasReadAll", // Regions, for a new version after a restore.
+            "VersionNumbering.hasUnreadSnapshots", // The same.
             "RegionDecider.matching", // Tasks and others, when a region is removed.
             "StoreAssignmentDecider.accept"); // Regions, once for each new one.
   }

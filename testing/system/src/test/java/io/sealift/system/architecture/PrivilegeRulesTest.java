@@ -68,7 +68,8 @@ class PrivilegeRulesTest {
                 "Files?.set(Owner|Attribute|PosixFilePermissions|\\w+able)|\\w+AttributeView.set(Owner|ResultGroup|AccessKeyRestrictions|Acl)"))
         .containsOnly(
             "ServiceUser",
-            "AtomicFile", // This one and the next two ask RootPathChecks first.
+            "AtomicFile", // This one and the next three ask RootPathChecks first.
+            "DirectoryPlatform",
             "Directories",
             "NativeTempDirectoryCheck",
             "FilePermissionCopier", // This one and the next have their paths from PathConverter.

@@ -70,9 +70,12 @@ class RuntimeRulesTest {
           "HttpWebhookTransport",
           "KeyCheckClient",
           // The programs of real hypervisors.
+          "GlanceImport",
           "IncusPlatform",
           "ProxmoxPlatform",
           "ProcessOutputCollector",
+          // This dates real files for web clients.
+          "DirectoryPlatform",
           // This measures the real processor.
 
           "CipherSelfTest");
