@@ -22,7 +22,7 @@ class PrivilegeRulesTest {
       from PathConverter: DemoCommand DemoImage DemoScenario TrialDirectoryGuard VmDiskFile
       after RootPathChecks: ClusterFinder TrialClusterStartupLock SiteLoginStore KafkaAdminOptions KnownSitesCache
       after RootPathChecks: ResumableDownload DownloadDirectory NativeTempDirectoryCheck PartialDownload SavedContexts
-      in the checked cache: TemplateDiskCache HookScriptPlatform ImageFollowCommand IncusPlatform OciRegistryPlatform TarFile
+      in the checked cache: TemplateDiskCache HookScriptPlatform FollowEntryRemover IncusPlatform OciRegistryPlatform TarFile
       in the checked cache: CachedDisk LastFollowResult PatternPass ProxmoxPlatform DiskDownload FollowedImageDownloader
       after RootPathChecks: DirectoryPlatform
       in a checked site, or as its user: BrokerStorage FreePortFinder JournalRestorer
