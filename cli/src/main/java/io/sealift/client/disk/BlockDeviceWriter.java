@@ -9,8 +9,8 @@ import java.nio.file.StandardOpenOption;
 
 /**
  * Writes an exported disk onto a block device or into a file, in place. Holds the device
- * exclusively until it is closed, so that nobody can mount it or start a VM on it. Only for 64-bit
- * Linux. Thread-safe.
+ * exclusively until it is closed, so that no other program mounts it or starts a VM on it. Only for
+ * 64-bit Linux. Thread-safe.
  */
 public final class BlockDeviceWriter implements AutoCloseable {
   // Linux constants: O_RDWR | O_EXCL (fcntl.h), EBUSY (errno-base.h), FALLOC_FL_* (falloc.h).

@@ -210,7 +210,7 @@ record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform
       for (Map.Entry<Path, Path> link : links.entrySet()) {
         linkCount += isLinked(link.getKey(), link.getValue()) ? 1 : 0;
       }
-      // A version whose names were all deleted only takes space. One that lacks some gets them back
+      // A version without any visible name only takes space. One that lacks some gets them back
       // when it is made current.
       boolean isComplete =
           !version.stamps().isEmpty() && version.changedFiles().isEmpty() && linkCount > 0;

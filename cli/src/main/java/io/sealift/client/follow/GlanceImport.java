@@ -15,7 +15,7 @@ import java.util.Optional;
  * to raw for Ceph. It goes on in the background after the upload.
  */
 record GlanceImport(HostCommandRunner runner, UserMessages messages) {
-  /** Converting a large image takes long, but an import whose worker has died never ends. */
+  /** Converting a large image takes long, but an import with a dead worker never ends. */
   private static final Duration TIMEOUT = Duration.ofHours(3);
 
   /** How many of the newest failed tasks are searched for the reason of a failure. */

@@ -25,7 +25,7 @@ record GlancePlatform(ImageFollowConfig config, HostCommandRunner runner, UserMe
       Set.of("queued", "saving", "uploading", "importing", "killed");
 
   /**
-   * Ends the ownership tag of each image whose format Sealift has stated itself. Release 0.2.0
+   * Ends the ownership tag of each image with a format that Sealift has stated. Release 0.2.0
    * always uploaded qcow2, and let {@code --set} give it any label.
    */
   private static final String FORMAT_MARK = " format checked";

@@ -85,7 +85,7 @@ public record TemplateOwnershipTag(
   }
 
   /**
-   * Returns the tag of a template whose stated format contradicts its bytes. No wanted template has
+   * Returns the tag of a template with a format that contradicts its bytes. No wanted template has
    * it.
    */
   TemplateOwnershipTag asMislabelled() {

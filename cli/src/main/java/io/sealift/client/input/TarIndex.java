@@ -72,7 +72,7 @@ final class TarIndex {
         }
         if (entry.isDirectory()
             && entry.getName().matches("([^/]+/){0,2}(bin|boot|dev|etc|rootfs|usr)/")) {
-          return true; // A root file system, whose files may have any name and size.
+          return true; // Files in a root file system may have any name and size.
         }
         if (entry.isFile()
             && (entry.getRealSize() > SAMPLED_BYTES

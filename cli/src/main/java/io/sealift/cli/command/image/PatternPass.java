@@ -171,7 +171,7 @@ final class PatternPass {
         .orElseGet(() -> otherEntries.stream().anyMatch(other -> other.image().equals(image)));
   }
 
-  /** Puts names whose last pass has failed behind the others, and the one of a killed pass last. */
+  /** Puts names with a failed last pass behind the others, and the one of a killed pass last. */
   private List<String> inOrder(List<String> names, String interrupted) throws CommandFailure {
     Map<String, Integer> ranks = new HashMap<>();
     for (String image : names) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**
- * An installation on somebody else's Kafka, set up with the files of the guide "Using your own
+ * An installation on another team's Kafka, set up with the files of the guide "Using your own
  * Kafka".
  */
 final class TenantInstallation implements AutoCloseable {
