@@ -20,6 +20,7 @@ nav:
   - All pages: docs/README.md
   - Getting started:
       - docs/guides/requirements.md
+      - docs/reference/limitations.md
       - docs/guides/install.md
       - docs/explanations/what-runs-where.md
       - docs/guides/tutorial.md

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.sealift</groupId>
     <artifactId>sealift-parent</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>sealift-app</artifactId>

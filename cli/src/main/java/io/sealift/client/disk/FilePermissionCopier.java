@@ -30,11 +30,12 @@ public final class FilePermissionCopier {
   /**
    * Checks that a regular file can be replaced. Changes nothing.
    *
-   * @throws LocalFileException.InUse if a VM uses it
+   * @throws LocalFileException.InUse if a VM uses it, or if its mount cannot show that
    * @throws CommandFailure if its owner and permissions cannot safely be copied to a new file
    */
   public static void check(Path file) throws IOException, CommandFailure {
     QemuImageLock.requireUnused(file);
+    QemuImageLock.requireVisibleLocks(file);
     Optional<Path> loopDevice = BlockDevice.findLoopDevice(file);
     if (loopDevice.isPresent()) {
       throw new LocalFileException.InUse(

@@ -10,6 +10,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,6 +22,7 @@ import java.util.regex.Pattern;
  * Linux. Thread-safe.
  */
 public final class QemuImageLock {
+  private static final boolean IS_LINUX = System.getProperty("os.name", "").equals("Linux");
   private static final Range ANY_USE = new Range(100, 299);
 
   /** The file bytes that QEMU locks for the permissions "write", "write unchanged" and "resize". */
@@ -45,6 +47,10 @@ public final class QemuImageLock {
   private static final Set<String> LOCAL_FILE_SYSTEMS =
       Set.of("ext4", "xfs", "btrfs", "zfs", "tmpfs");
 
+  /** The options with which a mount of NFS or SMB keeps its locks from other machines. */
+  private static final Pattern LOCAL_LOCKS_OPTION =
+      Pattern.compile("\\b(nolock|local_lock=(all|posix)|nobrl)\\b");
+
   private record Range(long first, long last) {}
 
   private QemuImageLock() {}
@@ -60,6 +66,19 @@ public final class QemuImageLock {
     if (isLocked(disk, ANY_USE)) {
       throw new LocalFileException.InUse(
           "%s is in use by a VM; stop the VM, or choose another output".formatted(disk));
+    }
+  }
+
+  /**
+   * Checks that the locks of VMs on other machines would be visible for this existing file.
+   *
+   * @throws LocalFileException.InUse if it is on a share that is mounted without locks
+   */
+  static void requireVisibleLocks(Path disk) throws IOException {
+    if (IS_LINUX && mountOf(disk).filter(QemuImageLock::hidesLocks).isPresent()) {
+      throw new LocalFileException.InUse(
+          "%s is on a share without locks, so a VM on another machine may be using it; if none does, delete the file first"
+              .formatted(disk));
     }
   }
 
@@ -80,7 +99,7 @@ public final class QemuImageLock {
   }
 
   private static boolean isLocked(Path disk, Range range) throws IOException {
-    if (!System.getProperty("os.name", "").equals("Linux")
+    if (!IS_LINUX
         || !Files.exists(disk)
         || !(Files.isRegularFile(disk) || DiskFileRange.isBlockDevice(disk))) {
       return false;
@@ -132,17 +151,28 @@ public final class QemuImageLock {
 
   /** Whether the file is on a local file system. False if unknown, as in a chroot. */
   private static boolean isLocal(Path file) {
+    return Files.isReadable(PROC_LOCKS)
+        && mountOf(file)
+            .filter(mount -> LOCAL_FILE_SYSTEMS.contains(mount.split(" ", 2)[0]))
+            .isPresent();
+  }
+
+  /** Returns the type, the source and the options of the file's mount, separated by spaces. */
+  private static Optional<String> mountOf(Path file) {
     try {
       String device = BlockDevice.majorAndMinor((long) Files.getAttribute(file, "unix:dev"));
       Matcher mount =
-          Pattern.compile("(?m)^\\d+ \\d+ " + device + " .* - (\\S+)")
+          Pattern.compile("(?m)^\\d+ \\d+ " + device + " .* - (.+)")
               .matcher(Files.readString(BlockDevice.MOUNTS));
-      return Files.isReadable(PROC_LOCKS)
-          && mount.find()
-          && LOCAL_FILE_SYSTEMS.contains(mount.group(1));
+      return mount.find() ? Optional.of(mount.group(1)) : Optional.empty();
     } catch (IOException e) {
-      return false;
+      return Optional.empty();
     }
+  }
+
+  /** Whether a mount, in the form of {@link #mountOf}, cannot show the locks of other machines. */
+  static boolean hidesLocks(String mount) {
+    return LOCAL_LOCKS_OPTION.matcher(mount.substring(mount.lastIndexOf(' ') + 1)).find();
   }
 
   /**

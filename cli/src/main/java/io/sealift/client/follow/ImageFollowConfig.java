@@ -81,8 +81,8 @@ public record ImageFollowConfig(
   }
 
   /**
-   * Returns the entry that this pattern's entry stands for with one matching image. Empty if the
-   * image's name cannot name a template.
+   * Returns the entry for one image that matches this pattern. Empty if the image's name cannot
+   * name a template.
    */
   public Optional<ImageFollowConfig> forImage(String match) {
     String templateName = match.substring(match.indexOf('/') + 1);

@@ -118,14 +118,18 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
     return matches.stream().findFirst().orElseThrow(() -> notFound(text));
   }
 
-  private Optional<SiteImage> findByName(ImageName name) {
+  private Stream<SiteImage> versionsOf(ImageName name) {
     String owner = name.account().orElse(account.value());
     return images.stream()
         .filter(siteImage -> siteImage.image().owner().value().equals(owner))
         // A name without "ACCOUNT/" means the caller's own image. The cached account id may be
         // wrong, so also require keyName, a field that only an image's owner receives.
         .filter(siteImage -> name.account().isPresent() || siteImage.image().keyName().isPresent())
-        .filter(siteImage -> siteImage.image().name().equals(name.name()))
+        .filter(siteImage -> siteImage.image().name().equals(name.name()));
+  }
+
+  private Optional<SiteImage> findByName(ImageName name) {
+    return versionsOf(name)
         .filter(siteImage -> matchesVersion(name, siteImage))
         .max(
             Comparator.comparing(
@@ -189,6 +193,16 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
         Refusal.of(
             RefusalReason.NOT_FOUND,
             "",
-            "region %s has no image \"%s\" for this access key".formatted(region, text)));
+            (hasOnlyUnreleasedVersions(text)
+                    ? "region %s has no released version of \"%s\""
+                    : "region %s has no image \"%s\" for this access key")
+                .formatted(region, text)));
+  }
+
+  private boolean hasOnlyUnreleasedVersions(String text) {
+    return ImageName.parse(text)
+        .filter(SiteImageCatalog::meansLatest)
+        .filter(name -> versionsOf(name).findAny().isPresent())
+        .isPresent();
   }
 }

@@ -35,6 +35,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -55,6 +56,10 @@ public final class DiskDownload {
   private volatile Optional<DiskHashes> diskHashes = Optional.empty();
 
   private Supplier<DeltaBase> baseSupplier = DeltaBase::none;
+
+  /** Whether the base is the output itself, so that its matching blocks need no write. */
+  private boolean isInPlace;
+
   private boolean isResumed;
   private boolean isErasing;
   private volatile boolean foundDamage;
@@ -186,6 +191,7 @@ public final class DiskDownload {
   public void toDevice(BlockDeviceWriter device, TransferProgress progress)
       throws IOException, InterruptedException {
     try (DiskFile baseFile = DiskFile.open(device.path(), geometry.sizeBytes())) {
+      isInPlace = true;
       setBase(baseFile);
       run(
           dataSegments(progress),
@@ -227,8 +233,9 @@ public final class DiskDownload {
           (start, end) -> {
             var unused = writer.discard(start, end);
           });
+      isInPlace = basePath.equals(file);
       setBase(
-          basePath.equals(file)
+          isInPlace
               ? new ShiftedFile(baseFile, SparseQcow2Layout.DATA_OFFSET, geometry.sizeBytes())
               : Qcow2ClusterReader.of(baseFile));
       run(
@@ -408,6 +415,11 @@ public final class DiskDownload {
       ExportFileLayout.Sink<LocalFileException> sink)
       throws IOException, InterruptedException, FailureException {
     AtomicLong segmentBytes = new AtomicLong();
+    SegmentWriter counter =
+        block -> {
+          segmentBytes.addAndGet(block.length());
+          bytesDone.addAndGet(block.length());
+        };
     SegmentWriter writer =
         block -> {
           try {
@@ -417,8 +429,7 @@ public final class DiskDownload {
           } catch (LocalFileException e) {
             throw e.asFailure();
           }
-          segmentBytes.addAndGet(block.length());
-          bytesDone.addAndGet(block.length());
+          counter.write(block);
         };
     TransferMode transfer =
         settings.permitSource().allowedMode(offeredDisk.snapshotId(), settings.transfer());
@@ -434,15 +445,17 @@ public final class DiskDownload {
                 new ChannelSegmentSource(channel, geometry, segment, bytesReceived::addAndGet);
             diskHashes.orElseThrow().require(source.hashes());
             try (VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(geometry.blockSizeBytes())) {
-              SegmentReceiver receiver =
-                  new SegmentReceiver(
-                      SystemRuntime.INSTANCE,
-                      source.hashes(),
-                      writer,
-                      buffer,
-                      channel.keepAliveSignal());
-              receiver.reuseLocalBlocks(base);
-              receiver.fetch(receiver.missing(), source);
+              Function<SegmentWriter, SegmentReceiver> receiverFor =
+                  target ->
+                      new SegmentReceiver(
+                          SystemRuntime.INSTANCE,
+                          source.hashes(),
+                          target,
+                          buffer,
+                          channel.keepAliveSignal());
+              SegmentReceiver local = receiverFor.apply(isInPlace ? counter : writer);
+              local.reuseLocalBlocks(base);
+              receiverFor.apply(writer).fetch(local.missing(), source);
             }
             source.sendDone(new byte[0]);
           });

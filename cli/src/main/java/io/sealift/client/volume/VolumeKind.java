@@ -47,7 +47,14 @@ enum VolumeKind {
 
   boolean matches(BoundedImageReader volume) throws IOException, ImageRefusedException {
     return volume.hasSignature(offset, signature)
-        && (this != EXT || ExtSuperblock.read(volume).isPlausible());
+        && (this != EXT || ExtSuperblock.read(volume).isPlausible())
+        && (this != ISO || hasSecondIsoDescriptor(volume));
+  }
+
+  /** An ISO has at least a terminator after its primary descriptor (ECMA-119, section 6.7.1). */
+  private static boolean hasSecondIsoDescriptor(BoundedImageReader volume)
+      throws IOException, ImageRefusedException {
+    return volume.hasSignature(ISO.offset + 2048 + 1, "CD001");
   }
 
   /** Returns the size in bytes that the volume's header states, or 0 if it is unknown. */

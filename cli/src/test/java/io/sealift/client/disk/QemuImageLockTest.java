@@ -1,5 +1,6 @@
 package io.sealift.client.disk;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Small and large files are checked in different ways. */
@@ -53,5 +55,19 @@ class QemuImageLockTest {
   void aMissingFileIsUnused() {
     assertThatCode(() -> QemuImageLock.requireUnused(directory.resolve("new")))
         .doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "nfs nas:/vms rw,vers=3,hard,nolock,proto=tcp,local_lock=all|true",
+        "nfs4 nas:/vms rw,vers=4.2,local_lock=posix,addr=192.0.2.1|true",
+        "cifs //nas/vms rw,vers=3.1.1,nobrl|true",
+        "nfs4 nas:/nolock rw,vers=4.2,local_lock=none|false",
+        "ext4 /dev/sda1 rw|false"
+      })
+  void someMountsHideTheLocksOfOtherMachines(String mount, boolean hidesLocks) {
+    assertThat(QemuImageLock.hidesLocks(mount)).isEqualTo(hidesLocks);
   }
 }

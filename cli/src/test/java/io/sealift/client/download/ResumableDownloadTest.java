@@ -177,6 +177,12 @@ class ResumableDownloadTest {
     return Stream.of(
         Arguments.of(raw("200 OK", DISK), "a cut file would look whole"),
         Arguments.of(raw("200 OK\nTransfer-Encoding: chunked", chunk), "ended early"),
+        Arguments.of(
+            raw(
+                "200 OK\nTransfer-Encoding: chunked",
+                "4\r\nhello\r\n0\r\n\r\n".getBytes(StandardCharsets.UTF_8)),
+            "more bytes than it has announced"),
+        Arguments.of(raw("200 OK\nContent-Length: 100", DISK), "more bytes than it has announced"),
         Arguments.of(empty("200 OK\nContent-Type: text/html; charset=utf-8"), "a web page"),
         Arguments.of(raw("200 OK\nContent-Length: 40001", DISK), "--max-download"),
         Arguments.of(raw("206 Unasked\nContent-Length: 40000", DISK), "status 206"),

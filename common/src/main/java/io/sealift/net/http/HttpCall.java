@@ -254,7 +254,7 @@ public final class HttpCall implements AutoCloseable {
     OkHttpSocketAdapter chosenSocket =
         (OkHttpSocketAdapter) requireNonNull(chain.connection()).socket();
     socket = chosenSocket;
-    chosenSocket.startRequest();
+    chosenSocket.startRequest("close".equals(chain.request().header("Connection")));
     chosenSocket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
     try {
       Response networkResponse = chain.proceed(chain.request());

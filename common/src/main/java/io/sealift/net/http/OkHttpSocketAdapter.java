@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.net.SocketImpl;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Presents an open connection to OkHttp as a new socket, and tracks its reads to detect stale
@@ -24,7 +25,11 @@ final class OkHttpSocketAdapter extends Socket {
    */
   private static final int MAX_FRAMING_BYTES = 256 << 10;
 
+  /** How long the end of a download waits for surplus bytes, if the server keeps the connection. */
+  private static final int END_TIMEOUT_MILLIS = 200;
+
   final DialedConnection connection;
+  private @Nullable ResponseFraming framing;
   private int requestCount;
   private long framingBytes;
   private boolean hasResponse;
@@ -38,9 +43,11 @@ final class OkHttpSocketAdapter extends Socket {
   /**
    * Must be called before each request.
    *
+   * @param isLast whether the request asks the server to close the connection
    * @throws ProtocolException if bytes have arrived since the previous response
    */
-  void startRequest() throws IOException {
+  void startRequest(boolean isLast) throws IOException {
+    framing = new ResponseFraming(isLast);
     requestCount++;
     hasResponse = false;
     resetFramingLimit();
@@ -119,9 +126,26 @@ final class OkHttpSocketAdapter extends Socket {
         reachedEof = count < 0;
         hasResponse |= count > 0;
         framingBytes += count;
+        if (framing != null && count > 0) {
+          framing.accept(buffer, offset, count);
+          if (framing.expectsEnd()) {
+            byte[] surplus = readAfterEnd();
+            framing.accept(surplus, 0, surplus.length);
+          }
+        }
         return count;
       }
     };
+  }
+
+  /** Returns the byte that follows a complete response, if one arrives. */
+  private byte[] readAfterEnd() {
+    try {
+      setSoTimeout(END_TIMEOUT_MILLIS);
+      return connection.socket().getInputStream().readNBytes(1);
+    } catch (IOException e) {
+      return new byte[0]; // The response is complete, so a timeout or a reset does no harm.
+    }
   }
 
   @Override

@@ -257,8 +257,8 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
         warnings.add(
             tenantWarning(
                 e,
-                "any earlier users of these regions keep their rights; ask the team that runs Kafka"
-                    + " to delete them"));
+                "if a region had another user before, that user keeps its rights; ask the team that"
+                    + " runs Kafka to delete its ACLs"));
       }
     } catch (KafkaException e) {
       throw provisioningFailure(e);

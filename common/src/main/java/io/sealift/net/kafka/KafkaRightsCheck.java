@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
@@ -111,7 +112,8 @@ public final class KafkaRightsCheck {
           warnings.add(lack + ", so 'account key-create --kafka' needs topics that exist");
         }
       } else if (acl.pattern().resourceType() != ResourceType.TOPIC) {
-        if (isAllowed(probe(acl))) {
+        // A request about a group can also be refused because of a topic, which has its own ACL.
+        if (isAllowed(probe(acl), refusal -> !(refusal instanceof TopicAuthorizationException))) {
           continue;
         }
         if (acl.entry().operation() == AclOperation.ALTER_CONFIGS) {
@@ -121,10 +123,21 @@ public final class KafkaRightsCheck {
         }
       } else if (missingTopics.contains(name)) {
         problems.add("topic %s is missing".formatted(name));
-      } else if (!allowedByTopic.getOrDefault(name, Set.of()).contains(acl.entry().operation())) {
+      } else if (isKnownToLack(name, acl.entry().operation())) {
         problems.add(lack);
       }
     }
+  }
+
+  /**
+   * Kafka lists no rights on a topic without DESCRIBE. The rights to read, write and delete include
+   * DESCRIBE, so they are missing too, but those for the topic's settings may exist.
+   */
+  private boolean isKnownToLack(String topic, AclOperation operation) {
+    Set<AclOperation> allowed = allowedByTopic.getOrDefault(topic, Set.of());
+    boolean isAboutSettings =
+        operation == AclOperation.DESCRIBE_CONFIGS || operation == AclOperation.ALTER_CONFIGS;
+    return !allowed.contains(operation) && !(allowed.isEmpty() && isAboutSettings);
   }
 
   private void describeTopics(Set<String> names) throws InterruptedException {
@@ -165,7 +178,8 @@ public final class KafkaRightsCheck {
             .createTopics(
                 List.of(new NewTopic(name, 1, replicationFactor)),
                 new CreateTopicsOptions().validateOnly(true))
-            .all());
+            .all(),
+        refusal -> true);
   }
 
   /**
@@ -196,7 +210,9 @@ public final class KafkaRightsCheck {
     };
   }
 
-  private static boolean isAllowed(KafkaFuture<?> probe) throws InterruptedException {
+  private static boolean isAllowed(
+      KafkaFuture<?> probe, Predicate<AuthorizationException> isRelevant)
+      throws InterruptedException {
     try {
       AdminFutures.await(probe);
       return true;
@@ -204,7 +220,7 @@ public final class KafkaRightsCheck {
       throw e;
     } catch (ApiException e) {
       // Any other error comes after the check of the ACLs.
-      return !(e instanceof AuthorizationException);
+      return !(e instanceof AuthorizationException refusal && isRelevant.test(refusal));
     }
   }
 }

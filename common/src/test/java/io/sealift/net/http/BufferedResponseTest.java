@@ -164,6 +164,8 @@ class BufferedResponseTest {
     "200 OK|Content-Length: 5||hell, ended early",
     "200 OK|Transfer-Encoding: chunked||2|he|, ended early",
     "200 OK|Transfer-Encoding: chunked||-2|he|, malformed",
+    "200 OK|Transfer-Encoding: chunked||2|hel|2|lo|0||, more bytes than it has announced",
+    "100 Continue||HTTP/1.1 200 OK|transfer-encoding:chunked||2|he|1;a|llo|0||, more bytes than",
     "'200 OK|Transfer-Encoding: identity, chunked|Content-Length: 2||2|he|0||', malformed",
     "200 OK|Transfer-Encoding: gzip|Transfer-Encoding: chunked||2|he|0||, different lengths",
     "200 OK|Transfer-Encoding : gzip||he, malformed",

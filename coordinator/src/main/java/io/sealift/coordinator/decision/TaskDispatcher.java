@@ -11,6 +11,7 @@ import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionRateLimit;
+import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
@@ -114,10 +115,26 @@ final class TaskDispatcher implements Decider {
     int dispatched = state().openWork().dispatchedSegments(region);
     RegionRateLimit rateLimit =
         RegionRateLimit.at(
-            state(), region, roster().agents(region, engineTime()), dispatched, now());
+            state(),
+            region,
+            roster().agents(region, engineTime()),
+            sharesUplinkWithRelay(region),
+            dispatched,
+            now());
     if (!rateLimit.equals(RegionRateLimit.of(state(), region))) {
       changes().put(rateLimit);
     }
+  }
+
+  private boolean sharesUplinkWithRelay(RegionId region) {
+    return roster().isHeadOffice(region)
+        && RegionSettings.of(state(), region).sendCalendar().isPresent()
+        && state().openWork().openTargets().stream()
+            .anyMatch(
+                copy ->
+                    copy.fetchesFrom(state())
+                        .filter(source -> roster().crossesHeadOffice(source, copy.region()))
+                        .isPresent());
   }
 
   private void reconcileStore(RegionId region) {

@@ -170,6 +170,10 @@ final class AgentAddressPublisher implements RecordHandler {
     Set<RegionId> broadcast = broadcastRegions(plan, now);
     peerAddresses.keySet().retainAll(peers.keySet());
     publisher.retain(readers, now);
+    // A site that is offline explains the failure, and must not cause traffic at the other one.
+    plan.failingLinks().stream()
+        .filter(readers::containsAll)
+        .forEach(link -> publisher.resendSoon(link, now));
     for (RegionId region : readers) {
       var peerList =
           new ViewMessage.PeerList(

@@ -106,8 +106,18 @@ final class CopyRequestReader {
       ConsumerRecord<String, byte[]> record, BatchChanges changes, String reason, Instant now) {
     RequestAuditRecorder audit = audit(record, changes);
     Refusal refusal = Refusal.of(RefusalReason.INTERNAL, "", reason);
-    refuse(record, changes, Optional.empty(), refusal, now);
+    refuse(record, changes, findSigner(record, changes.state(), now), refusal, now);
     pendingAudits.add(() -> audit.recordRefused(refusal));
+  }
+
+  /** Returns empty if the signature is wrong, or if its check is the step that has failed. */
+  private Optional<AccountId> findSigner(
+      ConsumerRecord<String, byte[]> record, ClusterState state, Instant now) {
+    try {
+      return Optional.of(authenticator.authenticate(state, headers(record), value(record), now));
+    } catch (MessageFormatException | RuntimeException e) {
+      return Optional.empty();
+    }
   }
 
   private void refuse(

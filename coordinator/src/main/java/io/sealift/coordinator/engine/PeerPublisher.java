@@ -26,6 +26,9 @@ final class PeerPublisher {
    */
   private static final Duration RESEND_INTERVAL = Duration.ofHours(1);
 
+  /** The interval while a copy fails, because one of its two sites may lack the other's address. */
+  private static final Duration RESEND_INTERVAL_AFTER_FAILURE = Duration.ofMinutes(1);
+
   private record Sent(Instant since, Map<String, ViewMessage> byKey) {}
 
   private final Map<RegionId, Sent> sent = new ConcurrentHashMap<>();
@@ -42,6 +45,18 @@ final class PeerPublisher {
     sent.values()
         .removeIf(
             entry -> Duration.between(entry.since(), now).abs().compareTo(RESEND_INTERVAL) >= 0);
+  }
+
+  /** Makes the next calls repeat the records of these regions, unless they were sent recently. */
+  void resendSoon(Set<RegionId> regions, Instant now) {
+    sent.entrySet()
+        .removeIf(
+            entry ->
+                regions.contains(entry.getKey())
+                    && Duration.between(entry.getValue().since(), now)
+                            .abs()
+                            .compareTo(RESEND_INTERVAL_AFTER_FAILURE)
+                        >= 0);
   }
 
   void onTopicRecreated(Topics topics, String topic) {

@@ -43,6 +43,11 @@ final class ProblemStartTimes {
     if (Duration.between(startedAt, now).abs().compareTo(REDISCOVERY_PERIOD) > 0) {
       awaited.clear();
     }
+    if (!awaited.isEmpty()) {
+      // Another coordinator shares the file, and may have seen the end of a problem.
+      file.readOrEmpty()
+          .ifPresent(starts -> awaited.entrySet().retainAll(starts.since().entrySet()));
+    }
     for (ProblemFinding finding : findings) {
       Optional.ofNullable(awaited.remove(finding.identity())).ifPresent(finding::since);
     }

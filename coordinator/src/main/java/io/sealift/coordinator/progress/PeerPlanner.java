@@ -2,13 +2,16 @@ package io.sealift.coordinator.progress;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.sealift.coordinator.policy.routing.PeerPlan;
+import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,6 +32,7 @@ public final class PeerPlanner {
 
   /** Notes the links of the running copies, and returns the current plan. */
   public synchronized PeerPlan plan(ClusterState state, Instant now) {
+    Set<Set<RegionId>> failingLinks = new HashSet<>();
     for (TargetCopy copy : state.openWork().openTargets()) {
       if (copy.needsLink()) {
         List<RegionId> sources =
@@ -39,6 +43,9 @@ public final class PeerPlanner {
                 .toList();
         for (RegionId source : sources) {
           lastUsed.put(new Link(source, copy.region()), now);
+          if (mayLackAddress(state, copy)) {
+            failingLinks.add(Set.of(source, copy.region()));
+          }
         }
       }
     }
@@ -49,7 +56,15 @@ public final class PeerPlanner {
     for (Link link : lastUsed.keySet()) {
       sourcesByTarget.computeIfAbsent(link.target, any -> new TreeSet<>()).add(link.source);
     }
-    return PeerPlan.of(state, sourcesByTarget);
+    return PeerPlan.of(state, sourcesByTarget).withFailingLinks(failingLinks);
+  }
+
+  private static boolean mayLackAddress(ClusterState state, TargetCopy copy) {
+    return state.openWork().tasksOf(copy.id()).stream()
+        .flatMap(task -> task.outage().stream())
+        .map(AgentTask.Outage::code)
+        .anyMatch(
+            code -> code == FailureCode.SOURCE_UNREACHABLE || code == FailureCode.TICKET_REFUSED);
   }
 
   /** Whether a copy has used the link within the last minute, as far as {@link #plan} has seen. */

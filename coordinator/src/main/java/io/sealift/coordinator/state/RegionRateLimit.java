@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param bytesPerSecond 0 if transfers are suspended, absent for no limit
  * @param agents how many agents share it
  * @param sendShare each agent's share of the send limit, in bytes per second: 0 for off, absent for
- *     no limit
+ *     no limit. At the head office, relayed copies get the same share
  */
 @JsonTypeName("region-rate")
 public record RegionRateLimit(
@@ -36,12 +36,21 @@ public record RegionRateLimit(
    * Returns the rate limit that the region's bandwidth calendar sets at {@code now}. The result
    * also says how many agents share the rate equally: all {@code agents}, but no more than the
    * number of segments that can be copied at once, because an idle agent would waste its share.
+   *
+   * @param isRelaying whether the coordinator relays copies over this region's uplink, and so needs
+   *     a share of the send limit
    */
   public static RegionRateLimit at(
-      EntityLookup state, RegionId region, int agents, int dispatchedSegments, Instant now) {
+      EntityLookup state,
+      RegionId region,
+      int agents,
+      boolean isRelaying,
+      int dispatchedSegments,
+      Instant now) {
     RegionSettings settings = RegionSettings.of(state, region);
     // All agents share the send limit, because a receiver may ask any of them.
-    Optional<Long> sendShare = settings.sendRateAt(now).map(rate -> rate / Math.max(1, agents));
+    int senders = Math.max(1, agents) + (isRelaying ? 1 : 0);
+    Optional<Long> sendShare = settings.sendRateAt(now).map(rate -> rate / senders);
     RegionRateLimit undividedLimit =
         new RegionRateLimit(region, settings.calendar().rateAt(now), 1, sendShare);
     int segments = Math.max(undividedLimit.maxConcurrentSegments(), dispatchedSegments);

@@ -58,4 +58,9 @@ public final class AuditedAdmission implements TunnelAdmission {
       throw e;
     }
   }
+
+  @Override
+  public Optional<Long> relayRate() {
+    return admission.relayRate();
+  }
 }

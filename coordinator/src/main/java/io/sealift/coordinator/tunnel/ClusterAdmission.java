@@ -5,6 +5,8 @@ import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.RegionRateLimit;
+import io.sealift.coordinator.tunnel.TunnelGrant.Purpose;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.dial.LoopbackSockets;
@@ -18,14 +20,15 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
  * Admits the cluster's sites and users. A site reaches Kafka, the head office's agents, and the
- * regions that it probes or copies from. An access key reaches only the head office's agents, and a
- * copy key reaches nothing. Thread-safe.
+ * regions that it probes or copies from. An access key reaches only the head office's agents within
+ * its scope, and a copy key reaches nothing. Thread-safe.
  */
 public record ClusterAdmission(
     ClusterTunnels tunnels,
@@ -58,8 +61,12 @@ public record ClusterAdmission(
         () ->
             isMember(site)
                 && !(destination instanceof TunnelGrant.CalledAgent called
-                    && !called.isProbe()
-                    && !mayCopy(site.region(), called.region())));
+                    && called.purpose() != Purpose.PROBE
+                    && !mayContinue(site.region(), called)));
+  }
+
+  private boolean mayContinue(RegionId caller, TunnelGrant.CalledAgent called) {
+    return mayCopy(caller, called.region()) && !(called.purpose() == Purpose.RELAY && isRelayOff());
   }
 
   /** Whether the caller may cause more traffic at the source than a probe does. */
@@ -72,12 +79,25 @@ public record ClusterAdmission(
         || agents.peers().isInUse(source, caller, now);
   }
 
+  private Optional<RegionId> localRegion() {
+    return tunnels.local().agent().map(agent -> agent.id().region());
+  }
+
+  @Override
+  public Optional<Long> relayRate() {
+    return replica.read(state -> List.copyOf(state.regions())).stream()
+        .filter(this::isAtHeadOffice)
+        .flatMap(
+            region -> replica.read(state -> RegionRateLimit.of(state, region)).sendShare().stream())
+        .min(Comparator.naturalOrder());
+  }
+
+  private boolean isRelayOff() {
+    return relayRate().equals(Optional.of(0L));
+  }
+
   private boolean isAtHeadOffice(RegionId region) {
-    return tunnels
-            .local()
-            .agent()
-            .filter(localAgent -> localAgent.id().region().equals(region))
-            .isPresent()
+    return localRegion().equals(Optional.of(region))
         || agents.aliveIn(region, clock.instant()).stream()
             .anyMatch(agent -> LiveAgents.tunnelForUsers(agent).isPresent());
   }
@@ -97,11 +117,12 @@ public record ClusterAdmission(
             .filter(this::isValid)
             .orElseThrow(
                 () -> new TunnelRefusedException("it does not accept this access key", true));
-    if (user.onlyCopies()) {
+    Optional<RegionId> region = target.agent().map(QualifiedAgentId::region);
+    Optional<RegionId> agentRegion = region.or(this::localRegion);
+    if (user.onlyCopies() || !agentRegion.map(user::covers).orElse(true)) {
       throw new TunnelRefusedException(
           "this access key may only " + user.scope().orElseThrow().describe(), true);
     }
-    Optional<RegionId> region = target.agent().map(QualifiedAgentId::region);
     if (!isAgentPort(target.port())
         || target.callId().isPresent()
         || !region.map(this::isAtHeadOffice).orElse(true)) {
@@ -207,7 +228,7 @@ public record ClusterAdmission(
             .certificateSha256();
     return new TunnelGrant.CalledAgent(
         source,
-        !mayCopy(caller, source),
+        purpose(caller, source),
         callId ->
             tunnels
                 .siteSender()
@@ -215,5 +236,17 @@ public record ClusterAdmission(
                     source,
                     new ViewMessage.TunnelWanted(
                         certificateSha256, port == PortKind.BLOCK, caller, callId)));
+  }
+
+  private Purpose purpose(RegionId caller, RegionId source) throws TunnelRefusedException {
+    if (isAtHeadOffice(caller) || isAtHeadOffice(source)) {
+      return Purpose.TRANSFER;
+    } else if (!mayCopy(caller, source)) {
+      return Purpose.PROBE;
+    } else if (isRelayOff()) {
+      throw new TunnelRefusedException(
+          "its send limit allows no copies between remote sites now", false);
+    }
+    return Purpose.RELAY;
   }
 }

@@ -2,6 +2,7 @@ package io.sealift.coordinator.tunnel;
 
 import io.sealift.net.tunnel.TunnelRequest;
 import java.io.IOException;
+import java.util.Optional;
 
 /** Decides who may open a tunnel, and where it leads. Thread-safe. */
 @FunctionalInterface
@@ -14,4 +15,12 @@ public interface TunnelAdmission {
    */
   TunnelGrant admit(TunnelRequest request, String challenge, String address)
       throws TunnelRefusedException, IOException;
+
+  /**
+   * Returns the limit for all relayed copies together, in bytes per second: 0 for off, and empty
+   * for none. It may block.
+   */
+  default Optional<Long> relayRate() {
+    return Optional.empty();
+  }
 }

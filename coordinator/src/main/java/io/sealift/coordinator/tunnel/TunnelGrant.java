@@ -31,11 +31,20 @@ public record TunnelGrant(
   /**
    * An agent that must dial back.
    *
-   * @param isProbe whether no copy needs the tunnel, so that it may carry only a handshake
    * @param call sends it the id of the call; may block
    */
-  public record CalledAgent(RegionId region, boolean isProbe, Consumer<String> call)
+  public record CalledAgent(RegionId region, Purpose purpose, Consumer<String> call)
       implements Destination {}
+
+  /** Why an agent is called, which decides the limits of the tunnel. */
+  public enum Purpose {
+    /** No copy needs the tunnel, so it may carry only a handshake. */
+    PROBE,
+    /** A transfer from or to the head office. The sending agent keeps its own send limit. */
+    TRANSFER,
+    /** A copy between two remote sites, which also uses the head office's uplink. */
+    RELAY
+  }
 
   /** The tunnel that waits for this agent to dial back. */
   public record WaitingCall(String callId) implements Destination {}

@@ -90,11 +90,12 @@ final class TunnelLimits {
   }
 
   private boolean mayCall(String caller, TunnelGrant.CalledAgent agent) {
+    boolean isProbe = agent.purpose() == TunnelGrant.Purpose.PROBE;
     AtomicInteger callCount =
-        (agent.isProbe() ? probeCounts : callCounts)
+        (isProbe ? probeCounts : callCounts)
             .get(List.of(caller, agent.region().value()), unused -> new AtomicInteger());
     return callCount.incrementAndGet()
-        <= (agent.isProbe() ? MAX_PROBE_CALLS_PER_HOUR : MAX_CALLS_PER_MINUTE);
+        <= (isProbe ? MAX_PROBE_CALLS_PER_HOUR : MAX_CALLS_PER_MINUTE);
   }
 
   FrameRateLimiter frameLimiterFor(TunnelGrant grant) {

@@ -2,6 +2,7 @@ package io.sealift.coordinator.tunnel;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelFuture;
@@ -52,9 +53,12 @@ public final class TunnelServer {
 
   private record Call(String region, String id) {}
 
+  private record WaitingTunnel(WebSocketEnd end, TunnelGrant.Purpose purpose) {}
+
   private final TunnelAdmission admission;
   private final TunnelLimits limits;
-  private final Map<Call, WebSocketEnd> awaitingDialBack = new ConcurrentHashMap<>();
+  private final RelayRateLimiter relayLimiter = new RelayRateLimiter(Ticker.systemTicker());
+  private final Map<Call, WaitingTunnel> awaitingDialBack = new ConcurrentHashMap<>();
 
   // The real address behind the source address of each tunnel to the API.
   private final Cache<String, String> origins =
@@ -123,9 +127,20 @@ public final class TunnelServer {
       return;
     }
     context
-        .executeBlocking(() -> admission.admit(request, challenge, peer.getHostAddress()), false)
+        .executeBlocking(
+            () -> updateRelayRate(admission.admit(request, challenge, peer.getHostAddress())),
+            false)
         .onSuccess(grant -> open(context, caller, request, grant))
         .onFailure(failure -> refuse(caller, failure));
+  }
+
+  /** Reads the current send limit if the tunnel depends on it, and returns the grant. May block. */
+  private TunnelGrant updateRelayRate(TunnelGrant grant) {
+    if (grant.destination() instanceof TunnelGrant.CalledAgent agent
+        && agent.purpose() == TunnelGrant.Purpose.RELAY) {
+      relayLimiter.setLimit(admission.relayRate());
+    }
+    return grant;
   }
 
   private static void refuse(WebSocketEnd caller, Throwable failure) {
@@ -165,13 +180,16 @@ public final class TunnelServer {
                 });
     if (grant.destination() instanceof TunnelGrant.WaitingCall waitingCall) {
       // An answer needs no slot, because the waiting tunnel has one.
-      WebSocketEnd waitingEnd =
+      WaitingTunnel waiting =
           awaitingDialBack.remove(new Call(grant.caller(), waitingCall.callId()));
-      if (waitingEnd == null) {
+      if (waiting == null) {
         caller.refuse("nobody waits for this tunnel", false);
       } else {
-        caller.channel.closeFuture().addListener(closed -> waitingEnd.finish());
-        detachAndRun.accept(() -> caller.join(waitingEnd));
+        if (waiting.purpose() == TunnelGrant.Purpose.RELAY) {
+          caller.limitRate(relayLimiter);
+        }
+        caller.channel.closeFuture().addListener(closed -> waiting.end().finish());
+        detachAndRun.accept(() -> caller.join(waiting.end()));
       }
       return;
     }
@@ -197,9 +215,9 @@ public final class TunnelServer {
                 requestDialBack(context, caller, (TunnelGrant.CalledAgent) grant.destination()));
   }
 
-  private static void recheck(Context context, WebSocketEnd caller, TunnelGrant grant) {
+  private void recheck(Context context, WebSocketEnd caller, TunnelGrant grant) {
     context
-        .executeBlocking(grant.isValid()::getAsBoolean, false)
+        .executeBlocking(() -> updateRelayRate(grant).isValid().getAsBoolean(), false)
         .onSuccess(
             isValid -> {
               if (!isValid) {
@@ -211,10 +229,10 @@ public final class TunnelServer {
   private void requestDialBack(
       Context context, WebSocketEnd caller, TunnelGrant.CalledAgent agent) {
     Call call = new Call(agent.region().value(), UUID.randomUUID().toString());
-    if (agent.isProbe()) {
+    if (agent.purpose() == TunnelGrant.Purpose.PROBE) {
       caller.limitTo(TunnelLimits.MAX_PROBE_BYTES);
     }
-    awaitingDialBack.put(call, caller);
+    awaitingDialBack.put(call, new WaitingTunnel(caller, agent.purpose()));
     caller
         .channel
         .eventLoop()

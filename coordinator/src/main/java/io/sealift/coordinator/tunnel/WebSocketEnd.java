@@ -64,6 +64,7 @@ final class WebSocketEnd extends RelayEnd {
   // Confined to the event loop.
   private FrameRateLimiter frameLimiter =
       new FrameRateLimiter(ANONYMOUS_FRAMES_PER_SECOND, Ticker.systemTicker());
+  private Optional<RelayRateLimiter> relayLimiter = Optional.empty();
   private long pauseNanos;
   private boolean isAborted;
 
@@ -134,6 +135,11 @@ final class WebSocketEnd extends RelayEnd {
   /** Closes the tunnel after this many bytes in both directions together. */
   void limitTo(long bytes) {
     remainingBytes.set(bytes);
+  }
+
+  /** Reads from this caller only as fast as the limiter allows. Call it on the event loop. */
+  void limitRate(RelayRateLimiter limiter) {
+    relayLimiter = Optional.of(limiter);
   }
 
   /** Counts relayed bytes, and returns whether they may pass. */
@@ -227,7 +233,11 @@ final class WebSocketEnd extends RelayEnd {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof WebSocketFrame frame && !isAborted) {
-      pauseNanos = Math.max(pauseNanos, frameLimiter.charge(frame.content().readableBytes()));
+      int bytes = frame.content().readableBytes();
+      pauseNanos = Math.max(pauseNanos, frameLimiter.charge(bytes));
+      if (relayLimiter.isPresent()) {
+        pauseNanos = Math.max(pauseNanos, relayLimiter.get().charge(bytes));
+      }
       handleFrame(context, frame);
     }
     ReferenceCountUtil.release(message);

@@ -39,6 +39,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.CopyTargetRequest;
@@ -173,7 +174,11 @@ public final class FakeRegions {
   }
 
   public void agent(RegionId region, String id, int slots, int freeSlots) {
-    decider.agentRegistered(TestAgents.agent(id, region, slots, freeSlots, now), now);
+    agent(TestAgents.agent(id, region, slots, freeSlots, now));
+  }
+
+  public void agent(AgentRegistered registration) {
+    decider.agentRegistered(registration, now);
     decided(new BatchChanges(state, now));
   }
 

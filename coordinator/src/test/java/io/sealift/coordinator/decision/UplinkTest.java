@@ -20,6 +20,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.TunnelAccess;
 import io.sealift.protocol.ticket.TransferTicket;
 import java.time.Duration;
 import java.util.List;
@@ -78,6 +79,23 @@ class UplinkTest {
     assertThat(share()).contains(50_000L);
     web.pass(Duration.ofHours(1));
     assertThat(share()).isEmpty();
+  }
+
+  @Test
+  void aRelayedCopyGetsAShareOfTheHeadOfficesLimit() {
+    set(SOUTH, "'via':'west-1'");
+    startRelease(TestRule.to(SOUTH, WEST));
+    web.recover(WEST);
+    long before = share().orElseThrow();
+
+    for (RegionId region : List.of(SOUTH, WEST, NORTH)) {
+      cluster.agent(
+          TestAgents.agent("agent-" + region, region, 4, 4, cluster.now)
+              .withTunnel(Optional.of(new TunnelAccess(region.equals(NORTH)))));
+    }
+
+    assertThat(copyTo(SOUTH).fetchesFrom(cluster.state)).contains(WEST);
+    assertThat(share()).contains(before / 2);
   }
 
   @Test

@@ -35,7 +35,7 @@ class AgentAddressPublisherTest {
 
   private PeerPlan plan() {
     RegionId north = new RegionId("north");
-    return new PeerPlan(Map.of(SHOP, Set.of(north)), Map.of(), Set.of(SHOP, north));
+    return new PeerPlan(Map.of(SHOP, Set.of(north)), Map.of(), Set.of(SHOP, north), Set.of());
   }
 
   private void send(String key, byte @Nullable [] value) {

@@ -19,6 +19,7 @@ import io.sealift.protocol.view.ViewMessage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,7 @@ class PeerPublisherTest {
   private final ClusterStateReplica replica = new ClusterStateReplica();
   private final LiveAgents agents = new LiveAgents();
   private final Map<RegionId, Set<RegionId>> used = new HashMap<>();
+  private final Set<Set<RegionId>> failingLinks = new HashSet<>();
   private final List<String> broadcast = new ArrayList<>();
   private final Map<RegionId, List<ViewMessage>> received = new HashMap<>();
   private final AgentAddressPublisher publisher =
@@ -73,7 +75,7 @@ class PeerPublisherTest {
     broadcast.clear();
     publisher.step(
         agents,
-        () -> replica.read(state -> PeerPlan.of(state, used)),
+        () -> replica.read(state -> PeerPlan.of(state, used).withFailingLinks(failingLinks)),
         peerPublisher,
         isInCharge,
         now);
@@ -184,5 +186,21 @@ class PeerPublisherTest {
     step(false);
     step(true);
     assertThat(received).hasSize(6);
+  }
+
+  @Test
+  void bothSitesOfAFailingCopyGetTheirAddressesAgainAfterAMinute() throws Exception {
+    used.put(shop(1), Set.of(shop(2)));
+    start(5);
+    failingLinks.add(Set.of(shop(1), shop(2)));
+    step(true);
+    assertThat(received).isEmpty();
+
+    now = now.plusSeconds(60);
+    replica.regions().forEach(region -> agents.recordRegistration(agent(region), now));
+    step(true);
+
+    assertThat(received).containsOnlyKeys(shop(1), shop(2));
+    assertThat(at(shop(1))).map(ViewMessage::key).contains("peer/shop-2");
   }
 }

@@ -42,4 +42,15 @@ final class ProblemStartTimesTest {
 
     assertThat(since(restarted(), later)).isEqualTo(later);
   }
+
+  @Test
+  void aProblemIsNewIfAnotherCoordinatorHasSeenItsEnd() {
+    ProblemStartTimes other = restarted();
+    ProblemStartTimes times = restarted();
+    assertThat(since(other, RESTART)).isEqualTo(BEGAN);
+
+    other.save(Map.of());
+
+    assertThat(since(times, RESTART)).isEqualTo(RESTART);
+  }
 }

@@ -62,7 +62,10 @@ class TunnelLimitsTest {
         new TunnelGrant(
             CallerKind.SITE,
             "shop",
-            new TunnelGrant.CalledAgent(new RegionId("metered"), isProbe, id -> {}),
+            new TunnelGrant.CalledAgent(
+                new RegionId("metered"),
+                isProbe ? TunnelGrant.Purpose.PROBE : TunnelGrant.Purpose.RELAY,
+                id -> {}),
             () -> true);
     for (int i = 0; i < calls; i++) {
       limits.acquire(call, false).orElseThrow().run();

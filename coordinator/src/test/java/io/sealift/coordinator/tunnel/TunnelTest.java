@@ -11,8 +11,10 @@ import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.api.ApiFixture;
 import io.sealift.coordinator.api.ApiSettings;
 import io.sealift.coordinator.decision.TestPolicies;
+import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.RegionRateLimit;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.QualifiedAgentId;
@@ -27,6 +29,7 @@ import io.sealift.net.tunnel.TunnelClient;
 import io.sealift.net.tunnel.TunnelCredentials;
 import io.sealift.net.tunnel.TunnelTarget;
 import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.TunnelAccess;
 import io.sealift.protocol.view.ViewMessage;
@@ -265,6 +268,51 @@ class TunnelTest {
             .withKafka(Optional.of(true)));
 
     assertRefused(client(TunnelCredentials.of(key)), BLOCK, "this access key may only copy");
+  }
+
+  @Test
+  void aKeyReachesOnlyTheAgentsOfItsRegions() throws Exception {
+    assertRefused(client(pullKeyOf(WEST)), BLOCK, "this access key may only pull");
+    assertRefused(
+        client(pullKeyOf(WEST)),
+        TunnelTarget.ofAgent(agentOf(EAST), PortKind.CONTROL),
+        "may only pull");
+    assertThat(client(pullKeyOf(EAST)).findFault(BLOCK)).isEmpty();
+  }
+
+  private TunnelCredentials pullKeyOf(RegionId region) {
+    AccessKey key = new AccessKey("ak-" + region, "secret");
+    api.cluster.account(
+        new AccountId("hosts-" + region),
+        AccountRole.VIEWER,
+        new Account.StoredAccessKey(key.id(), api.sealer.seal(key.id(), key.secret()), true)
+            .withScope(
+                Optional.of(new AccessScope(KeyPermission.PULL, List.of(region), List.of()))));
+    return TunnelCredentials.of(key);
+  }
+
+  @Test
+  void aRelayKeepsTheSendLimitOfTheHeadOffice() throws Exception {
+    // A copy inside a remote region needs no job, and is relayed like any other.
+    Dialer toWest =
+        dialer(holder("agent-west"), TunnelTarget.ofAgent(agentOf(WEST), PortKind.BLOCK));
+    api.cluster.put(new RegionRateLimit(EAST, Optional.empty(), 1, Optional.of(0L)));
+    assertThatThrownBy(() -> toWest.open(LONG)).hasMessageContaining("its send limit");
+
+    api.cluster.put(new RegionRateLimit(EAST, Optional.empty(), 1, Optional.of(1L)));
+    Future<DialedConnection> waiting = inBackground(() -> toWest.open(LONG));
+    new DialBack(holder("agent-west")).handle((ViewMessage.TunnelWanted) calls.take(), listener);
+    try (Socket source = target.accept();
+        DialedConnection receiver = waiting.get()) {
+      source.getOutputStream().write(new byte[1000]);
+      assertThat(receiver.socket().getInputStream().readNBytes(1000)).hasSize(1000);
+      source.getOutputStream().write(new byte[1000]);
+
+      // At one byte per second, the first bytes are not paid for yet.
+      receiver.socket().setSoTimeout(500);
+      assertThatThrownBy(receiver.socket().getInputStream()::read)
+          .isInstanceOf(SocketTimeoutException.class);
+    }
   }
 
   @Test

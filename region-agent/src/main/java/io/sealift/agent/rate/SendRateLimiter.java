@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.sealift.model.RegionId;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +24,9 @@ public final class SendRateLimiter {
 
   private static final int GRANTS_PER_SECOND = 100;
   private static final int MIN_GRANT_BYTES = 8 << 10;
+
+  /** How many bytes a flow may send between two of its turns. */
+  private static final int CREDIT_BYTES = 32 << 10;
 
   /**
    * The bucket's depth. It makes up for a late timer, and is too short to fill a router's queue.
@@ -46,6 +50,10 @@ public final class SendRateLimiter {
   /** The waiting connections, with the flows in the order of their next turns. */
   @GuardedBy("this")
   private final Map<Flow, Deque<LongConsumer>> waiting = new LinkedHashMap<>();
+
+  /** The bytes that each flow has sent since its last turn. */
+  @GuardedBy("this")
+  private final Map<Flow, Long> debts = new HashMap<>();
 
   @GuardedBy("this")
   private long nextFreeNanos;
@@ -104,6 +112,19 @@ public final class SendRateLimiter {
     }
   }
 
+  /** Whether the flow may send a few bytes without waiting for its turn. */
+  public synchronized boolean hasCredit(Flow flow) {
+    return debts.getOrDefault(flow, 0L) < CREDIT_BYTES;
+  }
+
+  /**
+   * Counts bytes that were sent outside a turn. The flow's next turn pays for them. If they counted
+   * at once, a flood of small responses to one site would stop the turns of all others.
+   */
+  public synchronized void chargeLater(Flow flow, long bytes) {
+    debts.merge(flow, bytes, Long::sum);
+  }
+
   private synchronized void schedule(Scheduler scheduler) {
     isScheduled = !waiting.isEmpty();
     if (isScheduled) {
@@ -139,6 +160,7 @@ public final class SendRateLimiter {
     if (callbacks.size() > 1) {
       waiting.put(flow, callbacks);
     }
+    Optional.ofNullable(debts.remove(flow)).ifPresent(this::charge);
     return Optional.of(callbacks.remove());
   }
 }

@@ -70,12 +70,6 @@ final class TrafficShaper extends ChannelDuplexHandler {
   /** How many bytes of the first write were passed on. */
   private long sentBytes;
 
-  /**
-   * The bytes sent outside a turn, which the next turn pays for. If they counted at once, a flood
-   * of small responses to one site would stop the turns of all others.
-   */
-  private long unchargedBytes;
-
   private boolean isWriting;
   private boolean awaitsGrant;
 
@@ -168,7 +162,8 @@ final class TrafficShaper extends ChannelDuplexHandler {
       return;
     }
     if (writes.getFirst().message() instanceof ByteBuf
-        && writes.getFirst().length() <= MAX_HEAD_BYTES) {
+        && writes.getFirst().length() <= MAX_HEAD_BYTES
+        && limiter.hasCredit(flow.orElseThrow())) {
       send(MAX_HEAD_BYTES, false);
     } else if (!awaitsGrant) {
       awaitsGrant = true;
@@ -199,10 +194,9 @@ final class TrafficShaper extends ChannelDuplexHandler {
     sentBytes += length;
     isWriting = true;
     if (isGranted) {
-      limiter.charge(unchargedBytes + length);
-      unchargedBytes = 0;
+      limiter.charge(length);
     } else {
-      unchargedBytes = Math.min(unchargedBytes + length, 2L * MAX_HEAD_BYTES);
+      limiter.chargeLater(flow.orElseThrow(), length);
     }
     Objects.requireNonNull(context)
         .writeAndFlush(slice)

@@ -88,4 +88,17 @@ class SendRateLimiterTest {
 
     assertThat(sent.get("optional")).isCloseTo(PAYLOAD, ROUGHLY);
   }
+
+  @Test
+  void aTurnPaysForTheBytesThatItsFlowHasSentOnCredit() {
+    var flow = new SendRateLimiter.Flow(new RegionId("shop"), false);
+    limiter.chargeLater(flow, PAYLOAD / 2);
+    assertThat(limiter.hasCredit(flow)).isFalse();
+    connect("shop", false, 0);
+
+    runTenSeconds();
+
+    assertThat(limiter.hasCredit(flow)).isTrue();
+    assertThat(sent.get("shop")).isCloseTo(PAYLOAD / 2, ROUGHLY);
+  }
 }

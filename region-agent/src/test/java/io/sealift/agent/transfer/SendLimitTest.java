@@ -127,6 +127,24 @@ class SendLimitTest {
   }
 
   @Test
+  void manySmallResponsesWaitForTurns() throws Exception {
+    var check =
+        new BlockClient.RangeRequest(
+            BlockPortUrlPath.ofCheck(TransferFixture.SNAPSHOT, TransferFixture.SEGMENT, 0),
+            List.of(new ByteRange(0, 1)),
+            north.ticket());
+
+    // The limiter's time stands still, so no turn comes after the credit is used up.
+    assertThatThrownBy(
+            () -> {
+              for (int i = 0; i < 1_000; i++) {
+                north.client.pull(north.source, check, () -> {}).close();
+              }
+            })
+        .hasMessageContaining("does not answer");
+  }
+
+  @Test
   void aCopyInsideTheRegionHasNoLimit() throws Exception {
     north.sendLimit.setLimit(Optional.of(0L));
     north.register("puller", TransferFixture.NORTH, north.puller);

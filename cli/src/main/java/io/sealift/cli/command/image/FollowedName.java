@@ -9,8 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * One image that a saved entry of {@code image follow} stands for. An entry for a pattern has
- * several.
+ * One image of a saved entry of {@code image follow}. An entry for a pattern has several.
  *
  * @param directory its cache, with the last result
  */

@@ -126,6 +126,7 @@ class BadBuildsTest extends WithTransfers {
           files 5M; bare      | files 0; table; ext
           noise 0 1           | truncate -s 1M d
           iso                 | iso
+          system              | system; put 32768 '\\1CD001'
           files 9M; two       | files 4M; two; renumber
           files 9M; two       | files 18M; two; rm t/*; second
           system              | table; code; mke2fs -qF -d t -E offset=2097152 d 9M; truncate -s 11M d

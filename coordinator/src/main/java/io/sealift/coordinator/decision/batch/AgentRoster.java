@@ -193,6 +193,15 @@ public final class AgentRoster {
     return probes.predict(source, target, (prober, probe) -> true);
   }
 
+  public boolean isHeadOffice(RegionId region) {
+    return probes.isHeadOffice(region);
+  }
+
+  /** Whether a copy on this link would enter and leave the head office through its tunnels. */
+  public boolean crossesHeadOffice(RegionId source, RegionId target) {
+    return !isHeadOffice(target) && link(source, target) == Reachability.RELAYED;
+  }
+
   public boolean isLinkDown(RegionId source, RegionId target) {
     return link(source, target) == Reachability.CLOSED;
   }

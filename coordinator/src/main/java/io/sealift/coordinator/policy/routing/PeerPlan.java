@@ -21,11 +21,14 @@ import java.util.function.Function;
  * @param probed for each region of the cluster, the regions that it probes
  * @param recentSources for each region with recent copies, their sources
  * @param wellKnown the regions whose addresses all sites get
+ * @param failingLinks the two regions of each copy that cannot reach its source, or is refused
+ *     there
  */
 public record PeerPlan(
     Map<RegionId, Set<RegionId>> probed,
     Map<RegionId, Set<RegionId>> recentSources,
-    Set<RegionId> wellKnown) {
+    Set<RegionId> wellKnown,
+    Set<Set<RegionId>> failingLinks) {
   /** Up to this many regions all know and probe each other, because that costs little. */
   private static final int MAX_FULL_MESH_REGIONS = 4;
 
@@ -47,7 +50,11 @@ public record PeerPlan(
       sources.remove(region);
       probed.put(region, sources);
     }
-    return new PeerPlan(probed, recentSources, wellKnown);
+    return new PeerPlan(probed, recentSources, wellKnown, Set.of());
+  }
+
+  public PeerPlan withFailingLinks(Set<Set<RegionId>> links) {
+    return new PeerPlan(probed, recentSources, wellKnown, links);
   }
 
   // The settings name the head office's region, whereas remote sites join later. If the settings

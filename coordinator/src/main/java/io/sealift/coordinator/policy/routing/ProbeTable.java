@@ -106,7 +106,7 @@ public final class ProbeTable {
     return tunnel(region).isPresent();
   }
 
-  private boolean isHeadOffice(RegionId region) {
+  public boolean isHeadOffice(RegionId region) {
     return tunnel(region).filter(TunnelAccess::atHeadOffice).isPresent();
   }
 

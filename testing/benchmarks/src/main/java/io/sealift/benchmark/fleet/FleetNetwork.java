@@ -1,5 +1,7 @@
 package io.sealift.benchmark.fleet;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -153,5 +155,17 @@ final class FleetNetwork implements AutoCloseable {
   public void close() {
     sites.values().forEach(site -> site.host().close());
     router.close();
+  }
+
+  /**
+   * Returns the bytes that have reached each branch, without the packets that a full line drops.
+   */
+  SiteBytes deliveredBytes() throws IOException, InterruptedException {
+    Map<String, Long> bytes = new HashMap<>();
+    for (JsonNode link :
+        StrictJson.mapper().readTree(router.shell("ip -json -stats link show master branches"))) {
+      bytes.put(link.required("ifname").asText(), link.requiredAt("/stats64/tx/bytes").asLong());
+    }
+    return new SiteBytes(bytes);
   }
 }

@@ -179,6 +179,10 @@ final class FleetScenario {
     return network.bytes(flow).minus(fleet.receivedBackups());
   }
 
+  private SiteBytes deliveredWithoutBackups() throws IOException, InterruptedException {
+    return network.deliveredBytes().minus(fleet.receivedBackups());
+  }
+
   /** Restarts Kafka, the coordinator and the source's agent during a release. */
   FaultResult restart() throws IOException, InterruptedException {
     RunningRelease release = new RunningRelease(MEDIUM_CHANGE_BYTES);
@@ -279,6 +283,7 @@ final class FleetScenario {
 
   private final class RunningRelease {
     private final SiteBytes before = bytesWithoutBackups(Flow.RECEIVED);
+    private final SiteBytes deliveredBefore = deliveredWithoutBackups();
     private final int changedBytes;
     private final Future<Output> command;
 
@@ -298,7 +303,7 @@ final class FleetScenario {
     FaultResult result(Output status) throws IOException, InterruptedException {
       Output waited = finish(command);
       List<String> problems = recover();
-      SiteBytes data = data();
+      SiteBytes data = deliveredWithoutBackups().minus(deliveredBefore);
       double worst = (double) data.most() / changedBytes;
       double median = (double) data.median() / changedBytes;
       return new FaultResult(worst, median, problems, status, waited);

@@ -22,7 +22,7 @@ public record ResticOverLink(TwoSites sites, Path directory) {
   }
 
   /**
-   * Takes the repositories in which {@link WeeklyPeer#RESTIC} has the file as its last version,
+   * Takes the repositories of {@link WeeklyPeer#RESTIC}, with the file as their last version,
    * restores that version, and starts the branch's server.
    */
   public static ResticOverLink prepare(TwoSites sites, Path file)

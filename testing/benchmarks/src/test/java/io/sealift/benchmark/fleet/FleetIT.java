@@ -86,9 +86,9 @@ class FleetIT {
     System.out.printf("figure: data in an outage: %.2f times the change%n", outage.worstData());
     all.assertThat(outage.problems()).hasSize(1).noneMatch(problem -> problem.contains("shop-"));
     // Copies that started again from zero would give about 1.35 at the median site, and 1.65 at the
-    // worst. The median is stable near 1.14, but the worst of thirty varies from run to run.
+    // worst.
     all.assertThat(outage.medianData()).as("median data in an outage").isBetween(1.0, 1.25);
-    all.assertThat(outage.worstData()).as("worst data in an outage").isLessThan(1.5);
+    all.assertThat(outage.worstData()).as("worst data in an outage").isBetween(1.0, 1.3);
     assertLines(outage.status(), SCREEN_LINES);
     assertLines(outage.waited(), 20);
   }

@@ -271,7 +271,7 @@ class BucketRegionsIT {
     // The segment has 128 blocks. Most requests are for manifests and periodic health checks, so a
     // slow machine makes more of them.
     assertThat(cluster.metrics(NORTH, 1).value("sealift_s3_requests_total") - before)
-        .isLessThan(64);
+        .isLessThan(32);
     terminal.assertExportIsSame(client.imageOf(job, WEST), WEST, disk);
   }
 

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The real release 0.1.0 sets up a head office and two branches behind NAT. apt then brings this
  * build to the head office and to {@code south}, while {@code shop} stays behind. Later, sites of
- * 0.1.0 and 0.2.0 come through a restore. {@link UpgradeIT} tests apt's repository, with a stand-in
- * for a later release.
+ * 0.1.0 and 0.2.0 come through a restore. A shorter test starts with the real 0.2.0. {@link
+ * UpgradeIT} tests apt's repository, with a stand-in for a later release.
  *
  * <p>Its three machines need both processors: beside other clusters, it takes twice as long.
  */
@@ -40,19 +40,13 @@ class FirstUpgradeIT {
   @Test
   void anOldBranchGoesOnWorkingWithTheUpgradedHeadOffice(@TempDir Path directory)
       throws IOException {
-    Path oldPackage = Debian.release(FIRST);
     Path secondPackage = Debian.release(SECOND);
     try (Lab lab = new Lab(directory)) {
-      Shell.run("cp", oldPackage.toString(), lab.shared() + "/old.deb");
       Shell.run("cp", secondPackage.toString(), lab.shared() + "/second.deb");
-      Shell.run("cp", "src/test/resources/platforms/qm", lab.shared().toString());
-      Sites sites =
-          new Sites(
-              lab.boot("north.example", Debian.withQemu()),
-              lab.bootBehindNat("south.example", Debian.withQemu()),
-              lab.bootBehindNat("shop.example", Debian.withQemu()));
+      Sites sites = Sites.boot(lab, FIRST);
 
-      sites.setUpWithTheFirstRelease();
+      sites.setUpWithTheOldRelease();
+      sites.addAHookThatAGroupCanReplace();
       sites.upgradeDuringACopy();
       sites.nameTheRefusedHook();
       sites.releaseAPatch();
@@ -69,16 +63,42 @@ class FirstUpgradeIT {
     }
   }
 
-  /** The steps of the test, in their order. Each branch is also its own hypervisor. */
-  private record Sites(Machine office, Machine south, Machine shop) {
+  @Test
+  void aClusterOfTheSecondReleaseIsUpgradedAndGoesBack(@TempDir Path directory) throws IOException {
+    try (Lab lab = new Lab(directory)) {
+      Sites sites = Sites.boot(lab, SECOND);
+
+      sites.setUpWithTheOldRelease();
+      sites.upgradeDuringACopy();
+      sites.releaseAPatch();
+      sites.rollBack();
+      sites.checkTheBackups();
+      sites.openTheEncryptedDisks();
+      sites.south().run("apt install --allow-downgrades /mnt/old.deb </dev/null");
+      sites.takeTheHeadOfficeBack();
+    }
+  }
+
+  /** The steps of the tests, in their order. Each branch is also its own hypervisor. */
+  private record Sites(String oldRelease, Machine office, Machine south, Machine shop) {
+    static Sites boot(Lab lab, String oldRelease) {
+      Shell.run("cp", Debian.release(oldRelease).toString(), lab.shared() + "/old.deb");
+      Shell.run("cp", "src/test/resources/platforms/qm", lab.shared().toString());
+      return new Sites(
+          oldRelease,
+          lab.boot("north.example", Debian.withQemu()),
+          lab.bootBehindNat("south.example", Debian.withQemu()),
+          lab.bootBehindNat("shop.example", Debian.withQemu()));
+    }
+
     List<Machine> branches() {
       return List.of(south, shop);
     }
 
-    void setUpWithTheFirstRelease() {
+    void setUpWithTheOldRelease() {
       for (Machine machine : List.of(office, south, shop)) {
         machine.run(Machine.QUICK_START, Machine.POSTPONE_TIMERS, "apt install /mnt/old.deb");
-        assertThat(machine.run("sealift --version")).contains(FIRST);
+        assertThat(machine.run("sealift --version")).contains(oldRelease);
       }
       office.run(
           "sealift server init --host north.example --region north >recovery.key",
@@ -96,6 +116,9 @@ class FirstUpgradeIT {
         awaitTemplate(branch, 2);
         branch.run("sealift disk create web:2 --output vm.qcow2 " + TRUST);
       }
+    }
+
+    void addAHookThatAGroupCanReplace() {
       south.run(
           "install -d -g staff -m 775 /opt/hooks; install /bin/true /opt/hooks",
           "sealift image follow web --as hook --run /opt/hooks/true");
@@ -124,7 +147,7 @@ class FirstUpgradeIT {
         branch.run("cmp slow.raw /mnt/slow.raw");
       }
       assertThat(office.run("sealift region list"))
-          .containsPattern("(?m)^shop .* " + FIRST)
+          .containsPattern("(?m)^shop .* " + oldRelease)
           .containsPattern("(?m)^south .* " + CURRENT);
     }
 

@@ -50,7 +50,7 @@ class GlanceOnCephIT {
             "sealift image import web.raw --region north --wait");
   }
 
-  /** Checks that Nova would clone the image, and that Ceph has the bytes of this version. */
+  /** Checks that Nova would clone the image, and that Ceph stores the bytes of this version. */
   private void assertCloneable(String name, int version) {
     assertThat(
             cloud.host(

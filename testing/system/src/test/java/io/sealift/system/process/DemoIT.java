@@ -38,7 +38,7 @@ class DemoIT {
     assertThat(demo.err())
         .contains("web:1 is up to date", "web:2 is released", "2 (withdrawn)", "1 (latest)");
     // Only a slow machine prints progress.
-    assertThat(demo.err().lines().filter(line -> !line.contains("%  "))).hasSizeLessThan(50);
+    assertThat(demo.err().lines().filter(line -> !line.contains("%  "))).hasSizeLessThan(42);
     assertThat(work.resolve("config")).as("the saved logins").doesNotExist();
     DiskImages.assertSame(disk, DiskImages.write(work.resolve("unchanged.raw"), 24, 9));
   }

@@ -63,7 +63,7 @@ class ReplayTest {
           cluster.observer = records -> check(cluster, records);
           cluster.run();
         });
-    assertThat(batches).isGreaterThan(5 * BATCHES_PER_CHECK);
+    assertThat(batches).isGreaterThan(10 * BATCHES_PER_CHECK);
   }
 
   private void check(CheckedCluster cluster, Map<String, Optional<Entity>> records) {
