@@ -105,7 +105,7 @@ public final class DiskDownload {
   public DiskHashes hashes(TransferProgress progress) throws IOException, InterruptedException {
     if (diskHashes.isEmpty()) {
       runner.run(
-          List.of(new SegmentTransferRunner.SegmentRef(diskIndex, 0)),
+          List.of(new SegmentTransferRunner.SegmentRef(diskIndex, 0, 0)),
           (agent, offeredDisk, segmentRef) ->
               diskHashes = Optional.of(requireSameGeometry(agent.hashes(offeredDisk))),
           bytesDone::get,
@@ -351,7 +351,10 @@ public final class DiskDownload {
     long total = isErasing ? geometry.sizeBytes() - dataBytes : dataBytes;
     runner.run(
         segments.stream()
-            .map(segment -> new SegmentTransferRunner.SegmentRef(diskIndex, segment))
+            .map(
+                segment ->
+                    new SegmentTransferRunner.SegmentRef(
+                        diskIndex, segment, dataBlocks(segment).bytes()))
             .toList(),
         action,
         () -> {

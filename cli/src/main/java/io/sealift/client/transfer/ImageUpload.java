@@ -141,7 +141,8 @@ public final class ImageUpload {
     for (int disk = 0; disk < disks.size(); disk++) {
       for (BlockSet blocks : disks.get(disk).hashes().dataBlocks()) {
         if (!permit.disks().get(disk).uploaded().contains(blocks.segment())) {
-          missingSegments.add(new SegmentTransferRunner.SegmentRef(disk, blocks.segment()));
+          missingSegments.add(
+              new SegmentTransferRunner.SegmentRef(disk, blocks.segment(), blocks.bytes()));
         }
       }
     }

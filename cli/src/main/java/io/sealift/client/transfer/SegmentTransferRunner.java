@@ -32,15 +32,17 @@ import javax.net.ssl.SSLException;
  */
 public final class SegmentTransferRunner {
   /**
-   * The number of connections that lets the runner choose. It uses three, and eight while segments
-   * are so quick that their round trips would take most of the time. Eight slow segments would keep
-   * other users from the agent for long.
+   * The number of connections that lets the runner choose. It starts with three. While segments end
+   * quickly, it uses one for each processor, or eight for segments so small that their round trips
+   * would take most of the time. More large segments would only cost memory at the agent, and more
+   * slow ones would keep other users waiting.
    */
   public static final int AUTOMATIC_CONNECTIONS = 0;
 
   private static final int USUAL_CONNECTIONS = 3;
   private static final int QUICK_CONNECTIONS = 8;
   private static final Duration QUICK_SEGMENT = Duration.ofSeconds(1);
+  private static final long SMALL_SEGMENT_BYTES = 4 << 20;
 
   private static final long PROGRESS_INTERVAL_MILLIS = 200;
   private static final int MAX_ATTEMPTS = 100;
@@ -104,7 +106,8 @@ public final class SegmentTransferRunner {
     this.session = new Session(initialPermit);
   }
 
-  record SegmentRef(int disk, int segment) {}
+  /** A segment of a disk, with the size of its blocks that hold data. */
+  record SegmentRef(int disk, int segment, long dataBytes) {}
 
   @FunctionalInterface
   interface TransferAction {
@@ -135,7 +138,8 @@ public final class SegmentTransferRunner {
       long previousBytes = 0;
       while (remaining > 0) {
         int finished = segments.size() - remaining;
-        while (submitted < Math.min(segments.size(), finished + connectionLimit())) {
+        while (submitted < segments.size()
+            && submitted - finished < connectionLimit(segments.get(submitted))) {
           SegmentRef segmentRef = segments.get(submitted++);
           completions.submit(() -> transferUnlessFailed(segmentRef, action));
         }
@@ -162,11 +166,17 @@ public final class SegmentTransferRunner {
     }
   }
 
-  private int connectionLimit() {
+  private int connectionLimit(SegmentRef next) {
     if (connections != AUTOMATIC_CONNECTIONS) {
       return connections;
     }
-    return wasQuick ? QUICK_CONNECTIONS : USUAL_CONNECTIONS;
+    if (!wasQuick) {
+      return USUAL_CONNECTIONS;
+    }
+    int forProcessors = Math.max(USUAL_CONNECTIONS, Runtime.getRuntime().availableProcessors());
+    return next.dataBytes() <= SMALL_SEGMENT_BYTES
+        ? QUICK_CONNECTIONS
+        : Math.min(QUICK_CONNECTIONS, forProcessors);
   }
 
   private static boolean result(Future<Boolean> completed)

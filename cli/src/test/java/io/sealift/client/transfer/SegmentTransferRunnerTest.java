@@ -45,7 +45,7 @@ class SegmentTransferRunnerTest {
     Iterator<IOException> next = List.of(failures).iterator();
     new SegmentTransferRunner(OFFER, () -> OFFER, 1, timeout)
         .run(
-            List.of(new SegmentTransferRunner.SegmentRef(0, 0)),
+            List.of(new SegmentTransferRunner.SegmentRef(0, 0, 0)),
             (agent, disk, piece) -> {
               if (next.hasNext()) {
                 throw next.next();
@@ -94,7 +94,7 @@ class SegmentTransferRunnerTest {
         };
     new SegmentTransferRunner(OFFER, offers, 1, Duration.ofHours(1), 2)
         .run(
-            List.of(new SegmentTransferRunner.SegmentRef(0, 0)),
+            List.of(new SegmentTransferRunner.SegmentRef(0, 0, 0)),
             (agent, disk, piece) -> {
               if (attempts.incrementAndGet() <= 3) {
                 if (!isNoticedLate) {

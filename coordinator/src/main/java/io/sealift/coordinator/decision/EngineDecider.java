@@ -197,7 +197,9 @@ public final class EngineDecider {
     if (message instanceof ReportMessage.SegmentSealed sealed) {
       // Only copies report their times. Uploads take no place in the window.
       if (sealed.times().isPresent()) {
-        regionQueue.window().recordFinished(sealed.head().region(), changes.time());
+        regionQueue
+            .window()
+            .recordFinished(sealed.head().region(), sealed.receipt().plainBytes(), changes.time());
       }
       liveness.recordUpload(
           new TargetId(sealed.head().jobId(), sealed.head().region()), changes.time());

@@ -10,18 +10,21 @@ import java.util.Map;
 
 /**
  * Sizes each region's window of segment tasks in flight. The window holds as many tasks as the
- * region has finished in the last second, so that quick tasks do not each wait for a round trip,
- * while slow ones do not queue up in front of other jobs. It is kept only in memory. Confined to
- * the engine's thread.
+ * region has finished small segments in the last second, so that these do not each wait for a round
+ * trip. Slow tasks would queue up in front of other jobs, and more large ones would only cost
+ * memory. It is kept only in memory. Confined to the engine's thread.
  */
 public final class SegmentWindow {
   private static final Duration PERIOD = Duration.ofSeconds(1);
+  private static final long SMALL_SEGMENT_BYTES = 4 << 20;
 
   private final Map<RegionId, Deque<Instant>> finishedAt = new HashMap<>();
 
   /** Counts a finished segment task, at a time of {@code EngineClock}. */
-  public void recordFinished(RegionId region, Instant time) {
-    recent(region, time).add(time);
+  public void recordFinished(RegionId region, long dataBytes, Instant time) {
+    if (dataBytes <= SMALL_SEGMENT_BYTES) {
+      recent(region, time).add(time);
+    }
   }
 
   /** Returns how many segment tasks may be in flight in a region with this many slots. */
