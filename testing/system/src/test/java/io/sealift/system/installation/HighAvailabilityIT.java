@@ -90,6 +90,9 @@ class HighAvailabilityIT {
           .get(number - 1)
           .run(KAFKA_SCRIPTS, PageCommands.find(PAGE, "node.id", "N=1", "N=" + number));
     }
+    for (Machine head : heads) {
+      Machine.await().untilAsserted(() -> head.run(": </dev/tcp/localhost/9092"));
+    }
   }
 
   private static void startCoordinators(Machine active, Machine standby) throws IOException {
