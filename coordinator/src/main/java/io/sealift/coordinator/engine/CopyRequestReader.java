@@ -44,6 +44,11 @@ final class CopyRequestReader {
   private final CoordinatorAuditLogger auditLogger;
   private final List<Runnable> pendingAudits = new ArrayList<>();
 
+  /** The last record with a valid signature, so that its failure is answered to its account. */
+  private Optional<SignedRecord> lastSigned = Optional.empty();
+
+  private record SignedRecord(String position, AccountId signer) {}
+
   CopyRequestReader(
       EngineDecider decider,
       CopyRequestAuthenticator authenticator,
@@ -62,6 +67,7 @@ final class CopyRequestReader {
   void decide(ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now)
       throws MessageFormatException {
     RequestAuditRecorder audit = audit(record, changes);
+    lastSigned = Optional.empty();
     Optional<AccountId> account = Optional.empty();
     try {
       byte[] value = value(record);
@@ -69,6 +75,7 @@ final class CopyRequestReader {
       audit.setClaimedKey(headers.getOrDefault(KafkaRecordSignature.ACCESS_KEY_ID, ""));
       AccountId signer = authenticator.authenticate(changes.state(), headers, value, now);
       account = Optional.of(signer);
+      lastSigned = Optional.of(new SignedRecord(RecordKeyDecoder.position(record), signer));
       audit.setCaller(signer.value(), role(changes.state(), signer));
       requireSize(value);
       Optional<CancelRequest> cancel = PartiallyParsedRequest.parseCancel(value);
@@ -106,18 +113,12 @@ final class CopyRequestReader {
       ConsumerRecord<String, byte[]> record, BatchChanges changes, String reason, Instant now) {
     RequestAuditRecorder audit = audit(record, changes);
     Refusal refusal = Refusal.of(RefusalReason.INTERNAL, "", reason);
-    refuse(record, changes, findSigner(record, changes.state(), now), refusal, now);
+    Optional<AccountId> signer =
+        lastSigned
+            .filter(signed -> signed.position().equals(RecordKeyDecoder.position(record)))
+            .map(SignedRecord::signer);
+    refuse(record, changes, signer, refusal, now);
     pendingAudits.add(() -> audit.recordRefused(refusal));
-  }
-
-  /** Returns empty if the signature is wrong, or if its check is the step that has failed. */
-  private Optional<AccountId> findSigner(
-      ConsumerRecord<String, byte[]> record, ClusterState state, Instant now) {
-    try {
-      return Optional.of(authenticator.authenticate(state, headers(record), value(record), now));
-    } catch (MessageFormatException | RuntimeException e) {
-      return Optional.empty();
-    }
   }
 
   private void refuse(

@@ -51,13 +51,14 @@ class HighAvailabilityIT {
           Stream.of("head1", "head2", "head3")
               .map(name -> install(lab.boot(name + ".example", Debian.withQemu())))
               .toList();
+      Machine north = install(lab.boot("north.example", Debian.minimal()));
       Machine shop = install(lab.bootBehindNat("shop.example", Debian.minimal()));
       startBrokers(heads);
       heads.get(2).run(PageCommands.of(PAGE_FILE, "Start the load balancer"));
       startCoordinators(heads.get(0), heads.get(1));
 
       Machine standby = heads.get(1);
-      join(standby, "north", heads.get(2));
+      join(standby, "north", north);
       join(standby, "shop", shop);
       failOver(heads.get(0), standby, shop);
     }
