@@ -59,6 +59,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
 
   private final TopicWriter producer;
   private final Time time;
+  private volatile boolean isClosed;
   private volatile CompletableFuture<Boolean> damageQueued = new CompletableFuture<>();
 
   /** Creates a reporter for an agent that rests after being idle for {@code restAfter}. */
@@ -230,6 +231,9 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   }
 
   private void sendAndForget(ProducerRecord<String, byte[]> record) {
+    if (isClosed) {
+      return; // Maintenance can outlast the agent's stop. The next start reports these facts again.
+    }
     var unused =
         producer
             .send(record)
@@ -273,6 +277,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
 
   @Override
   public void close() {
+    isClosed = true;
     producer.close(CLOSE_TIMEOUT);
   }
 }

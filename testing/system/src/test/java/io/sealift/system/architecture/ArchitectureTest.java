@@ -127,6 +127,8 @@ class ArchitectureTest {
             "VersionNumbering.hasReadAll", // Regions, for a new version after a restore.
             "VersionNumbering.hasUnreadSnapshots", // The same.
             "RegionDecider.matching", // Tasks and others, when a region is removed.
+            // Open copies, only for a head office with a send limit.
+            "TaskDispatcher.sharesUplinkWithRelay",
             "StoreAssignmentDecider.accept"); // Regions, once for each new one.
   }
 

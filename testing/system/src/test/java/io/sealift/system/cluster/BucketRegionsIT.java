@@ -270,8 +270,9 @@ class BucketRegionsIT {
 
     // The segment has 128 blocks. Most requests are for manifests and periodic health checks, so a
     // slow machine makes more of them.
-    assertThat(cluster.metrics(NORTH, 1).value("sealift_s3_requests_total") - before)
-        .isLessThan(32);
+    double requests = cluster.metrics(NORTH, 1).value("sealift_s3_requests_total") - before;
+    System.out.printf("figure: requests for a patch: %.0f%n", requests);
+    assertThat(requests).isLessThan(32);
     terminal.assertExportIsSame(client.imageOf(job, WEST), WEST, disk);
   }
 

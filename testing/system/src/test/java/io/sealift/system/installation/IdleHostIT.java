@@ -17,6 +17,7 @@ class IdleHostIT {
   private static final int MEASURED_SECONDS = 120;
   private static final int HOUR_SECONDS = 3600;
   private static final String WATCHER = "sealift-follow@watcher";
+  private static final String START_PASS = "systemctl start sealift-follow@till-_-proxmox";
   private static final String FOLLOW = "sealift image follow 'till-*' --into proxmox:files";
 
   @Test
@@ -26,6 +27,7 @@ class IdleHostIT {
       FollowingMachine shop = FollowingMachine.boot(lab);
       shop.machine()
           .run("rm /etc/systemd/system/sealift-.service.d/quick.conf", "systemctl daemon-reload");
+      shop.host(FOLLOW);
 
       assertThat(shareOfACore(shop, 1, 1)).isLessThan(MAX_SHARE_OF_A_CORE);
       assertThat(shareOfACore(shop, 2, 20)).isLessThan(MAX_SHARE_OF_A_CORE);
@@ -42,7 +44,8 @@ class IdleHostIT {
               "head -c 1M /dev/urandom >till.raw",
               "sealift image import till.raw --region north --name till-" + name);
     }
-    shop.host(FOLLOW, "systemctl start sealift-follow@till-_-proxmox");
+    // The first start may only wait for a pass that began before the last import.
+    shop.host("systemctl stop " + WATCHER, START_PASS, START_PASS);
     double pass =
         Double.parseDouble(
             shop.host(
