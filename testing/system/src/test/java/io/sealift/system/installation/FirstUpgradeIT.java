@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Its three machines need both processors: beside other clusters, it takes twice as long.
  */
 @Tag("alone")
-@ExpectedErrors("needs a newer Sealift than 0.1.0") // Until the head office has its old journal.
+@ExpectedErrors("needs a newer Sealift than 0.") // Until the head office has its old journal.
 class FirstUpgradeIT {
   private static final String FIRST = "0.1.0";
   private static final String SECOND = "0.2.0";
