@@ -26,6 +26,7 @@ final class ProblemHysteresis {
           ProblemCode.SITE_BEHIND,
           ProblemCode.LINK_CLOSED,
           ProblemCode.SOURCE_CLOSED,
+          ProblemCode.AGENT_CANNOT_TAKE_TASKS,
           ProblemCode.KAFKA_DEGRADED,
           ProblemCode.STANDBY_MISSING);
 
