@@ -90,7 +90,7 @@
     <scala.version>2.13.18</scala.version>
     <slf4j.version>2.0.20</slf4j.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <vertx.version>5.2.3</vertx.version>
+    <vertx.version>5.2.4</vertx.version>
     <hash4j.version>0.31.0</hash4j.version>
     <zstd.version>1.6.0-3</zstd.version>
   </properties>

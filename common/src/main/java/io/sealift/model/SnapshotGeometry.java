@@ -19,6 +19,9 @@ public record SnapshotGeometry(long sizeBytes, int blockSizeBytes, long segmentS
   /** The most blocks in one segment. This limits a segment's block table to 208 KiB. */
   public static final int MAX_BLOCKS_PER_SEGMENT = 4096;
 
+  /** A segment with at most this much data costs more time in round trips than in work. */
+  public static final long SMALL_SEGMENT_DATA_BYTES = 4 << 20;
+
   private static final int MIN_BLOCK_BYTES = 4 << 10;
   private static final int MAX_BLOCK_BYTES = 4 << 20;
   private static final int DEFAULT_BLOCK_BYTES = 512 << 10;

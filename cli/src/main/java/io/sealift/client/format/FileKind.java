@@ -1,11 +1,15 @@
 package io.sealift.client.format;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.apache.commons.compress.archivers.tar.TarUtils;
 
 /**
  * File types that people use for disk images, recognized by their first or last bytes. For a type
@@ -75,6 +79,7 @@ public enum FileKind {
 
   private static final Pattern COMPRESSED_TAR =
       Pattern.compile("(?i).+\\.(tar\\.[a-z0-9]+|tgz|txz|tzst|tbz2?)");
+  private static final Pattern TAR_CHECKSUM = Pattern.compile(" *[0-7]+[ \\x00]+");
   private static final Pattern SHELL_SAFE_WORD =
       Pattern.compile("[A-Za-z0-9_./][A-Za-z0-9_./+=:@%-]*");
 
@@ -116,7 +121,21 @@ public enum FileKind {
         }
       }
     }
+    if (kinds.isEmpty() && hasTarHeader(reader)) {
+      kinds.add(TAR);
+    }
     return kinds;
+  }
+
+  /** Recognizes tar's oldest format (v7), which has no magic number, by its header's checksum. */
+  private static boolean hasTarHeader(BoundedImageReader reader)
+      throws IOException, ImageRefusedException {
+    byte[] header = reader.readPadded(0, TarConstants.DEFAULT_RCDSIZE).array();
+    return TAR_CHECKSUM
+            .matcher(
+                new String(header, TarConstants.CHKSUM_OFFSET, TarConstants.CHKSUMLEN, ISO_8859_1))
+            .matches()
+        && TarUtils.verifyCheckSum(header);
   }
 
   /** Whether this is the name of a compressed tar archive. */

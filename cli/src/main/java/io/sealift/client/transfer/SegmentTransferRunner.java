@@ -3,6 +3,7 @@ package io.sealift.client.transfer;
 import io.sealift.client.RestFailure;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.model.FailureException;
+import io.sealift.model.SnapshotGeometry;
 import io.sealift.net.dial.ProxyException;
 import io.sealift.net.tunnel.TunnelException;
 import io.sealift.runtime.schedule.Backoff;
@@ -42,7 +43,6 @@ public final class SegmentTransferRunner {
   private static final int USUAL_CONNECTIONS = 3;
   private static final int QUICK_CONNECTIONS = 8;
   private static final Duration QUICK_SEGMENT = Duration.ofSeconds(1);
-  private static final long SMALL_SEGMENT_BYTES = 4 << 20;
 
   private static final long PROGRESS_INTERVAL_MILLIS = 200;
   private static final int MAX_ATTEMPTS = 100;
@@ -174,7 +174,7 @@ public final class SegmentTransferRunner {
       return USUAL_CONNECTIONS;
     }
     int forProcessors = Math.max(USUAL_CONNECTIONS, Runtime.getRuntime().availableProcessors());
-    return next.dataBytes() <= SMALL_SEGMENT_BYTES
+    return next.dataBytes() <= SnapshotGeometry.SMALL_SEGMENT_DATA_BYTES
         ? QUICK_CONNECTIONS
         : Math.min(QUICK_CONNECTIONS, forProcessors);
   }

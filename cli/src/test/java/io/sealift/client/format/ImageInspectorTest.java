@@ -53,6 +53,24 @@ class ImageInspectorTest {
   }
 
   @Test
+  void aTarArchiveWithoutMagicNumberIsRecognizedByItsChecksum() throws Exception {
+    Files.writeString(directory.resolve("hostname"), "till");
+    Path archive = directory.resolve("root.tar");
+    assertThat(
+            new ProcessBuilder("tar", "--format=v7", "-cf", "root.tar", "hostname")
+                .directory(directory.toFile())
+                .start()
+                .waitFor())
+        .isZero();
+    assertThat(inspector.detectKind(DiskFileRange.whole(archive))).contains(FileKind.TAR);
+
+    byte[] altered = Files.readAllBytes(archive);
+    altered[0]++;
+    Files.write(archive, altered);
+    assertThat(inspector.detectKind(DiskFileRange.whole(archive))).isEmpty();
+  }
+
+  @Test
   void linksAreFollowedAndOnlyFilesAndBlockDevicesAreOpened() throws Exception {
     Path raw = images().rawDisk();
     Path link = Files.createSymbolicLink(directory.resolve("link.raw"), raw);

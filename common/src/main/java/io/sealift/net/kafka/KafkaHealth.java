@@ -30,7 +30,9 @@ public final class KafkaHealth {
 
   private record Problem(String reason, long reportedAtNanos, boolean isPersistent) {}
 
-  /** When each current problem was first reported. */
+  /**
+   * When each current problem was first reported, or when Kafka was last unreachable after that.
+   */
   private final Map<String, Long> startedAtNanos = new HashMap<>();
 
   /** Creates the tracker, and registers a gauge for the number of current Kafka problems. */
@@ -75,6 +77,8 @@ public final class KafkaHealth {
 
   public synchronized void markUnreachable() {
     report(KAFKA, "does not answer" + pathFault.map(fault -> ": " + fault).orElse(""));
+    long now = time.nanoTime();
+    startedAtNanos.replaceAll((component, earlier) -> now);
   }
 
   /** Records the result of probing the network path to Kafka, and logs each new fault. */

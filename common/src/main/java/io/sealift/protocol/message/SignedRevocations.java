@@ -1,5 +1,7 @@
 package io.sealift.protocol.message;
 
+import io.sealift.security.signature.TextSigner;
+
 /**
  * A signed list of revoked access keys, shares and versions. A site stores it, so that the head
  * office can recover the revocations after a restore. Only coordinators read its text.
@@ -8,4 +10,8 @@ package io.sealift.protocol.message;
  */
 public record SignedRevocations(String text, String signature) {
   public static final String PURPOSE = "sealift/1/revocations";
+
+  public static SignedRevocations of(String text, TextSigner signer) {
+    return new SignedRevocations(text, signer.sign(PURPOSE, text));
+  }
 }

@@ -226,8 +226,12 @@ public sealed interface ViewMessage {
    * agents of release 0.3.0 or later get it.
    *
    * @param earlier the earlier periods of engine ownership that led to that state, the oldest first
+   * @param revocations those that were decided since the restore, which the unchanged view lacks
    */
-  record PositionReached(SignedJournalPosition state, List<JournalHistory.Term> earlier)
+  record PositionReached(
+      SignedJournalPosition state,
+      List<JournalHistory.Term> earlier,
+      List<SignedRevocations> revocations)
       implements ViewMessage {
     @Override
     public String key() {

@@ -321,7 +321,8 @@ final class TestMessages {
         new ViewMessage.RollCall(NOON),
         new ViewMessage.PositionReached(
             new SignedJournalPosition(new JournalPosition(2, "third", 43), "c2lnbmVk"),
-            List.of(new JournalHistory.Term("second", 42))),
+            List.of(new JournalHistory.Term("second", 42)),
+            List.of(new SignedRevocations("{}", "c2lnbmVk"))),
         new ViewMessage.TunnelWanted("ab".repeat(32), true, new RegionId("north"), "call"),
         new ViewMessage.ClaimAnswered(AGENT, "boot-2", Optional.of(new Endpoint("10.0.0.7", 7102))),
         new ViewMessage.ViewHead(

@@ -67,7 +67,6 @@ final class CopyRequestReader {
   void decide(ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now)
       throws MessageFormatException {
     RequestAuditRecorder audit = audit(record, changes);
-    lastSigned = Optional.empty();
     Optional<AccountId> account = Optional.empty();
     try {
       byte[] value = value(record);

@@ -29,7 +29,12 @@ final class PeerPublisher {
   /** The interval while a copy fails, because one of its two sites may lack the other's address. */
   private static final Duration RESEND_INTERVAL_AFTER_FAILURE = Duration.ofMinutes(1);
 
-  private record Sent(Instant since, Map<String, ViewMessage> byKey) {}
+  private record Sent(Instant since, Map<String, ViewMessage> byKey) {
+    /** Also true if the clock was set back by that much. */
+    boolean isOlderThan(Duration age, Instant now) {
+      return Duration.between(since, now).abs().compareTo(age) >= 0;
+    }
+  }
 
   private final Map<RegionId, Sent> sent = new ConcurrentHashMap<>();
   private final BiPredicate<RegionId, ViewMessage> sender;
@@ -42,9 +47,7 @@ final class PeerPublisher {
   /** Forgets what all other regions have received, so that they get everything on their return. */
   void retain(Set<RegionId> running, Instant now) {
     sent.keySet().retainAll(running);
-    sent.values()
-        .removeIf(
-            entry -> Duration.between(entry.since(), now).abs().compareTo(RESEND_INTERVAL) >= 0);
+    sent.values().removeIf(entry -> entry.isOlderThan(RESEND_INTERVAL, now));
   }
 
   /** Makes the next calls repeat the records of these regions, unless they were sent recently. */
@@ -53,10 +56,7 @@ final class PeerPublisher {
         .removeIf(
             entry ->
                 regions.contains(entry.getKey())
-                    && Duration.between(entry.getValue().since(), now)
-                            .abs()
-                            .compareTo(RESEND_INTERVAL_AFTER_FAILURE)
-                        >= 0);
+                    && entry.getValue().isOlderThan(RESEND_INTERVAL_AFTER_FAILURE, now));
   }
 
   void onTopicRecreated(Topics topics, String topic) {

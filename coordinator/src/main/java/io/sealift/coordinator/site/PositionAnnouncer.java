@@ -1,17 +1,23 @@
 package io.sealift.coordinator.site;
 
 import io.sealift.coordinator.progress.ViewSyncTracker;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Revocations;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.JournalHistory;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.SignedJournalPosition;
+import io.sealift.protocol.message.SignedRevocations;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.security.signature.TextSigner;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,12 +36,22 @@ final class PositionAnnouncer {
 
   private record Sent(JournalPosition position, Instant at) {}
 
+  private final Function<RegionId, List<Revocations>> newRevocations;
   private final ViewPublisher.Sender sender;
   private final TextSigner signer;
   private final ViewSyncTracker viewSync;
   private final Map<RegionId, Sent> lastSent = new HashMap<>();
 
-  PositionAnnouncer(ViewPublisher.Sender sender, TextSigner signer, ViewSyncTracker viewSync) {
+  /**
+   * Creates an announcer. The function reads {@link #newRevocations(ClusterState, RegionId)} from
+   * the journal.
+   */
+  PositionAnnouncer(
+      Function<RegionId, List<Revocations>> newRevocations,
+      ViewPublisher.Sender sender,
+      TextSigner signer,
+      ViewSyncTracker viewSync) {
+    this.newRevocations = newRevocations;
     this.sender = sender;
     this.signer = signer;
     this.viewSync = viewSync;
@@ -50,10 +66,28 @@ final class PositionAnnouncer {
         lastSent.put(region, new Sent(end, now));
         var signed =
             new SignedJournalPosition(end, signer.sign(SignedJournalPosition.PURPOSE, end.text()));
+        List<SignedRevocations> revocations =
+            newRevocations.apply(region).stream()
+                .map(list -> SignedRevocations.of(list.text(), signer))
+                .toList();
         boolean unused =
-            sender.send(region, new ViewMessage.PositionReached(signed, history.earlier()));
+            sender.send(
+                region, new ViewMessage.PositionReached(signed, history.earlier(), revocations));
       }
     }
+  }
+
+  /**
+   * Returns the revocations since a restore that concern the region. A second rollback would lose
+   * them.
+   */
+  static List<Revocations> newRevocations(ClusterState state, RegionId region) {
+    return Restore.of(state).isEmpty()
+        ? List.of()
+        : SiteViewProjector.revocationsFor(state, region)
+            .map(list -> list.decidedSinceRestore(state))
+            .filter(list -> !list.entries().isEmpty())
+            .toList();
   }
 
   private boolean isDue(RegionId region, JournalPosition end, Instant now) {

@@ -143,6 +143,17 @@ final class SiteViewProjector {
         .map(key -> CatalogJsonMapper.key(state, key))
         .sorted(Comparator.comparing(KeyJson::keyId))
         .forEach(key -> pageFor.apply(key.keyId().value()).keys().add(key));
+    revocationsFor(state, region)
+        .forEach(
+            revocations -> pageFor.apply(revocations.key()).revocations().add(revocations.text()));
+    return pages;
+  }
+
+  /**
+   * Returns the revocation lists that a region keeps: that of the access keys, and those of its
+   * images.
+   */
+  static Stream<Revocations> revocationsFor(ClusterState state, RegionId region) {
     Stream<Revocations> nameRevocations =
         Revocations.all(state).stream()
             .filter(
@@ -154,10 +165,7 @@ final class SiteViewProjector {
                         .isPresent());
     // Include the list of revoked access keys even if it is empty, so that after a restore the site
     // can prove that none was revoked.
-    Stream.concat(Stream.of(Revocations.of(state, Optional.empty())), nameRevocations)
-        .forEach(
-            revocations -> pageFor.apply(revocations.key()).revocations().add(revocations.text()));
-    return pages;
+    return Stream.concat(Stream.of(Revocations.of(state, Optional.empty())), nameRevocations);
   }
 
   /** Returns the name's images that the region's view contains, the newest first. */

@@ -46,9 +46,7 @@ record UnsignedViewPage(
    */
   ViewPage sign(int number, String id, TextSigner signer) {
     List<SignedRevocations> signedRevocations =
-        revocations.stream()
-            .map(text -> new SignedRevocations(text, signer.sign(SignedRevocations.PURPOSE, text)))
-            .toList();
+        revocations.stream().map(text -> SignedRevocations.of(text, signer)).toList();
     return new ViewPage(
         number,
         id,

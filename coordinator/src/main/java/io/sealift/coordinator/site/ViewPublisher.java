@@ -127,7 +127,12 @@ public final class ViewPublisher {
     this.signingKey = signer.verifier().encoded().get(0);
     this.sender = sender;
     this.viewSync = viewSync;
-    this.positionAnnouncer = new PositionAnnouncer(sender, signer, viewSync);
+    this.positionAnnouncer =
+        new PositionAnnouncer(
+            region -> journal.read(state -> PositionAnnouncer.newRevocations(state, region)),
+            sender,
+            signer,
+            viewSync);
     viewSync.enableWaiting();
   }
 

@@ -91,6 +91,13 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
         .filter(entry -> entry.recovery.isPresent() && entry.recovery.get().journal == journal);
   }
 
+  /** Returns a list with only the entries that were decided since the last restore. */
+  public Revocations decidedSinceRestore(EntityLookup state) {
+    long journal = JournalRevision.journalEpoch(state);
+    return new Revocations(
+        name, entries.stream().filter(entry -> entry.stamp.journal() == journal).toList());
+  }
+
   @Override
   public String key() {
     return KIND + name.map(id -> "name/" + id).orElse("access-keys");

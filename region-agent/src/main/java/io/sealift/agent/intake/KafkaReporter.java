@@ -272,6 +272,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
 
   /** Immediately fails all pending reports, and any that are sent afterwards. */
   public void abort() {
+    isClosed = true;
     producer.close(Duration.ZERO);
   }
 

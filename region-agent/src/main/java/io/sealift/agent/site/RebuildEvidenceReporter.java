@@ -7,6 +7,7 @@ import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SignedRevocations;
 import io.sealift.protocol.view.SignedImage;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A reporter that also sends signed evidence from the site's view whenever a rebuild has read the
@@ -29,23 +30,35 @@ public record RebuildEvidenceReporter(Reporter delegate, HostAuthorizer authoriz
             new ReportMessage.NumberSeen(
                 manifestsRead.agentId(), manifestsRead.region(), entry.text(), entry.signature()));
       }
-      for (SignedRevocations revocations :
-          authorizer.view().map(SiteView::revocations).orElse(List.of())) {
-        delegate.publish(
-            new ReportMessage.RevocationsSeen(
-                manifestsRead.agentId(),
-                manifestsRead.region(),
-                revocations,
-                authorizer
-                    .announcedPosition()
-                    .map(AnnouncedPosition::skipsJournal)
-                    .filter(Boolean::booleanValue)));
-      }
+      publishRevocations(manifestsRead);
     }
     delegate.publish(message);
     if (message instanceof ReportMessage.ManifestPage page && page.head().epoch().isPresent()) {
       publishViewEntries(page);
     }
+  }
+
+  private void publishRevocations(ReportMessage.ManifestsRead head) throws ReportFailedException {
+    Optional<AnnouncedPosition> position = authorizer.announcedPosition();
+    for (SignedRevocations list : authorizer.view().map(SiteView::revocations).orElse(List.of())) {
+      publishRevocations(head, list, position.filter(AnnouncedPosition::skipsJournal).isPresent());
+    }
+    // An announced list has only the newest entries, so it cannot prove that nothing else was
+    // revoked.
+    for (SignedRevocations list : position.map(AnnouncedPosition::revocations).orElse(List.of())) {
+      publishRevocations(head, list, true);
+    }
+  }
+
+  private void publishRevocations(
+      ReportMessage.ManifestsRead head, SignedRevocations list, boolean isIncomplete)
+      throws ReportFailedException {
+    delegate.publish(
+        new ReportMessage.RevocationsSeen(
+            head.agentId(),
+            head.region(),
+            list,
+            isIncomplete ? Optional.of(true) : Optional.empty()));
   }
 
   private void publishViewEntries(ReportMessage.ManifestPage page) throws ReportFailedException {

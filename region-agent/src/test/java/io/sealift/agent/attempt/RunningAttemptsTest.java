@@ -102,7 +102,9 @@ class RunningAttemptsTest {
 
     fence.onViewMessage(
         new ViewMessage.PositionReached(
-            new SignedJournalPosition(new JournalPosition(6, "term", 0), "c2lnbmVk"), List.of()));
+            new SignedJournalPosition(new JournalPosition(6, "term", 0), "c2lnbmVk"),
+            List.of(),
+            List.of()));
 
     assertThatThrownBy(older::check).hasMessageContaining("was restored");
     attempt(2, Optional.of(6L)).check();

@@ -26,7 +26,12 @@ record SparseSegmentsBenchmark(Path parent, Consumer<String> progress, Consumer<
   private static final int SEGMENTS = 128;
   private static final int ROUNDS = 3;
 
-  private record Times(double importSeconds, double copySeconds, double exportSeconds) {}
+  private record Times(
+      double importSeconds,
+      double copySeconds,
+      double exportSeconds,
+      double verifySeconds,
+      double repairSeconds) {}
 
   void measure() throws IOException, InterruptedException {
     Optional<String> missing = TwoSites.missing();
@@ -59,11 +64,14 @@ record SparseSegmentsBenchmark(Path parent, Consumer<String> progress, Consumer<
     table.add(name + ", import", times.importSeconds(), "s");
     table.add(name + ", copy", times.copySeconds(), "s");
     table.add(name + ", export", times.exportSeconds(), "s");
+    table.add(name + ", verify", times.verifySeconds(), "s");
+    table.add(name + ", failed verify and repair", times.repairSeconds(), "s");
     return times;
   }
 
   /**
-   * The commands run at the branch and use the head office's region, so that each crosses the link.
+   * Each command runs at one site and works on the other site's region, so that it crosses the
+   * link.
    */
   private static Times median(TwoSites sites, Path disk, int segments)
       throws IOException, InterruptedException {
@@ -77,14 +85,18 @@ record SparseSegmentsBenchmark(Path parent, Consumer<String> progress, Consumer<
               sites.time(true, "image copy %s --region north --to shop --wait".formatted(name)),
               sites.time(
                   false,
-                  "image export %s --region north --force --output %1$s.raw".formatted(name))));
+                  "image export %s --region north --force --output %1$s.raw".formatted(name)),
+              sites.time(true, "image verify %s --region shop".formatted(name)),
+              sites.timeRepair(name)));
     }
     ToDoubleFunction<ToDoubleFunction<Times>> median =
         value -> rounds.stream().mapToDouble(value).sorted().toArray()[ROUNDS / 2];
     return new Times(
         median.applyAsDouble(Times::importSeconds),
         median.applyAsDouble(Times::copySeconds),
-        median.applyAsDouble(Times::exportSeconds));
+        median.applyAsDouble(Times::exportSeconds),
+        median.applyAsDouble(Times::verifySeconds),
+        median.applyAsDouble(Times::repairSeconds));
   }
 
   private static void write(Path disk, int segments) throws IOException {

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.decision.batch;
 
 import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotGeometry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -16,13 +17,12 @@ import java.util.Map;
  */
 public final class SegmentWindow {
   private static final Duration PERIOD = Duration.ofSeconds(1);
-  private static final long SMALL_SEGMENT_BYTES = 4 << 20;
 
   private final Map<RegionId, Deque<Instant>> finishedAt = new HashMap<>();
 
   /** Counts a finished segment task, at a time of {@code EngineClock}. */
   public void recordFinished(RegionId region, long dataBytes, Instant time) {
-    if (dataBytes <= SMALL_SEGMENT_BYTES) {
+    if (dataBytes <= SnapshotGeometry.SMALL_SEGMENT_DATA_BYTES) {
       recent(region, time).add(time);
     }
   }

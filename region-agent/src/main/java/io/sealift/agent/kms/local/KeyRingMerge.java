@@ -56,7 +56,10 @@ final class KeyRingMerge {
           && !Arrays.equals(
               currentEntry.material().get(index), backupEntry.material().get(index))) {
         problems.add(
-            "version %d of key %s differs from the saved one, and was kept"
+            ("version %d of key %s differs from the saved one, because the key was rotated both"
+                 + " before and after a rollback. The local ring was kept, because its images may"
+                 + " need it. To use the saved ring instead, move the local one away and repeat the"
+                 + " command")
                 .formatted(index + 1, key.keyId()));
         return;
       }

@@ -62,14 +62,20 @@ final class FleetScenario {
   /**
    * A release with a fault in its middle.
    *
-   * @param worstData the most bytes that a site received, without backups, divided by the size of
-   *     the change
+   * @param worstData the most bytes that were sent to a site, without backups, divided by the size
+   *     of the change
    * @param medianData the same for the median site
+   * @param worstDelivered like {@code worstData}, but without the packets that a full line dropped
    * @param problems all that were shown at any time
    * @param status at the end of the fault
    */
   record FaultResult(
-      double worstData, double medianData, List<String> problems, Output status, Output waited) {}
+      double worstData,
+      double medianData,
+      double worstDelivered,
+      List<String> problems,
+      Output status,
+      Output waited) {}
 
   /**
    * A release under {@link #SEND_RATE}, with five slow sites and three absent ones.
@@ -303,10 +309,12 @@ final class FleetScenario {
     FaultResult result(Output status) throws IOException, InterruptedException {
       Output waited = finish(command);
       List<String> problems = recover();
-      SiteBytes data = deliveredWithoutBackups().minus(deliveredBefore);
+      SiteBytes data = data();
+      double worstDelivered =
+          (double) deliveredWithoutBackups().minus(deliveredBefore).most() / changedBytes;
       double worst = (double) data.most() / changedBytes;
       double median = (double) data.median() / changedBytes;
-      return new FaultResult(worst, median, problems, status, waited);
+      return new FaultResult(worst, median, worstDelivered, problems, status, waited);
     }
   }
 }

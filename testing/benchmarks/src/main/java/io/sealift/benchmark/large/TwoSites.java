@@ -55,6 +55,10 @@ public final class TwoSites implements AutoCloseable {
       "mount -t overlay pve -o lowerdir=pve/etc:/etc /etc && mount --bind pve/etc/pve /etc/pve &&"
           + " IMITATED_ROOT=$PWD/pve PATH=$PWD/pve:$PATH exec \"$@\"";
 
+  /** Inverts the exit code, and removes the line about it from the report of {@code time}. */
+  private static final List<String> MUST_FAIL =
+      List.of("sh", "-c", "! \"$@\" && sed -i /^Command/d usage", "sh");
+
   private final Path directory;
   private final Site office = new Site("north", new NetworkHost());
   private final Site branch = new Site("shop", new NetworkHost());
@@ -145,6 +149,24 @@ public final class TwoSites implements AutoCloseable {
     long start = System.nanoTime();
     run(isAtOffice ? office : branch, line, files);
     return (System.nanoTime() - start) / 1e9;
+  }
+
+  /**
+   * Deletes the segment files of the branch's newest image, which must have this name. Returns the
+   * seconds in which a check finds the damage and a repair fetches all segments again.
+   */
+  public double timeRepair(String name) throws IOException, InterruptedException {
+    branch
+        .host()
+        .shell(
+            "cd '%s/shop/store/snapshots'; rm \"$(ls -t | head -1)\"/*.seg".formatted(directory));
+    String verify = "image verify %s --region shop".formatted(name);
+    long start = System.nanoTime();
+    run(office, MUST_FAIL, verify, new Timeline(), List.of());
+    run(office, "image repair %s --region shop".formatted(name));
+    double seconds = (System.nanoTime() - start) / 1e9;
+    run(office, verify);
+    return seconds;
   }
 
   private void configure(Site site, String address) throws IOException, InterruptedException {

@@ -83,12 +83,18 @@ class FleetIT {
   }
 
   private void anOutageIsOneProblem(FaultResult outage) {
-    System.out.printf("figure: data in an outage: %.2f times the change%n", outage.worstData());
+    System.out.printf(
+        "figure: data in an outage: %.2f times the change at the median site, %.2f at the worst, of"
+            + " which %.2f arrived%n",
+        outage.medianData(), outage.worstData(), outage.worstDelivered());
     all.assertThat(outage.problems()).hasSize(1).noneMatch(problem -> problem.contains("shop-"));
     // Copies that started again from zero would give about 1.35 at the median site, and 1.65 at the
-    // worst.
+    // worst. Sent bytes include the packets that the full uplink drops, which vary from run to run.
     all.assertThat(outage.medianData()).as("median data in an outage").isBetween(1.0, 1.25);
-    all.assertThat(outage.worstData()).as("worst data in an outage").isBetween(1.0, 1.3);
+    all.assertThat(outage.worstData()).as("worst data in an outage").isLessThan(1.5);
+    all.assertThat(outage.worstDelivered())
+        .as("worst delivered data in an outage")
+        .isBetween(1.0, 1.3);
     assertLines(outage.status(), SCREEN_LINES);
     assertLines(outage.waited(), 20);
   }

@@ -1,6 +1,7 @@
 package io.sealift.system.simulation.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.client.RestFailure;
@@ -102,6 +103,7 @@ class LostDecisionsTest extends JoinedClusterScenario {
     rollBackWhileBranchesAreCutOff(() -> true);
     Instant first = restoredAt();
     AccessKey stolen = newKey();
+    AccessKey other = newKey();
     operator.copyOfficeFiles();
     office.call(
         AccountApi.DISABLE_ACCESS_KEY.of("administrator", stolen.id()),
@@ -112,7 +114,29 @@ class LostDecisionsTest extends JoinedClusterScenario {
     assertThat(restoredAt()).isAfter(first);
     assertThatThrownBy(() -> office.call(stolen, RegionApi.LIST_REGIONS))
         .isInstanceOf(RestFailure.class);
-    assertThat(office.call(RecoveryApi.GET_RESTORE).doubtful().orElseThrow()).contains(stolen.id());
+    assertThat(office.call(RecoveryApi.GET_RESTORE).doubtful().orElseThrow()).contains(other.id());
+
+    operator.confirmRestore();
+
+    assertThatCode(() -> office.call(other, RegionApi.LIST_REGIONS)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> office.call(stolen, RegionApi.LIST_REGIONS))
+        .isInstanceOf(RestFailure.class);
+  }
+
+  @Test
+  void aVersionThatWasWithdrawnBeforeASecondRollbackStaysWithdrawn() throws Exception {
+    operator.copyOfficeFiles();
+    importBuild(2);
+    awaitEverywhere(2);
+    rollBackWhileBranchesAreCutOff(() -> true);
+    operator.copyOfficeFiles();
+    office.call(VersionApi.WITHDRAW_VERSION, change("web:2"));
+
+    rollBackWhileBranchesAreCutOff(() -> true);
+    operator.confirmRestore();
+    cluster.run(SETTLING);
+
+    assertThat(latest()).contains(1);
   }
 
   @Test
