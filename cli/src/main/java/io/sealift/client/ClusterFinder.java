@@ -108,8 +108,10 @@ public final class ClusterFinder {
     if (variables.source().isEmpty()) {
       throw CommandFailure.usage(
               "no cluster found: no saved cluster is in use\n"
-                  + "name its directory with --dir or SEALIFT_DIR, or use 'login' or SEALIFT_LOGIN")
-          .with(Remedy.of("to start one", "up"));
+                  + "if you have run 'server init' or 'join' with sudo, use sudo now too\n"
+                  + "otherwise name a directory with --dir or SEALIFT_DIR, or use 'login' or"
+                  + " SEALIFT_LOGIN")
+          .with(Remedy.of("to start a trial cluster", "up"));
     }
     ClientSettings settings = ClientSettings.of(variables.values());
     URI console =

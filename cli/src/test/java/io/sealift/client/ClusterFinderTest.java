@@ -139,7 +139,8 @@ class ClusterFinderTest {
         .isInstanceOf(CommandFailure.class)
         .hasMessageContainingAll(
             "no cluster found",
-            "to start one: sealift up",
+            "use sudo",
+            "to start a trial cluster: sealift up",
             "--dir or SEALIFT_DIR",
             "'login' or SEALIFT_LOGIN");
   }

@@ -87,10 +87,13 @@ final class SystemCommandRunner {
     }
     if ("start".equals(properties.get("SubState"))) {
       return Optional.of(
-          CheckResult.failed(
-              "ready",
-              "%s is still starting: %s".formatted(name, properties.get("StatusText")),
-              "fix this cause; the service then continues by itself"));
+          status.isEmpty()
+              ? CheckResult.failed(
+                  "ready", name + " is still starting", "wait a minute, and repeat this command")
+              : CheckResult.failed(
+                  "ready",
+                  "%s is still starting: %s".formatted(name, status),
+                  "fix this cause; the service then continues by itself"));
     }
     if (state.equals("inactive")) {
       return "enabled".equals(properties.get("UnitFileState"))

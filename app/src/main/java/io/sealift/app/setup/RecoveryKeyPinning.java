@@ -44,7 +44,7 @@ record RecoveryKeyPinning(
     if (offeredKeys.isPresent()) {
       pinnedKey.pin(offeredKeys.get().current());
       commandOutput.line(
-          "Only the recovery key %s opens this site's backups."
+          "Only the recovery key with the fingerprint %s opens this site's backups."
               .formatted(offeredKeys.get().current().fingerprint()));
     }
   }

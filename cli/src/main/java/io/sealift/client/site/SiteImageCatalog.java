@@ -15,6 +15,7 @@ import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageName;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.VersionApi.ImageFound;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.view.HostApi;
@@ -189,14 +190,19 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
       return RestFailure.of(
           Refusal.of(RefusalReason.INVALID, "", "this digest " + newerRelease.get().getMessage()));
     }
+    if (hasOnlyUnreleasedVersions(text)) {
+      return RestFailure.of(
+          Refusal.of(
+              RefusalReason.NOT_FOUND,
+              "",
+              "region %s has no released version of \"%s\"".formatted(region, text)));
+    }
+    String message =
+        "region %s has no image \"%s\" that this access key may read. Check the name, and that the"
+            + " image was copied to this region";
     return RestFailure.of(
-        Refusal.of(
-            RefusalReason.NOT_FOUND,
-            "",
-            (hasOnlyUnreleasedVersions(text)
-                    ? "region %s has no released version of \"%s\""
-                    : "region %s has no image \"%s\" for this access key")
-                .formatted(region, text)));
+        Refusal.of(RefusalReason.NOT_FOUND, "", message.formatted(region, text))
+            .with(Remedy.of("to see where it is", "image list")));
   }
 
   private boolean hasOnlyUnreleasedVersions(String text) {

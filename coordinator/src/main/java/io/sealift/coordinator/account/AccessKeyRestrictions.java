@@ -20,6 +20,7 @@ import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.KeyApi;
+import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.RegionApi;
@@ -298,11 +299,13 @@ public final class AccessKeyRestrictions {
     RequestFieldValidator.name("name", request.name());
     requireRegion(caller, request.region());
     if (!caller.covers(new ImageNameId(caller.account(), request.name()))) {
-      throw new RefusedException(
-          RefusalReason.OUT_OF_SCOPE,
-          FIELD,
+      String detail =
           "%s, but the image's name is \"%s\""
-              .formatted(caller.scope().get().describe(), request.name()));
+              .formatted(caller.scope().get().describe(), request.name());
+      // Without --name, the name comes from the file, which CI jobs often number.
+      throw new RefusedException(
+          Refusal.of(RefusalReason.OUT_OF_SCOPE, FIELD, detail)
+              .with(Remedy.of("or to set the name", "image import", "FILE", "--name", "NAME")));
     }
     requireScope(
         caller, scope -> request.baseId().flatMap(state::image).map(caller::covers).orElse(true));

@@ -110,7 +110,7 @@ public final class FailureAdvice {
       case NO_TICKET ->
           "The copy continues by itself when the coordinator hears from this agent: see 'sealift"
               + " region logs'.";
-      case NO_AGENT -> "The job continues by itself when an agent of the region starts.";
+      case NO_AGENT -> "The job continues by itself when an agent of the region is online again.";
       case NEEDS_UPGRADE ->
           "Upgrade Sealift there, the head office first. The copy then continues by itself.";
       case STALLED ->
