@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,8 +93,10 @@ class UpgradeIT {
 
   private static void goBackWithoutTheLink(Machine shop) throws IOException {
     String back =
-        PageCommands.find(
-            PAGE, "--allow-downgrades", "0.1.0", "$(dpkg-deb --field /mnt/first.deb Version)");
+        PageCommands.find(PAGE, "--allow-downgrades")
+            .replaceFirst(
+                "(?<=sealift=)[0-9.]+",
+                Matcher.quoteReplacement("$(dpkg-deb --field /mnt/first.deb Version)"));
     String settings = shop.run(SETTINGS);
     shop.run(back.lines().findFirst().orElseThrow() + " --download-only");
     shop.cutLink();
