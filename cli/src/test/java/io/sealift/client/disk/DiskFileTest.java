@@ -22,7 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 class DiskFileTest {
   private static final long TIB = 1L << 40;
   private static final int BLOCK = 512 << 10;
-  @TempDir Path directory;
+
+  @TempDir(factory = MemoryDirectories.class)
+  Path directory;
 
   @Test
   @EnabledOnOs(OS.LINUX)

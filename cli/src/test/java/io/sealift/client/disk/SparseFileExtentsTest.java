@@ -15,7 +15,8 @@ class SparseFileExtentsTest {
   private static final long SIZE = 8L << 40;
   private static final long DATA_AT = 5L << 40;
 
-  @TempDir Path directory;
+  @TempDir(factory = MemoryDirectories.class)
+  Path directory;
 
   /** 8 TiB, of which one byte is written. */
   private Path sparse() throws Exception {
