@@ -81,7 +81,8 @@ class IdleHostIT {
                     "sealift image import till.raw --region north --name till-1 >/dev/null 2>&1",
                     "while [ %s = $before ] && [ $SECONDS -lt 180 ]; do sleep 0.5; done"
                         .formatted(lastStart),
-                    "echo $SECONDS"));
+                    "echo $SECONDS")
+                .strip());
     System.out.printf("figure: a pass starts %d s after the import began%n", seconds);
     shop.host(START_PASS);
     return seconds;
