@@ -338,7 +338,7 @@ class OperatorsConsoleIT {
 
     Locator row = user.page().locator("tbody tr").first();
     assertThat(row).containsText(keyId);
-    assertThat(row).containsText("POST /v1/keys");
+    assertThat(row).containsText("Create a key");
     assertThat(row).containsText("Accepted");
     user.page().locator("#outcome").selectOption("DENIED");
     assertThat(user.heading("No records found")).isVisible();
