@@ -175,6 +175,7 @@ final class FinalCheck {
                       file ->
                           file.toString().contains("lock")
                               || file.toString().contains(".view/")
+                              || file.endsWith("keyring/known-addresses")
                               || file.endsWith("backups/recovery-key.pub"));
             });
   }
