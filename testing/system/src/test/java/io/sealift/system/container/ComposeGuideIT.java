@@ -33,6 +33,8 @@ class ComposeGuideIT {
   /** Two thirds of it are data, which is more than the container's memory. */
   private static final int MEBIBYTES = 780;
 
+  private static final String SANDBOX_WARNING = "warning: qemu-img runs without a sandbox";
+
   private static final String OVF =
       """
       <Envelope xmlns="urn:ovf" xmlns:ovf="urn:ovf">
@@ -93,7 +95,7 @@ class ComposeGuideIT {
     Path exported = directory.resolve("files/web.raw");
     DiskImages.assertSame(exported, disk);
     assertThat(Files.getOwner(exported)).isEqualTo(Files.getOwner(disk));
-    assertThat(ended.err()).containsOnlyOnce("warning: qemu-img runs without a sandbox");
+    assertThat(ended.err()).as("a qcow2 file needs no qemu-img").doesNotContain(SANDBOX_WARNING);
   }
 
   @Test
@@ -114,6 +116,15 @@ class ComposeGuideIT {
           chown -R 4321:4321 client files
         fi
         """);
+    Terminal.Ended converted =
+        cluster.shell(
+            directory,
+            """
+            ./sealift compose image import disk.ova --region north --name formats \\
+              --data-disk=disk.{vmdk,vhd,vhdx,vdi,qcow2.{xz,zst,bz2}}
+            """);
+    assertThat(converted.err()).containsOnlyOnce(SANDBOX_WARNING);
+
     byte[] packed = Files.readAllBytes(directory.resolve("files/disk.qcow2.gz"));
     String host =
         cluster
@@ -140,7 +151,6 @@ class ComposeGuideIT {
           directory,
           """
           sealift() { ./sealift compose "$@" --region north; }
-          sealift image import disk.ova --data-disk=disk.{vmdk,vhd,vhdx,vdi,qcow2.{xz,zst,bz2}} --name formats
           sealift image import http://%s:%d/disk.qcow2.gz --checksum sha256:%s --name fetched
           sealift image export fetched --output fetched.raw
           """
