@@ -38,7 +38,7 @@
     <!-- The log of each test class is a file beside its report. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <surefire.printSummary>false</surefire.printSummary>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Where tests write. Clusters under test wait for their disk more than for anything else. -->
     <tests.tmp>${java.io.tmpdir}</tests.tmp>
@@ -54,24 +54,22 @@
     <aliyun-ecs.version>5.11.7</aliyun-ecs.version>
     <aliyun-tea-ecs.version>5.3.0</aliyun-tea-ecs.version>
     <aliyun-tea-kms.version>1.2.3</aliyun-tea-kms.version>
-    <aliyun-tea-openapi.version>0.3.15</aliyun-tea-openapi.version>
-    <aliyun-tea-util.version>0.2.27</aliyun-tea-util.version>
-    <aliyun-tea.version>1.4.2</aliyun-tea.version>
+    <aliyun-tea-openapi.version>0.3.20</aliyun-tea-openapi.version>
+    <aliyun-tea-util.version>0.2.28</aliyun-tea-util.version>
+    <aliyun-tea.version>1.4.3</aliyun-tea.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <jazzer.version>0.30.0</jazzer.version>
     <xz.version>1.13</xz.version>
     <commons-io.version>2.22.0</commons-io.version>
     <archunit.version>1.5.1</archunit.version>
-    <!-- Later releases of Checkstyle, google-java-format and Error Prone need JDK 21. -->
-    <checkstyle.version>12.3.1</checkstyle.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
-    <aws-sdk.version>2.61.7</aws-sdk.version>
-    <bouncycastle.version>2.73.11</bouncycastle.version>
-    <bouncycastle-provider.version>2.73.12.1</bouncycastle-provider.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <bouncycastle.version>2.73.14</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <errorprone.version>2.42.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <httpcore.version>5.5.1</httpcore.version>
     <jackson.version>2.23.1</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -86,12 +84,12 @@
     <okio.version>3.19.0</okio.version>
     <picocli.version>4.7.7</picocli.version>
     <jna.version>5.19.1</jna.version>
-    <record-builder.version>52</record-builder.version>
+    <record-builder.version>53</record-builder.version>
     <scala.version>2.13.18</scala.version>
     <slf4j.version>2.0.20</slf4j.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <vertx.version>5.2.4</vertx.version>
-    <hash4j.version>0.31.0</hash4j.version>
+    <hash4j.version>0.32.0</hash4j.version>
     <zstd.version>1.6.0-3</zstd.version>
   </properties>
 
@@ -184,7 +182,7 @@
       <dependency>
         <groupId>com.microsoft.playwright</groupId>
         <artifactId>playwright</artifactId>
-        <version>1.64.0</version>
+        <version>1.66.1</version>
         <exclusions>
           <exclusion>
             <!-- 200 MB of Node.js for five systems; the installed one does. -->
@@ -301,7 +299,7 @@
         <artifactId>vertx-core</artifactId>
         <version>${vertx.version}</version>
         <exclusions>
-          <!-- Vert.x adds Jackson 3 from JDK 21 on. Each JDK must build the same program. -->
+          <!-- Vert.x adds Jackson 3. Sealift and Kafka use Jackson 2, and one is enough. -->
           <exclusion>
             <groupId>tools.jackson.core</groupId>
             <artifactId>*</artifactId>
@@ -316,7 +314,7 @@
       <dependency>
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-lts8on</artifactId>
-        <version>${bouncycastle-provider.version}</version>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>
@@ -727,7 +725,6 @@
   </dependencyManagement>
 
   <build>
-    <!-- The newest Surefire, Failsafe, enforcer, exec and build-helper need Maven 3.9, but Debian 12 has 3.8. -->
     <pluginManagement>
       <plugins>
         <plugin>
@@ -773,6 +770,31 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <id>build-tools</id>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <inherited>false</inherited>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>[${maven.compiler.release},)</version>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Sealift needs Maven 3.10 or newer. This command downloads it: PATH=$(build/maven):$PATH</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
@@ -796,7 +818,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- A JVM of unit tests spends a tenth of its start on verifying classes. Integration tests still do that. -->
           <argLine>@{coverage.agent} ${tests.jvm} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
@@ -814,7 +836,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- Without C2 nothing uses the processor's AES: ChaCha20 costs TLS less than half. -->
           <argLine>@{coverage.agent} ${tests.jvm} -Djdk.tls.client.cipherSuites=TLS_CHACHA20_POLY1305_SHA256,TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256</argLine>
@@ -902,7 +924,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <id>test-summary</id>
@@ -957,12 +979,11 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.7.0</version>
             <dependencies>
               <dependency>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>extra-enforcer-rules</artifactId>
-                <version>1.12.1</version>
+                <version>1.14.0</version>
               </dependency>
             </dependencies>
             <executions>
@@ -974,12 +995,6 @@
                 <phase>verify</phase>
                 <configuration>
                   <rules>
-                    <requireMavenVersion>
-                      <version>[3.8.7,)</version>
-                    </requireMavenVersion>
-                    <requireJavaVersion>
-                      <version>[17,)</version>
-                    </requireJavaVersion>
                     <requirePluginVersions/>
                     <dependencyConvergence/>
                     <bannedDependencies>
@@ -997,7 +1012,7 @@
                       </includes>
                     </bannedDependencies>
                     <enforceBytecodeVersion>
-                      <maxJdkVersion>17</maxJdkVersion>
+                      <maxJdkVersion>${maven.compiler.release}</maxJdkVersion>
                     </enforceBytecodeVersion>
                     <banDuplicateClasses>
                       <findAllDuplicates>true</findAllDuplicates>

@@ -11,7 +11,8 @@ ARG DEBIAN_FRONTEND=noninteractive
 RUN apt-get install --update -y --no-install-recommends maven openjdk-25-jdk-headless && apt-get dist-clean
 WORKDIR /sealift
 COPY . .
-RUN --mount=type=cache,target=/root/.m2,sharing=locked mvn -Pfull -pl app -am -Dmaven.test.skip=true package
+RUN --mount=type=cache,target=/root/.m2,sharing=locked \
+  maven=$(build/maven) && "$maven/mvn" -Pfull -pl app -am -Dmaven.test.skip=true package
 
 FROM java AS program
 ARG DEBIAN_FRONTEND=noninteractive

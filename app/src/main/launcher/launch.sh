@@ -2,7 +2,6 @@
 # Starts the command line in Java. ./sealift and bin/sealift of the installed program source this file:
 #
 #   java=/usr/lib/sealift/runtime/bin/java   # the Java program
-#   release=25                               # its feature release
 #   library=/usr/lib/sealift/lib             # directory of the jars
 #   . "$library/launch.sh"
 #   launch "$@"
@@ -12,20 +11,16 @@
 
 # Sets release to the feature release of the Java in a directory, or to nothing. Every JDK has this file. To ask Java
 # itself takes longer than some commands.
+# shellcheck disable=SC2034 # The caller reads release.
 read_release() {
   local about=
   read -r -d '' about 2>/dev/null <"$1/release" || true
   [[ $about =~ JAVA_VERSION=\"([0-9]+) ]] && release=${BASH_REMATCH[1]} || release=
 }
 
-# Sets the array permissions: the options without which newer Javas warn of our libraries.
-library_permissions() {
-  permissions=()
-  # The ciphers, the compression and sparse files need native code.
-  if [ "$release" -ge 22 ]; then permissions+=(--enable-native-access=ALL-UNNAMED); fi
-  # Kafka unmaps its files with sun.misc.Unsafe.
-  if [ "$release" -ge 23 ]; then permissions+=(--sun-misc-unsafe-memory-access=allow); fi
-}
+# Without these options, Java warns of our libraries. The ciphers, the compression and sparse files need native code, and
+# Kafka unmaps its files with sun.misc.Unsafe.
+permissions=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 
 # Whether the libraries can unpack their native code in a directory: it takes writes, and has room and inodes.
 has_room() {
@@ -66,7 +61,7 @@ temporary_directory() {
 # Sets the array options, Java's options for a command, and is_server.
 java_options() {
   is_server=
-  # Newer Javas have a console without a terminal, too, unless it is the old one.
+  # Java has a console without a terminal, too, unless it is the old one.
   options=(-XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -Djava.awt.headless=true -Djdk.console=java.base)
   case "${1-} ${2-}" in
     "up "* | "demo "* | "coordinator "* | "region-agent "* | "kafka "*)
@@ -128,14 +123,11 @@ java_options() {
   esac
   # Here agents run under G1. In smaller regions, each block's buffer is a huge object that may start a collection.
   case "${1-}" in up | demo) options+=(-XX:G1HeapRegionSize=4m) ;; esac
-  library_permissions
   options+=("${permissions[@]}")
   # shellcheck disable=SC2154 # The caller sets library.
   if [ -s "$library/sealift.jsa" ]; then
     # Java ignores an archive that does not fit its version or the jars. That is no error for the user.
-    local silent='cds*=off'
-    if [ "$release" -ge 25 ]; then silent+=',aot*=off'; fi
-    options+=(-XX:SharedArchiveFile="$library/sealift.jsa" -Xshare:auto -Xlog:disable "-Xlog:all=error,$silent:stderr")
+    options+=(-XX:SharedArchiveFile="$library/sealift.jsa" -Xshare:auto -Xlog:disable '-Xlog:all=error,cds*=off,aot*=off:stderr')
   fi
 }
 
@@ -166,7 +158,6 @@ archive_classes() {
   # Two steps, because only they archive old classes such as picocli's. The heap in the archive needs G1.
   class_path init
   # The archive fits only commands with the same permissions.
-  library_permissions
   # shellcheck disable=SC2154 # The caller sets java.
   "$java" "${permissions[@]}" -Xshare:off -XX:DumpLoadedClassList="$new.list" -XX:TieredStopAtLevel=1 \
     "${path[@]}" io.sealift.app.ClassTraining >/dev/null 2>&1 </dev/null || true

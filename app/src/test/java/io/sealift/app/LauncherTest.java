@@ -41,7 +41,7 @@ class LauncherTest {
         "java",
         """
         case "$*" in
-          *-XshowSettings*) echo 'java.specification.version = 17' ;;
+          *-XshowSettings*) echo 'java.specification.version = 25' ;;
           *" import "*) readlink /proc/$$/fd/0 ;;
           *" region-agent") echo "$*" ;;
           *) echo $LC_ALL ;;
@@ -129,7 +129,7 @@ class LauncherTest {
       strings = {"region-agent", "coordinator", "kafka", "image serve", "image follow", "status"})
   void javaKeepsItsProtections(String command) throws Exception {
     Files.writeString(directory.resolve("app/target/lib/sealift.jsa"), "classes");
-    Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"17.0.1\"");
+    Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"25.0.1\"");
     program("java", "echo \"$*\"");
 
     String line = printed("C.UTF-8", "exec bash \"$0\" " + command);
@@ -161,7 +161,7 @@ class LauncherTest {
     program("apt-get", "");
 
     assertThat(printed("C.UTF-8", "! bash \"$0\" test 2>&1"))
-        .contains("jre/bin/javac is not installed", "default-jdk-headless");
+        .contains("jre/bin/javac is not installed", "openjdk-25-jdk-headless");
   }
 
   private void program(String name, String script) throws Exception {

@@ -32,7 +32,7 @@ class ProjectVersionTest {
   /** Debian chooses the update of Java in the images, so only the feature release is fixed. */
   @Test
   void containerImagesHaveTheJavaOfTheDownloads() throws IOException {
-    String java = found(".github/actions/java/action.yml", "java-version: \\|\\s+(\\d+)").get(0);
+    String java = found(".github/actions/java/action.yml", "java-version: (\\d+)").get(0);
 
     assertThat(found("deploy/images/Dockerfile", "openjdk-(\\d+)")).containsOnly(java);
   }

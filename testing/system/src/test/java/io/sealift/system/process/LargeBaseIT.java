@@ -115,8 +115,6 @@ class LargeBaseIT {
             JAVA_OPTIONS,
             "java",
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "release",
-            Integer.toString(Runtime.version().feature()),
             "library",
             SealiftProcess.library().toString(),
             "launcher",

@@ -251,7 +251,7 @@ public final class SealiftProcess implements AutoCloseable {
             directory.resolve("sealift"),
             """
             #!/bin/bash
-            java='%s/bin/java' release=17 library='%s'
+            java='%s/bin/java' library='%s'
             . '%s/app/src/main/launcher/launch.sh'
             launch "$@"
             """
